@@ -28,6 +28,8 @@ export type Caller =
       readonly session: SessionId
       /** The authenticated device; absent for sessions created from a sign-in link. */
       readonly device?: Did
+      /** The request came straight from this machine, through no proxy or tunnel. */
+      readonly direct?: boolean
       readonly capabilities: readonly Capability[]
     }
   /** `account` is absent only on a node that hosts none. */
@@ -125,6 +127,7 @@ class HandlerCall {
   readonly account: Did | undefined
   readonly session: SessionId | undefined
   readonly device: Did | undefined
+  readonly direct: boolean
   readonly capabilities: readonly Capability[]
   readonly body: RequestContext['body']
   readonly #context: RequestContext
@@ -134,6 +137,7 @@ class HandlerCall {
     this.account = account
     this.session = caller.kind === 'session' ? caller.session : undefined
     this.device = caller.kind === 'session' ? caller.device : undefined
+    this.direct = caller.kind === 'session' && caller.direct === true
     this.capabilities = caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : []
     this.body = context.body
     this.#context = context

@@ -191,6 +191,15 @@ export const features = featureList<Core>()
       return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers })
     },
   })
+  .add('push', {
+    hosted: ['push'],
+    async create(context, { outbound, notifications, people, devices: { sessions } }) {
+      const { createPush } = await import('../features/push/push.ts')
+      const isSignedIn = (account: Did, owner: string) =>
+        sessions.list(account).some(({ id, device }) => (device?.did ?? id) === owner)
+      return createPush(context, { http: outbound.createClient(() => {}), notifications, people, isSignedIn })
+    },
+  })
   .add('activities', {
     hosted: ['activities'],
     create: async (context, { feed, people }) =>
@@ -246,6 +255,16 @@ export const features = featureList<Core>()
     hosted: ['status.get', 'account.get', 'storage.get'],
     create: async (context, { store, blobs, imports, sync, urls }) =>
       (await import('./status.ts')).createStatus(context, { store, blobs, imports, sync, urls }),
+  })
+  .add('firstRun', {
+    async create(context, { store: { keychain }, devices: { sessions }, status, backups }) {
+      const { createFirstRun } = await import('../features/first-run/first-run.ts')
+      return createFirstRun(context, {
+        keychain,
+        provenAt: sessions.provenAt,
+        handlers: { ...status.handlers, ...backups.handlers },
+      })
+    },
   })
   // Last, because it starts replication, which may need the peer.
   .add('renewal', {

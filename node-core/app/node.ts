@@ -175,7 +175,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       },
       link: (account = first.did) => sessions.createLink(account, capabilities).link,
       signInUrl: async (url, account = first.did) =>
-        cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities).link,
+        cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
       setWorkPolicy: workPolicy.set,
       syncNow: workPolicy.requestPoll,
       async settle() {

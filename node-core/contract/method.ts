@@ -107,6 +107,8 @@ interface CallBase {
   readonly session?: SessionId
   /** The calling device, if it authenticated with its key. */
   readonly device?: Did
+  /** The session's request came straight from this machine, through no proxy or tunnel. */
+  readonly direct?: boolean
   readonly capabilities: readonly Capability[]
   /** Aborted when the caller goes away, its session ends, or the node stops. */
   readonly signal: AbortSignal

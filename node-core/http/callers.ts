@@ -45,6 +45,7 @@ export function identify(
   nodeScope: boolean,
   sessions: TokenCheck,
   accounts: () => readonly Did[],
+  direct = false,
 ): void | Promise<void> {
   const { authorization } = request.headers
   if (authorization === undefined) {
@@ -57,11 +58,15 @@ export function identify(
   if (!token) throw new VivimError('unauthenticated')
   const session = sessions.verify(token)
   return session instanceof Promise
-    ? session.then((proven) => setSessionCaller(request, proven))
-    : setSessionCaller(request, session)
+    ? session.then((proven) => setSessionCaller(request, proven, direct))
+    : setSessionCaller(request, session, direct)
 }
 
-function setSessionCaller(request: FastifyRequest, { account, session, device, capabilities, ended }: VerifiedSession): void {
-  request.caller = { kind: 'session', account, session, ...(device ? { device } : {}), capabilities }
+function setSessionCaller(
+  request: FastifyRequest,
+  { account, session, device, capabilities, ended }: VerifiedSession,
+  direct: boolean,
+): void {
+  request.caller = { kind: 'session', account, session, ...(device ? { device } : {}), capabilities, direct }
   request.sessionEnded = ended
 }

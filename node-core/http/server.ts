@@ -248,7 +248,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     after,
     stopping: stopping.signal,
     limits: { upload: config.uploadLimit, streams: 10_000, streamsOfSession: 24 },
-    identify: (request, method) => identify(request, isLocal(request), method.scope === 'node', sessions, accounts),
+    identify: (request, method) =>
+      identify(request, isLocal(request), method.scope === 'node', sessions, accounts, isDirect(request)),
   })
   addPublicRoutes(app, {
     methods: dispatch.methods,

@@ -1,5 +1,5 @@
 /** Registers, removes and updates the service worker. */
-import { outboxTag, takeOver } from '../worker/messages.ts'
+import { outboxTag, pushScope, takeOver } from '../worker/messages.ts'
 
 export interface WorkerInstaller {
   begin(): Promise<void>
@@ -10,7 +10,7 @@ export interface WorkerInstaller {
   onNewer(ready: (letIn: () => void) => void): void
 }
 
-const script = '/service-worker.js'
+export const script = '/service-worker.js'
 
 /** `workers` is undefined in insecure contexts, where nothing is registered. */
 export function createWorkerInstaller(workers: ServiceWorkerContainer | undefined, reload: () => void): WorkerInstaller {
@@ -45,7 +45,8 @@ export function createWorkerInstaller(workers: ServiceWorkerContainer | undefine
       }
     },
     async end() {
-      for (const registration of (await workers?.getRegistrations()) ?? []) await registration.unregister()
+      for (const registration of (await workers?.getRegistrations()) ?? [])
+        if (!registration.scope.endsWith(pushScope)) await registration.unregister()
       for (const name of workers ? await caches.keys() : []) await caches.delete(name)
     },
     sendLater() {

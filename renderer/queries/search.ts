@@ -19,7 +19,8 @@ export function useHits(input: SearchInput, limit: number) {
   const { call } = useClient()
   const asking = input.q.trim() !== ''
   return useInfiniteQuery({
-    queryKey: ['search', 'hits', limit, input],
+    // Social changes invalidate the key `social`, and library changes the key `search`.
+    queryKey: [...(input.in ? ['social'] : []), 'search', 'hits', limit, input],
     queryFn: ({ pageParam, signal }) => call(find, { ...input, limit, ...(pageParam && { cursor: pageParam }) }, signal),
     initialPageParam: undefined as Cursor | undefined,
     getNextPageParam: (page) => page.next ?? undefined,

@@ -4,7 +4,8 @@
  */
 import './jitless.ts'
 import { type BuiltFile, fileFor, pageFile } from './files.ts'
-import { outboxTag, takeOver } from './messages.ts'
+import { outboxTag, pushScope, takeOver } from './messages.ts'
+import { handlePushes } from './push.ts'
 import { syncOutbox } from './sync-outbox.ts'
 
 declare const self: ServiceWorkerGlobalScope
@@ -21,20 +22,26 @@ const prefix = 'page-'
 const own = `${prefix}${BUILD}`
 const paths = new Set(BUILT_FILES.map(({ path }) => path))
 
-self.addEventListener('install', (event) => event.waitUntil(fetchAll()))
-self.addEventListener('activate', (event) => event.waitUntil(Promise.all([deleteOldCaches(), self.clients.claim()])))
-self.addEventListener('message', ({ data }) => {
-  if (data === takeOver) void self.skipWaiting()
-})
-// TypeScript has no types for background sync.
-self.addEventListener('sync' as 'push', (event) => {
-  if (Reflect.get(event, 'tag') === outboxTag) event.waitUntil(syncOutbox(outside))
-})
-self.addEventListener('fetch', (event) => {
-  const path = fileFor(event.request, self.location.origin, paths)
-  if (path !== undefined) event.respondWith(fileOf(path, event.request))
-  else if (isAsset(event.request)) event.respondWith(previousBuildAsset(event.request))
-})
+// Push has its own registration of this script, so that it works whether or not the app is kept for offline use.
+if (self.registration.scope.endsWith(pushScope)) handlePushes(self)
+else serveOffline()
+
+function serveOffline(): void {
+  self.addEventListener('install', (event) => event.waitUntil(fetchAll()))
+  self.addEventListener('activate', (event) => event.waitUntil(Promise.all([deleteOldCaches(), self.clients.claim()])))
+  self.addEventListener('message', ({ data }) => {
+    if (data === takeOver) void self.skipWaiting()
+  })
+  // TypeScript has no types for background sync.
+  self.addEventListener('sync' as 'push', (event) => {
+    if (Reflect.get(event, 'tag') === outboxTag) event.waitUntil(syncOutbox(outside))
+  })
+  self.addEventListener('fetch', (event) => {
+    const path = fileFor(event.request, self.location.origin, paths)
+    if (path !== undefined) event.respondWith(fileOf(path, event.request))
+    else if (isAsset(event.request)) event.respondWith(previousBuildAsset(event.request))
+  })
+}
 
 /** Caches the entire build or fails, so a partial build never activates. */
 async function fetchAll(): Promise<void> {

@@ -49,7 +49,7 @@ it('opens the small window from anywhere, and keeps what is written there', asyn
   await capture.keyboard.press('Control+Enter')
   await expect.poll(async () => (await app.windows()).length).toBe(1)
   // its keys would be the shortcut while the field for it has the focus
-  await page.getByRole('button', { name: /^Search your conversations/ }).click()
+  await page.getByRole('button', { name: /^Search everything/ }).click()
   await page.getByRole('combobox').fill('levainwater')
   await page
     .getByRole('option', { name: /levainwater/ })

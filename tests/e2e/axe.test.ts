@@ -122,7 +122,7 @@ const states: readonly State[] = [
       await page.getByRole('heading', { name: say('app.offline.title') }).waitFor()
     },
   },
-  ...(['welcome.identity', 'welcome.chats', 'welcome.safe'] as const).map(
+  ...(['welcome.identity', 'welcome.chats', 'welcome.safe', 'welcome.start'] as const).map(
     (step): State => ({
       name: step,
       covered: true,

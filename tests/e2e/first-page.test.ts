@@ -45,7 +45,7 @@ describe('the first page', () => {
     const page = await context.newPage()
     expect(await open(page, node.link)).toEqual([])
     // An account with nothing in it begins with the first steps.
-    await expect.poll(() => heading(page)).toBe('Welcome to your node')
+    await expect.poll(() => heading(page)).toBe('Welcome to VIVIM')
     await expect.poll(() => page.url()).toBe(`${node.origin}/welcome`)
     expect(await context.cookies()).toEqual([])
     expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0)
@@ -67,7 +67,7 @@ describe('the first page', () => {
   it('is still signed in after the page was closed, by proof of its key', async () => {
     const page = await context.newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
-    await expect.poll(() => heading(page)).toBe('Welcome to your node')
+    await expect.poll(() => heading(page)).toBe('Welcome to VIVIM')
     await page.close()
   })
 

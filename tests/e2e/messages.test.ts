@@ -53,6 +53,45 @@ it('starts a chat from a profile, which arrives as a request', async () => {
   await expect.poll(() => ada.call('chats.unread', {})).toEqual({ messages: 0, requests: 0 })
 })
 
+it('replies, reacts, edits, finds and deletes a message', async () => {
+  const choose = async ({ page }: SocialUser, name: string) => {
+    await page.getByRole('button', { name: 'Message options' }).last().press('Enter')
+    await page.getByRole('menu').getByText(name, { exact: true }).click()
+  }
+  await say(ada, 'Shall we meet at the harbour?')
+  await shows(bo, 'harbour')
+  await field(ada).press('ArrowUp')
+  await ada.page.getByText('Edit message').waitFor()
+  await say(ada, 'Shall we meet at the lighthouse?')
+  await shows(bo, 'lighthouse')
+  await choose(bo, '👍')
+  await ada.page.getByRole('button', { name: '👍 Bo' }).waitFor()
+  await choose(bo, 'Reply')
+  await say(bo, 'Gladly')
+  await ada.page.getByRole('button', { name: 'You Shall we meet at the lighthouse?' }).waitFor()
+  await bo.page.getByRole('img', { name: 'Delivered' }).last().waitFor()
+  await bo.page.getByRole('button', { name: 'Message options' }).last().press('Enter')
+  await accessible(bo.page)
+  await bo.page.keyboard.press('Escape')
+
+  await ada.page.goto(`${ada.node.origin}/search`)
+  await ada.page.getByRole('searchbox').fill('lighthouse')
+  const hit = ada.page.getByRole('link', { name: /Shall we meet/ })
+  await hit.waitFor()
+  await accessible(ada.page)
+  await hit.click()
+  await ada.page.locator(':focus').getByText('Edited').waitFor()
+
+  await bo.page.keyboard.press('Control+k')
+  await bo.page.getByRole('combobox').fill('gladly')
+  await bo.page.getByRole('option', { name: 'Ada Gladly' }).click()
+  await bo.page.locator(':focus').getByText('Gladly').waitFor()
+
+  await choose(bo, 'Delete for everyone')
+  await press(bo.page.getByRole('alertdialog'), 'Delete for everyone')
+  await shows(ada, 'This message was deleted.')
+})
+
 it('sends files and library content, none of it readable on the wire', async () => {
   const buffer = Buffer.from('marmalade recipe')
   const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }

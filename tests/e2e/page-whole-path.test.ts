@@ -111,7 +111,7 @@ const byMouse = pointed(mouse, async (page, phrase) => {
   await page.getByRole('main').getByRole('article').first().getByRole('link').first().click()
 })
 const byTouch = pointed(touch, async (page, phrase) => {
-  await button(page, /Search your conversations/).tap()
+  await button(page, /Search everything/).tap()
   await page.getByRole('combobox', { name: 'Search or type a command' }).fill(`"${phrase}"`)
   await page.getByRole('group', { name: 'Conversations' }).getByRole('option').first().tap()
 })
@@ -167,13 +167,15 @@ describe('from the link to the same library elsewhere', () => {
 
     // in, and through the first run
     await page.goto(here.link)
-    await heading(page, 'Welcome to your node').waitFor()
+    await heading(page, 'Welcome to VIVIM').waitFor()
     await hand.press(button(page, 'Continue'))
     const progress = await watchProgress(page, basename(chatgpt.path))
     await choose(page, hand, 'Choose files', [chatgpt.path, claude.path])
     await past(page, chatgpt.path).waitFor()
     await past(page, claude.path).waitFor()
     expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
+    await hand.press(button(page, 'Continue'))
+    await heading(page, 'Keep it safe').waitFor()
     await hand.press(button(page, 'Continue'))
     await hand.press(button(page, 'Open your library'))
 

@@ -48,7 +48,7 @@ describe('settings', () => {
   it('say truthfully how the node stands, and what to do about it', async () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
-    await page.getByText(/^vivim account phrase --data \S+$/).waitFor()
+    await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()
     await page.getByText(`Your node listens at ${node.origin}, where only programs on this machine can reach it.`).waitFor()
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })

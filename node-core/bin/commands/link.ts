@@ -23,7 +23,7 @@ export const linkCommand = command({
         'unavailable',
         `No node is running on ${config.dataDirectory}. “vivim serve” starts one and prints its link.`,
       )
-    const { link: behind, expiresAt } = await node.call('links.create', {}, signal)
+    const { link: behind, expiresAt } = await node.call('links.create', { proof: true }, signal)
     const url = await readAddress(config.dataDirectory)
     const link = (url ?? '') + behind
     if (terminal.json) terminal.printJson({ link, expiresAt })

@@ -135,7 +135,7 @@ async function alreadyRunning(
     terminal.say('“vivim link” makes a sign-in link for it.')
     return 1
   }
-  const { link } = await node.call('links.create', {}, signal)
+  const { link } = await node.call('links.create', { proof: true }, signal)
   terminal.say('A fresh sign-in link:')
   terminal.print(url + link)
   await openInBrowser(url + link, terminal, signal)

@@ -197,6 +197,7 @@ export const auth = defineMethods({
         .max(capabilities.length)
         .default([...capabilities])
         .describe('The new session’s capabilities, limited to the caller’s.'),
+      proof: z.boolean().optional().describe('Lets the session use `first-run` for 30 minutes. Only on the local socket.'),
     }),
     output: z.object({
       link: z.string().describe('Path and fragment (“/#link=…”) to append to the node’s URL.'),

@@ -13,6 +13,7 @@ import { delivery, inviteLinks } from './delivery.ts'
 import { devices } from './devices.ts'
 import { drafts } from './drafts.ts'
 import { feed } from './feed.ts'
+import { firstRun } from './first-run.ts'
 import { hosting } from './hosting.ts'
 import { imports } from './imports.ts'
 import { helpOffers, invites } from './invites.ts'
@@ -25,6 +26,7 @@ import { notifications } from './notifications.ts'
 import { pairings } from './pairings.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
+import { push } from './push.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { search } from './search.ts'
@@ -58,6 +60,7 @@ export const api = {
   ...watching,
   ...store,
   ...backups,
+  ...firstRun,
   ...sync,
   ...syncStream,
   ...delivery,
@@ -65,6 +68,7 @@ export const api = {
   ...invites,
   ...helpOffers,
   ...notifications,
+  ...push,
   ...people,
   ...presence,
   ...calls,

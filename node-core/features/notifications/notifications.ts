@@ -31,6 +31,7 @@ export function createNotifications(context: FeatureContext, senders: Senders): 
     limits: () => ({ items: 1, bytes: Infinity }),
   })
   const exclusive = createLocks()
+  const listeners: Parameters<Notifications['onNotice']>[0][] = []
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
   const unread = async (account: Did): Promise<number> => await stored.count(account, { after: await readUntil(account) })
@@ -71,6 +72,7 @@ export function createNotifications(context: FeatureContext, senders: Senders): 
 
   return {
     refresh,
+    onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {
         if (notice.from === account || (await senders.isHidden(account, notice.from))) return
@@ -81,6 +83,8 @@ export function createNotifications(context: FeatureContext, senders: Senders): 
         const time = Math.max(clock.now(), (await newest(account)) + 1, (await readUntil(account)) + 1)
         await stored.put(account, idOf(notice), { ...notice, text: notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed(), time })
         refresh(account, 'notifications')
+        const isUnread = async () => (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
+        for (const listener of listeners) listener(account, notice, isUnread)
       }),
     async retract(account, notice) {
       await stored.delete(account, idOf(notice))

@@ -22,6 +22,8 @@ export interface Notifications {
   retract(account: Did, notice: Notice): Promise<void>
   /** Deletes every notification about a subject, or from a person. */
   retractAll(account: Did, subject: string): Promise<void>
+  /** Calls `listener` for each new notification. It must not throw. `isUnread` tells whether the user has still not seen it. */
+  onNotice(listener: (account: Did, notice: Notice, isUnread: () => Promise<boolean>) => void): void
   /** Tells open screens to reload a topic. Changes to records do this by themselves. */
   refresh(account: Did, topic: RefreshTopic): void
 }

@@ -61,10 +61,11 @@ export function sessionHandlers({ sessions, instance, hostOf }: SessionHandlerDe
       await sessions.endAccount(account)
       return {}
     },
-    async 'links.create'({ capabilities }, { account, capabilities: own }) {
+    async 'links.create'({ capabilities, proof }, { account, caller, capabilities: own }) {
+      if (proof && caller !== 'local') throw new VivimError('forbidden', 'Only the command line can create such a link.')
       if (capabilities.some((one) => !own.includes(one)))
         throw new VivimError('forbidden', 'A link cannot grant more than you have.')
-      const { link, expires } = sessions.createLink(account, capabilities)
+      const { link, expires } = sessions.createLink(account, capabilities, proof)
       return { link, expiresAt: expires }
     },
   }

@@ -14,6 +14,8 @@ const MAX_LINKS = 50
 export interface LinkGrant {
   readonly account: Did
   readonly capabilities: readonly Capability[]
+  /** The link was made by the owner's own command line, so using it proves that the owner is present. */
+  readonly proof?: boolean | undefined
 }
 interface PendingLink extends LinkGrant {
   readonly hash: Uint8Array
@@ -48,7 +50,9 @@ export function createLinks({ clock, random }: { clock: Clock; random: RandomByt
       const found = open.filter((link) => timingSafeEqual(link.hash, hash))[0]
       if (!found) return undefined
       open = open.filter((link) => link !== found)
-      return found.expires > clock.now() ? { account: found.account, capabilities: found.capabilities } : undefined
+      return found.expires > clock.now()
+        ? { account: found.account, capabilities: found.capabilities, ...(found.proof && { proof: true }) }
+        : undefined
     },
     revoke(account) {
       open = open.filter((link) => link.account !== account)

@@ -23,6 +23,8 @@ interface Live {
   readonly record: SessionRecord
   readonly key: KeyObject | undefined
   readonly ended: AbortController
+  /** When it was opened with a link that is a proof. A restart forgets this. */
+  provenAt?: number
 }
 
 /** An active session with a valid token. */
@@ -169,8 +171,8 @@ export async function createSessions({
     },
 
     /** Creates a sign-in link and returns its path and fragment. */
-    createLink(account: Did, capabilities: readonly Capability[]): { link: string; expires: number } {
-      const { secret, expires } = links.create({ account, capabilities })
+    createLink(account: Did, capabilities: readonly Capability[], proof = false): { link: string; expires: number } {
+      const { secret, expires } = links.create({ account, capabilities, proof })
       return { link: `/#link=${secret}`, expires }
     },
 
@@ -181,7 +183,8 @@ export async function createSessions({
       if (!grant) throw new VivimError('link-invalid')
       const now = clock.now()
       const record: SessionRecord = {
-        ...grant,
+        account: grant.account,
+        capabilities: grant.capabilities,
         id: toBase32(random(16)) as SessionId,
         name: name ?? null,
         created: now,
@@ -189,6 +192,8 @@ export async function createSessions({
         key,
       }
       await begin(record)
+      const opened = live.get(record.id)
+      if (opened && grant.proof) opened.provenAt = now
       return tokenFor(record)
     },
 
@@ -295,6 +300,8 @@ export async function createSessions({
 
     /** Ends expired sessions and their streams, which never recheck their token. */
     sweep,
+
+    provenAt: (session: SessionId): number | undefined => find(session)?.provenAt,
 
     /** Whether a session is still active. */
     lasts: (session: SessionId): boolean => find(session) !== undefined,

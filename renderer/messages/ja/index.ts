@@ -19,6 +19,7 @@ import locked from './locked.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
+import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
 import redaction from './redaction.json' with { type: 'json' }
@@ -51,6 +52,7 @@ export default {
   ...locked,
   ...nodes,
   ...notes,
+  ...push,
   ...reader,
   ...realtime,
   ...redaction,

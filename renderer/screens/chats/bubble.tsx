@@ -1,70 +1,129 @@
 import { useMutation } from '@tanstack/react-query'
-import { Clock, Download } from 'lucide-react'
+import { Download } from 'lucide-react'
+import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/chats.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { type Text, useText } from '../../app/language.tsx'
+import { useText } from '../../app/language.tsx'
 import { formatBytes } from '../../components/bytes.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
+import { Avatar } from '../../components/social/person.tsx'
 import { PostBody } from '../../components/social/post-body.tsx'
 import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
-import css from './chats.module.css'
+import { useAccount } from '../../queries/account.ts'
+import css from './bubble.module.css'
+import { MessageActions, type MessageControls, toggleReaction } from './message-actions.tsx'
+import { Ticks } from './ticks.tsx'
 
 const webAddress = /(https?:\/\/[^\s<>"]*[^\s<>".,;:!?)\]])/
+const onlyEmoji = /^\p{RGI_Emoji}{1,3}$/v
 const raster = /^image\/(png|jpeg|webp|gif)$/
 
-export const eventText = (
-  message: Pick<ChatMessage, 'from' | 'text'>,
-  event: NonNullable<ChatMessage['event']>,
-  text: Text,
-): string => text(`chat.event.${event}`, { name: message.from.name, title: message.text })
+interface BubbleProps {
+  message: ChatMessage
+  chat: Chat
+  /** The message's place in a run from one sender. */
+  first: boolean
+  last: boolean
+  /** Undefined if the message cannot be changed here. */
+  controls: MessageControls | undefined
+  reveal(message: string): void
+}
 
-/** `first` and `last` are the message's place in a run from one sender. */
-export function Bubble({ message, chat, first, last }: { message: ChatMessage; chat: Chat; first: boolean; last: boolean }) {
+export function Bubble({ message, chat, first, last, controls, reveal }: BubbleProps) {
   const text = useText()
   const intl = useIntl()
-  const { own, from, time, shared, event, waiting } = message
-  if (event) return <p className={css.note}>{eventText(message, event, text)}</p>
-  const named = first && !own && chat.kind === 'group'
+  const self = useAccount().data?.did
+  const [menuOpen, setMenuOpen] = useState(false)
+  const { id, own, from, time, shared, delivery, reply, edited, deleted } = message
+  const inGroup = !own && chat.kind === 'group'
   return (
-    <div className={css.bubble} data-own={own || undefined} data-first={first || undefined}>
-      <b className={named ? css.sender : 'visually-hidden'} title={`@${from.handle}`}>
-        <bdi>{own ? text('chat.you') : from.name}</bdi>
-      </b>
-      {shared && (
-        <div className={css.shared}>
-          <PostBody content={{ ...shared, attachments: [] }} loadFile={async () => new Blob()} />
+    <div className={css.message} data-own={own || undefined} data-first={first || undefined} data-last={last || undefined}>
+      {inGroup && <span className={css.face}>{last && <Avatar person={from} size="small" />}</span>}
+      <div className={css.column}>
+        {/* biome-ignore lint/a11y/noStaticElementInteractions: a long press is a shortcut to the menu button. */}
+        <div
+          id={`message-${id}`}
+          className={css.bubble}
+          data-deleted={deleted}
+          tabIndex={-1}
+          onContextMenu={(event) => {
+            if (!controls || !matchMedia('(hover: none)').matches) return
+            event.preventDefault()
+            setMenuOpen(true)
+          }}
+        >
+          <b className={inGroup && first ? css.sender : 'visually-hidden'} title={`@${from.handle}`}>
+            <bdi>{own ? text('chat.you') : from.name}</bdi>
+          </b>
+          {reply && (
+            <button type="button" className={css.quote} disabled={!reply.from} onClick={() => reveal(reply.id)}>
+              {reply.from && <b dir="auto">{reply.from.id === self ? text('chat.you') : reply.from.name}</b>}
+              <span dir="auto">{reply.from ? reply.text : text('chat.reply.gone')}</span>
+            </button>
+          )}
+          {shared && (
+            <div className={css.shared}>
+              <PostBody content={{ ...shared, attachments: [] }} loadFile={async () => new Blob()} />
+            </div>
+          )}
+          {[...message.files.keys()].map((index) => (
+            <Attachment key={index} message={message} index={index} locked={chat.state === 'request'} />
+          ))}
+          {deleted && <i>{text(own ? 'chat.erased.own' : 'chat.erased')}</i>}
+          {message.text && (
+            <p className={css.text} dir="auto" data-emoji={onlyEmoji.test(message.text) || undefined}>
+              {[...message.text.split(webAddress).entries()].map(([n, part]) =>
+                n % 2 === 1 && chat.state !== 'request' ? (
+                  <a key={n} href={part} target="_blank" rel="noopener noreferrer">
+                    {part}
+                  </a>
+                ) : (
+                  part
+                ),
+              )}
+            </p>
+          )}
+          {(last || edited || (delivery && delivery.state !== 'delivered')) && (
+            <span className={css.stamp}>
+              {edited && <span>{text('chat.edited')}</span>}
+              <time dateTime={new Date(time).toISOString()}>{intl.formatTime(time, { timeStyle: 'short' })}</time>
+              {delivery && !deleted && <Ticks delivery={delivery} />}
+            </span>
+          )}
         </div>
-      )}
-      {[...message.files.keys()].map((index) => (
-        <Attachment key={index} message={message} index={index} locked={chat.state === 'request'} />
-      ))}
-      {message.text && (
-        <p className={css.text} dir="auto">
-          {[...message.text.split(webAddress).entries()].map(([n, part]) =>
-            n % 2 === 1 && chat.state !== 'request' ? (
-              <a key={n} href={part} target="_blank" rel="noopener noreferrer">
-                {part}
-              </a>
-            ) : (
-              part
-            ),
-          )}
-        </p>
-      )}
-      {(last || waiting > 0) && (
-        <span className={css.stamp}>
-          {waiting > 0 && (
-            <>
-              <Clock size={12} aria-hidden />{' '}
-              {text(chat.kind === 'group' ? 'chat.waiting.group' : 'chat.waiting', { count: waiting })}
-            </>
-          )}
-          <time dateTime={new Date(time).toISOString()}>{intl.formatTime(time, { timeStyle: 'short' })}</time>
-        </span>
-      )}
+        <Reactions message={message} controls={controls} />
+      </div>
+      {controls && <MessageActions message={message} controls={controls} open={menuOpen} setOpen={setMenuOpen} />}
+    </div>
+  )
+}
+
+function Reactions({ message, controls }: Pick<BubbleProps, 'message' | 'controls'>) {
+  const text = useText()
+  const intl = useIntl()
+  if (!message.reactions) return null
+  return (
+    <div className={css.reactions}>
+      {[...Map.groupBy(message.reactions, ({ emoji }) => emoji)].map(([emoji, all]) => {
+        const label = `${emoji} ${intl.formatList(all.map(({ own, from }) => (own ? text('chat.you') : from.name)))}`
+        return (
+          <button
+            key={emoji}
+            type="button"
+            title={label}
+            aria-label={label}
+            aria-pressed={all.some(({ own }) => own)}
+            disabled={!controls?.active}
+            onClick={() => controls?.run(toggleReaction(message, emoji))}
+          >
+            {emoji}
+            {all.length > 1 && <small>{intl.formatNumber(all.length)}</small>}
+          </button>
+        )
+      })}
     </div>
   )
 }

@@ -7,6 +7,7 @@ import { Link, useLocation, useSearch } from 'wouter'
 import { type Chat, chats } from '../../../node-core/contract/api/chats.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useNow } from '../../app/clock.tsx'
+import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { formatWhen } from '../../components/day.ts'
@@ -14,15 +15,17 @@ import { Empty } from '../../components/empty.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { canPush } from '../../offline/push.ts'
 import { type Pages, usePages, useProfile } from '../../queries/social.ts'
 import { ChatAvatar } from './avatar.tsx'
-import { eventText } from './bubble.tsx'
 import css from './chats.module.css'
+import { eventText } from './event-line.tsx'
 import { NewChat } from './new-chat.tsx'
 import { Thread } from './thread.tsx'
 
 export default function ChatsScreen({ id }: { id: string | undefined }) {
   const text = useText()
+  const host = useHost()
   const to = new URLSearchParams(useSearch()).get('to')
   const [composing, setComposing] = useState(false)
   const requests = usePages(chats['chats.list'], { requests: true })
@@ -53,6 +56,11 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
           <Rows pages={accepted} current={id} />
           {accepted.items?.length === 0 && !requests.items?.length && <p className={css.hint}>{text('chat.none')}</p>}
         </nav>
+        {!!accepted.items?.length && !host.offers('notifications.get') && canPush() && Notification.permission === 'default' && (
+          <p className={css.offer}>
+            <Link href="/settings/privacy">{text('push.offer')}</Link>
+          </p>
+        )}
       </div>
       <div className={css.pane}>
         {id ? (
@@ -99,7 +107,7 @@ function Row({ chat, current }: { chat: Chat; current: boolean }) {
   const intl = useIntl()
   const now = useNow(60_000)
   const { id, name, kind, last, unread, typing } = chat
-  const content = last && (last.text || last.files[0]?.name || text('chat.shared'))
+  const content = last && (last.deleted ? text('chat.erased') : last.text || last.files[0]?.name || text('chat.shared'))
   const sender = last?.own ? text('chat.you') : kind === 'group' && last?.from.name
   return (
     <Link href={`/messages/${id}`} className={css.row} aria-current={current ? 'page' : undefined}>

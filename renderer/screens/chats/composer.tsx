@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
-import { useRef, useState } from 'react'
-import { chatLimits, chats } from '../../../node-core/contract/api/chats.ts'
+import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
+import { useEffect, useRef, useState } from 'react'
+import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/chats.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
@@ -10,12 +10,23 @@ import { useText } from '../../app/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import social from '../../components/social/social.module.css'
+import { useAction } from '../../queries/social.ts'
 import css from './chats.module.css'
+import type { Composing } from './message-actions.tsx'
 import { SharePicker } from './share-picker.tsx'
 
 const TYPING_INTERVAL_MS = 3000
 
-export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
+interface ComposerProps {
+  chat: string
+  composing: Composing | undefined
+  compose(composing: Composing | undefined): void
+  /** The message that the Up arrow edits. */
+  lastOwn: ChatMessage | undefined
+  sent(): void
+}
+
+export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerProps) {
   const text = useText()
   const now = useClock()
   const { call, upload } = useClient()
@@ -30,10 +41,23 @@ export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
   const typed = useRef(0)
   const attach = (added: Iterable<File>): void => setFiles([...files, ...added].slice(0, chatLimits.files))
 
+  // An edit has its own text, so the draft of a new message survives it.
+  const editing = composing?.mode === 'edit' ? composing.message : undefined
+  const [revised, setRevised] = useState('')
+  const value = editing ? revised : draft
+  const edit = useAction()
+  useEffect(() => {
+    if (!composing) return
+    setRevised(composing.message.text)
+    // The closing menu first returns the focus to its button.
+    const frame = requestAnimationFrame(() => field.current?.focus())
+    return () => cancelAnimationFrame(frame)
+  }, [composing])
+
   const send = useMutation({
     // One scope sends quickly typed messages in their order.
     scope: { id: place },
-    async mutationFn(message: { text: string; files: File[] }) {
+    async mutationFn(message: { text: string; files: File[]; composing: Composing | undefined }) {
       const uploaded = []
       for (const file of message.files) {
         if (file.size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
@@ -43,7 +67,7 @@ export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
         })
         uploaded.push({ blob, name: file.name.slice(-200), mime: mime.startsWith('image/') ? mime : file.type || mime })
       }
-      await call(chats['chats.send'], { chat, text: message.text, files: uploaded })
+      await call(chats['chats.send'], { chat, text: message.text, files: uploaded, replyTo: message.composing?.message.id })
     },
     onSuccess() {
       sent()
@@ -52,18 +76,29 @@ export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
     onError(_, message) {
       setDraft([message.text, drafts.text(place)].filter(Boolean).join('\n'))
       setFiles((current) => [...message.files, ...current])
+      if (!composing) compose(message.composing)
     },
   })
   function submit(): void {
+    if (editing) {
+      const input = { chat, message: editing.id, text: revised }
+      if (revised.trim()) edit.mutate((call) => call(chats['chats.edit'], input), { onSuccess: () => compose(undefined) })
+      return
+    }
     if (!draft.trim() && files.length === 0) return
-    send.mutate({ text: draft.trim(), files })
+    send.mutate({ text: draft.trim(), files, composing })
+    compose(undefined)
     setDraft('')
     setFiles([])
     field.current?.focus()
   }
-  function type(value: string): void {
-    setDraft(value)
-    if (!value || now() - typed.current < TYPING_INTERVAL_MS) return
+  function type(written: string): void {
+    if (editing) {
+      setRevised(written)
+      return
+    }
+    setDraft(written)
+    if (!written || now() - typed.current < TYPING_INTERVAL_MS) return
     typed.current = now()
     void Promise.allSettled([call(chats['chats.typing'], { chat })])
   }
@@ -71,6 +106,22 @@ export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
   return (
     <div className={css.composer}>
       {send.error && <ErrorNotice error={send.error} />}
+      {editing && edit.error && <ErrorNotice error={edit.error} />}
+      {composing && (
+        <div className={css.context}>
+          <p className={css.names} role="status">
+            <b>
+              {editing
+                ? text('chat.editing')
+                : text('chat.replying', { name: composing.message.own ? text('chat.you') : composing.message.from.name })}
+            </b>
+            <span dir="auto">{composing.message.text || composing.message.files[0]?.name || text('chat.shared')}</span>
+          </p>
+          <IconButton label={text('app.cancel')} onClick={() => compose(undefined)}>
+            <X size={16} aria-hidden />
+          </IconButton>
+        </div>
+      )}
       {send.isPending && send.variables.files.length > 0 && (
         <p className={social.soft} role="status">
           {text('chat.uploading')}
@@ -99,31 +150,38 @@ export function Composer({ chat, sent }: { chat: string; sent: () => void }) {
             target.value = ''
           }}
         />
-        <IconButton label={text('chat.attach')} onClick={() => picker.current?.click()}>
+        <IconButton label={text('chat.attach')} disabled={!!editing} onClick={() => picker.current?.click()}>
           <Paperclip size={20} aria-hidden />
         </IconButton>
-        <IconButton label={text('chat.share')} onClick={() => setSharing(true)}>
+        <IconButton label={text('chat.share')} disabled={!!editing} onClick={() => setSharing(true)}>
           <LibraryBig size={20} aria-hidden />
         </IconButton>
         <textarea
           ref={field}
           rows={1}
-          dir={draft ? 'auto' : undefined}
+          dir={value ? 'auto' : undefined}
           autoComplete="off"
           maxLength={chatLimits.text}
           aria-label={text('chat.write')}
           placeholder={text('chat.write')}
-          value={draft}
+          value={value}
           onChange={({ target }) => type(target.value)}
           onPaste={({ clipboardData }) => attach(clipboardData.files)}
           onKeyDown={(event) => {
-            if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing) return
+            if (event.shiftKey || event.nativeEvent.isComposing) return
+            if (event.key === 'Enter') submit()
+            else if (event.key === 'Escape' && composing) compose(undefined)
+            else if (event.key === 'ArrowUp' && !value && !composing && lastOwn) compose({ mode: 'edit', message: lastOwn })
+            else return
             event.preventDefault()
-            submit()
           }}
         />
-        <IconButton label={text('chat.send')} className={css.send} onClick={submit}>
-          <SendHorizontal size={20} aria-hidden />
+        <IconButton
+          label={text(editing ? 'chat.edit.save' : 'chat.send')}
+          className={editing ? undefined : css.send}
+          onClick={submit}
+        >
+          {editing ? <Check size={20} aria-hidden /> : <SendHorizontal size={20} aria-hidden />}
         </IconButton>
       </div>
       {sharing && <SharePicker chat={chat} close={() => setSharing(false)} />}

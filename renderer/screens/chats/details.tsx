@@ -7,6 +7,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ActionButton, Field, Fold, Form, Modal } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
+import { PersonPicker } from '../../components/social/person-picker.tsx'
 import social from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
 import css from './chats.module.css'
@@ -23,12 +24,11 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
       {manages && (
         <div>
           <Fold title={text('chat.add')}>
-            <Form
-              submit={text('chat.add.submit')}
-              action={(call, field) => call(chats['chats.add'], { chat: id, who: field('who') })}
-            >
-              <Field label={text('social.who')} name="who" required autoCapitalize="none" />
-            </Form>
+            <PersonPicker
+              label={text('chat.add.submit')}
+              exclude={members.map((member) => member.id)}
+              pick={({ id: who }, call) => call(chats['chats.add'], { chat: id, who })}
+            />
           </Fold>
           <Fold title={text('chat.rename')}>
             <Form

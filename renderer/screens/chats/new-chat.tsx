@@ -6,6 +6,7 @@ import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Checkbox, Field, Form, Modal, PagedList, TextArea } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
+import { PersonPicker } from '../../components/social/person-picker.tsx'
 import social from '../../components/social/social.module.css'
 import { NetworkOff } from '../../components/social/social-page.tsx'
 import { usePages } from '../../queries/social.ts'
@@ -40,12 +41,10 @@ export function NewChat({ close }: { close: () => void }) {
         </Form>
       ) : (
         <>
-          <Form
-            submit={text('chat.start')}
-            action={async (call, field) => show(`/messages/${(await call(chats['chats.open'], { who: field('who') })).id}`)}
-          >
-            <Field label={text('social.who')} name="who" required autoCapitalize="none" />
-          </Form>
+          <PersonPicker
+            label={text('chat.start')}
+            pick={async ({ id: who }, call) => show(`/messages/${(await call(chats['chats.open'], { who })).id}`)}
+          />
           <PagedList pages={contacts}>
             {(person) => (
               <PersonRow key={person.id} person={person}>

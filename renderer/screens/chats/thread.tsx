@@ -1,13 +1,15 @@
 /** One chat: its header, messages and composer. */
-import { ArrowLeft, Info, Lock } from 'lucide-react'
+import { ArrowLeft, ChevronDown, Info, Lock } from 'lucide-react'
 import { Fragment, useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/chats.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
+import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language.tsx'
 import { useCapability } from '../../app/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Pending } from '../../components/social/controls.tsx'
@@ -19,9 +21,15 @@ import { Bubble } from './bubble.tsx'
 import css from './chats.module.css'
 import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
+import { EventLine } from './event-line.tsx'
+import { type Composing, isEditable } from './message-actions.tsx'
+import { useReveal } from './use-reveal.ts'
 
 /** Messages from one person within this time are drawn as one run. */
 const RUN_MS = 5 * 60_000
+const DAY_MS = 86_400_000
+/** Beyond this many pixels from the end, a button leads back to it. */
+const FAR_PIXELS = 400
 
 function onVisibilityChange(changed: () => void): () => void {
   document.addEventListener('visibilitychange', changed)
@@ -36,7 +44,13 @@ export function Thread({ id }: { id: string }) {
   const intl = useIntl()
   const mayWrite = useCapability('share')
   const { data: chat, error } = useRead(chats['chats.get'], { chat: id })
-  const { items, more, error: listError } = usePages(chats['chats.messages'], { chat: id })
+  const pages = usePages(chats['chats.messages'], { chat: id })
+  const { items, more, error: listError } = pages
+  const reveal = useReveal({ ...pages, items: chat && items })
+  const now = useNow(60_000)
+  const [composing, compose] = useState<Composing>()
+  const [scrolledUp, setScrolledUp] = useState(false)
+  const change = useAction()
   const [details, setDetails] = useState(false)
   const scroller = useRef<HTMLDivElement>(null)
   const visible = useSyncExternalStore(onVisibilityChange, () => !document.hidden)
@@ -49,6 +63,15 @@ export function Thread({ id }: { id: string }) {
   if (!chat || !items) return <Pending error={error ?? listError} />
 
   const messages = items.toReversed()
+  const controls =
+    mayWrite && chat.state !== 'request' ? { active: chat.state === 'active', compose, run: change.mutate } : undefined
+  const toLatest = (): void => scroller.current?.scrollTo({ top: 0 })
+  const dayName = (time: number): string => {
+    const ago = [0, 1].find((days) => new Date(now - days * DAY_MS).toDateString() === new Date(time).toDateString())
+    return ago === undefined
+      ? intl.formatDate(time, { dateStyle: 'long' })
+      : intl.formatRelativeTime(-ago, 'day', { numeric: 'auto' })
+  }
   const peer = chat.kind === 'direct' ? chat.members[0] : undefined
   const typing = chat.members.filter((member) => chat.typing.some((one) => one === member.id)).map(({ name }) => name)
   return (
@@ -74,8 +97,15 @@ export function Thread({ id }: { id: string }) {
         </IconButton>
       </header>
       <NetworkOff />
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it. */}
-      <div ref={scroller} className={css.scroller} role="log" tabIndex={0} aria-label={chat.name}>
+      <div
+        ref={scroller}
+        className={css.scroller}
+        role="log"
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it.
+        tabIndex={0}
+        aria-label={chat.name}
+        onScroll={({ currentTarget }) => setScrolledUp(currentTarget.scrollTop < -FAR_PIXELS)}
+      >
         <div className={css.messages}>
           {more ? (
             <Button onClick={more}>{text('chat.earlier')}</Button>
@@ -86,21 +116,33 @@ export function Thread({ id }: { id: string }) {
           )}
           {messages.map((message, n) => (
             <Fragment key={message.id}>
-              {dayOf(message) !== dayOf(messages[n - 1]) && (
-                <p className={css.note}>{intl.formatDate(message.time, { dateStyle: 'long' })}</p>
+              {dayOf(message) !== dayOf(messages[n - 1]) && <p className={css.day}>{dayName(message.time)}</p>}
+              {message.event ? (
+                <EventLine message={message} event={message.event} />
+              ) : (
+                <Bubble
+                  controls={controls}
+                  reveal={reveal}
+                  message={message}
+                  chat={chat}
+                  first={!sameRun(messages[n - 1], message)}
+                  last={!sameRun(message, messages[n + 1])}
+                />
               )}
-              <Bubble
-                message={message}
-                chat={chat}
-                first={!sameRun(messages[n - 1], message)}
-                last={!sameRun(message, messages[n + 1])}
-              />
             </Fragment>
           ))}
         </div>
       </div>
+      {scrolledUp && (
+        <IconButton label={text('chat.latest')} className={css.latest} onClick={toLatest}>
+          <ChevronDown size={20} aria-hidden />
+        </IconButton>
+      )}
+      {change.error && <ErrorNotice error={change.error} />}
       <p className={css.typing}>{typing.length > 0 && `${intl.formatList(typing)}: ${text('chat.typing')}`}</p>
-      {chat.state === 'active' && mayWrite && <Composer chat={id} sent={() => scroller.current?.scrollTo({ top: 0 })} />}
+      {chat.state === 'active' && mayWrite && (
+        <Composer chat={id} composing={composing} compose={compose} lastOwn={items.find(isEditable)} sent={toLatest} />
+      )}
       {chat.state === 'request' && <Request chat={chat} />}
       {(chat.state === 'left' || chat.state === 'removed') && <p className={css.footer}>{text('chat.ended')}</p>}
       {details && <Details chat={chat} close={() => setDetails(false)} />}

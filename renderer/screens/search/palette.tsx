@@ -17,10 +17,12 @@ import {
   Search,
   Settings,
   SunMoon,
+  Users,
   Zap,
 } from 'lucide-react'
 import { type KeyboardEvent, type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
+import type { SocialHit } from '../../../node-core/contract/api/search.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { appCommands } from '../../app/commands.ts'
 import { useHost } from '../../app/host-context.tsx'
@@ -42,10 +44,12 @@ import css from './palette.module.css'
 import { type PaletteCommand as Command, paletteCommands as commands } from './palette-commands.ts'
 import { setPendingQuery } from './pending-query.ts'
 import { rememberSearch } from './recent.ts'
+import { socialAddressOf } from './social-address.ts'
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
 const maxResults = 7
+const maxSocialResults = 4
 
 /** The search and command palette. */
 export default function Palette({ close }: { close: () => void }) {
@@ -58,12 +62,17 @@ export default function Palette({ close }: { close: () => void }) {
   const [words, setWords] = useState('')
   const asked = useThrottled(words.trim(), throttleMs)
   const hits = useHits({ q: asked }, 20)
+  const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(asked) ? '' : asked, in: 'social' }, maxSocialResults)
   const recent = useRecentlyOpened()
   const typed = words.trim()
   const found = useMemo(
     () => (typed === '' ? [] : groupHits(hits.data?.pages[0]?.items ?? []).filter(({ conversation }) => conversation)),
     [hits.data, typed],
   )
+  const socialFound =
+    typed === ''
+      ? []
+      : (socialHits.data?.pages[0]?.items.flatMap(({ social, snippet }) => (social ? { social, snippet } : [])) ?? [])
   const { named, others } = useMemo(
     () => matchCommands(host.offers('commands.do') ? [...commands, ...appCommands] : commands, typed, text),
     [host, typed, text],
@@ -86,9 +95,14 @@ export default function Palette({ close }: { close: () => void }) {
     rememberSearch(typed)
     leaveTo(addressOf(conversation, hit) ?? '/')
   }
+  const openSocial = (social: SocialHit) => {
+    rememberSearch(typed)
+    leaveTo(socialAddressOf(social))
+  }
 
   // Enter opens the first result, so defer it while the results are stale.
-  const awaited = typed !== '' && (asked !== typed || hits.isPlaceholderData || hits.isLoading)
+  const needed = found.length > 0 ? [hits] : [hits, socialHits]
+  const awaited = typed !== '' && (asked !== typed || needed.some((one) => one.isPlaceholderData || one.isLoading))
   const owed = useRef(false)
   const chosen = useRef(false)
   const type = (next: string) => {
@@ -116,6 +130,7 @@ export default function Palette({ close }: { close: () => void }) {
     owed.current = false
     if (named[0]) run(named[0])
     else if (found[0]) openFound(found[0])
+    else if (socialFound[0]) openSocial(socialFound[0].social)
     else if (others[0]) run(others[0])
     else everywhere()
   }, [awaited])
@@ -163,6 +178,18 @@ export default function Palette({ close }: { close: () => void }) {
           <Group name={text('search.palette.hits')} shown={found.length > 0}>
             {found.slice(0, maxResults).map((one) => (
               <FoundItem key={one.key} found={one} open={() => openFound(one)} />
+            ))}
+          </Group>
+          <Group name={text('search.social')} shown={socialFound.length > 0 && !hits.isLoading}>
+            {socialFound.map(({ social, snippet }) => (
+              <Item key={social.id} icon={<Users size={16} strokeWidth={1.75} aria-hidden />} act={() => openSocial(social)}>
+                <span className={css.name} dir="auto">
+                  {social.title ?? social.person.name}
+                </span>
+                <span className={css.snippet} dir="auto">
+                  <Highlighted {...stripMarkdown(snippet)} />
+                </span>
+              </Item>
             ))}
           </Group>
           <Group name={text('search.palette.commands')} shown={others.length > 0}>

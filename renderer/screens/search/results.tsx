@@ -1,4 +1,4 @@
-import { type Ref, useEffect, useImperativeHandle, useLayoutEffect, useMemo, useRef } from 'react'
+import { type ReactNode, type Ref, useEffect, useImperativeHandle, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import { type CustomItemComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import { useNow } from '../../app/clock.tsx'
 import { entryKey, useEntryState } from '../../app/entry-state.ts'
@@ -26,6 +26,8 @@ interface ResultsProps {
   readonly rest: boolean
   readonly opened: () => void
   readonly leave: () => void
+  /** Shown above the results, and scrolls with them. */
+  readonly before: ReactNode
   readonly ref: Ref<ResultsHandle>
 }
 
@@ -41,7 +43,7 @@ interface ResultsState {
 }
 
 /** Keyboard-navigable results, restored on Back. */
-export function Results({ found, name, more, loading, rest, opened, leave, ref }: ResultsProps) {
+export function Results({ found, name, more, loading, rest, opened, leave, before, ref }: ResultsProps) {
   const text = useText()
   const now = useNow(minute)
   const [kept, keep] = useEntryState<ResultsState>('results', { name, active: undefined, expanded: [] })
@@ -57,6 +59,14 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
   // Moves past the last row, applied when more rows load.
   const owed = useRef(0)
   const { moveTo, openEarly } = useRowFocus(scroller)
+
+  const header = useRef<HTMLDivElement>(null)
+  const [headerHeight, setHeaderHeight] = useState(0)
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => setHeaderHeight(header.current?.offsetHeight ?? 0))
+    if (header.current) observer.observe(header.current)
+    return () => observer.disconnect()
+  }, [])
 
   // Restore focus on returning to this screen.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs only on mount.
@@ -99,6 +109,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
   }, [lines])
   const up = () => (at + owed.current === 0 ? leave() : goBy(-1))
   const onKeyDown = (event: React.KeyboardEvent) => {
+    if (event.target instanceof Node && header.current?.contains(event.target)) return
     if (openEarly(event, `[data-line="${at}"]`)) return event.preventDefault()
     if (event.ctrlKey || event.metaKey || event.altKey || event.nativeEvent.isComposing) return
     if (event.key === 'ArrowDown' || event.key === 'j') goBy(1)
@@ -119,7 +130,9 @@ export function Results({ found, name, more, loading, rest, opened, leave, ref }
     // biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links.
     <div className={css.results} ref={scroller} tabIndex={-1} onKeyDown={onKeyDown}>
       <div className={css.column}>
+        <div ref={header}>{before}</div>
         <Virtualizer
+          startMargin={headerHeight}
           ref={virtual}
           scrollRef={scroller}
           as={List}

@@ -17,6 +17,7 @@ import { rememberSearch } from './recent.ts'
 import { Results, type ResultsHandle } from './results.tsx'
 import css from './search.module.css'
 import { SearchStart } from './search-start.tsx'
+import { SocialResults } from './social-results.tsx'
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -28,6 +29,9 @@ const fewConversations = 8
 /** Limit on automatic loading, since all hits may be in one conversation. */
 const maxPages = 10
 const hour = 3_600_000
+const scopes = ['all', 'library', 'posts', 'messages', 'people'] as const
+/** Posts, messages and people shown above the library's results, until the user asks for more. */
+const socialPreview = 3
 
 /** The search screen. */
 export default function Search() {
@@ -37,6 +41,9 @@ export default function Search() {
   const [words, setWords] = useEntryState('words', '')
   const [filters, setFilters] = useEntryState<Filters>('filters', searchDefaults)
   const [order, setOrder] = useEntryState<'rank' | 'newest'>('order', 'rank')
+  const [scope, setScope] = useEntryState<(typeof scopes)[number]>('scope', 'all')
+  const [expandedFor, setExpandedFor] = useEntryState('expanded', '')
+  const screen = useRef<HTMLDivElement>(null)
   const field = useRef<HTMLInputElement>(null)
   const results = useRef<ResultsHandle>(null)
 
@@ -62,9 +69,17 @@ export default function Search() {
     () => ({ ...filterInput(filters, now), ...(filters.role.length > 0 && { role: [...filters.role] }) }),
     [filters, now],
   )
-  const hits = useHits({ q: asked, order, nearest: true, ...input }, pageSize)
+  const inLibrary = scope === 'all' || scope === 'library'
+  // Filters and tags describe conversations, so they limit a search of everything to the library.
+  const inSocial =
+    !/(^|\s)-?tag:\S/i.test(asked) && (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0))
+  const hits = useHits({ q: inLibrary ? asked : '', order, nearest: true, ...input }, pageSize)
+  const others = useHits({ q: inSocial ? asked : '', order, in: inLibrary ? 'social' : scope }, pageSize)
+  // A browser that is offline answers from its copy of the library, whatever the scope.
+  const social = others.data?.pages.flatMap(({ items }) => items.filter((hit) => hit.social)) ?? []
   const found = useMemo(() => groupHits(hits.data?.pages.flatMap(({ items }) => items) ?? []), [hits.data])
-  const total = hits.data?.pages[0]?.total ?? 0
+  const total = (hits.data?.pages[0]?.total ?? 0) + (social.length > 0 ? (others.data?.pages[0]?.total ?? 0) : 0)
+  const error = inLibrary ? hits.error : others.error
   const asking = asked !== '' && words.trim() !== ''
   const { fetchNextPage, hasNextPage, isFetchingNextPage } = hits
   const more = useCallback(() => {
@@ -77,9 +92,34 @@ export default function Search() {
     if (few && pages < maxPages) more()
   }, [few, pages, more])
 
+  const socialLinks = () => [...(screen.current?.querySelectorAll<HTMLElement>('[data-social] a') ?? [])]
+  const folded = found.length > 0 && expandedFor !== asked && social.length > socialPreview
+  const socialResults = social.length > 0 && (
+    <>
+      <SocialResults
+        hits={folded ? social.slice(0, socialPreview) : social}
+        opened={() => rememberSearch(words)}
+        leave={(direction) => (direction === 'up' ? field.current?.focus() : results.current?.enter())}
+      />
+      {(folded || others.hasNextPage) && (
+        <button
+          type="button"
+          className={css.expand}
+          onClick={() => (folded ? setExpandedFor(asked) : void others.fetchNextPage())}
+        >
+          {text(inLibrary ? 'search.social.more' : 'social.more')}
+        </button>
+      )}
+    </>
+  )
+
   return (
     // Names the query that the visible results belong to. Unset while they are stale.
-    <div className={css.search} data-results-for={asking && hits.data && !hits.isPlaceholderData ? asked : undefined}>
+    <div
+      ref={screen}
+      className={css.search}
+      data-results-for={asking && hits.data && !hits.isPlaceholderData ? asked : undefined}
+    >
       <header className={css.head}>
         <h1 className="visually-hidden">{text('app.search')}</h1>
         <SearchField
@@ -95,7 +135,9 @@ export default function Search() {
             if (event.key === 'ArrowDown' || event.key === 'Enter') {
               event.preventDefault()
               rememberSearch(words)
-              results.current?.enter()
+              const [first] = socialLinks()
+              if (first) first.focus()
+              else results.current?.enter()
             } else if (event.key === 'Escape' && words !== '') {
               event.preventDefault()
               rememberSearch(words)
@@ -103,15 +145,32 @@ export default function Search() {
             }
           }}
         />
+        <div className={css.scopes}>
+          <div className={css.order} role="radiogroup" aria-label={text('search.in')}>
+            {scopes.map((one) => (
+              <label key={one}>
+                <input type="radio" name="scope" checked={scope === one} onChange={() => setScope(one)} />
+                <span>{text(`search.in.${one}`)}</span>
+              </label>
+            ))}
+          </div>
+        </div>
         <div className={css.tools}>
           <p className={css.total} role="status">
             {asking &&
               hits.data &&
               !hits.isPlaceholderData &&
               total > 0 &&
-              text(hits.data.pages[0]?.nearest ? 'search.nearest' : total > maxExactCount ? 'search.about' : 'search.total', {
-                count: total > maxExactCount ? Number(total.toPrecision(2)) : total,
-              })}
+              text(
+                hits.data.pages[0]?.nearest && social.length === 0
+                  ? 'search.nearest'
+                  : total > maxExactCount
+                    ? 'search.about'
+                    : 'search.total',
+                {
+                  count: total > maxExactCount ? Number(total.toPrecision(2)) : total,
+                },
+              )}
           </p>
           {asking && (
             <div className={css.order} role="radiogroup" aria-label={text('search.order')}>
@@ -123,9 +182,18 @@ export default function Search() {
               ))}
             </div>
           )}
-          <FilterButton label={text('library.filter')} filters={filters} defaults={searchDefaults} change={setFilters} messages />
+          {inLibrary && (
+            <FilterButton
+              label={text('library.filter')}
+              filters={filters}
+              defaults={searchDefaults}
+              change={setFilters}
+              messages
+            />
+          )}
         </div>
-        <FilterChips filters={filters} defaults={searchDefaults} change={setFilters} />
+        {inLibrary && <FilterChips filters={filters} defaults={searchDefaults} change={setFilters} />}
+        {others.data?.pages[0]?.indexing && <p className={css.foot}>{text('search.indexing')}</p>}
       </header>
       {!asking && (
         <SearchStart
@@ -135,16 +203,21 @@ export default function Search() {
           }}
         />
       )}
-      {asking && hits.error && (
+      {asking && error && (
         <div className={css.column}>
-          <ErrorNotice error={hits.error} again={() => void hits.refetch()} />
+          <ErrorNotice error={error} again={() => void (inLibrary ? hits : others).refetch()} />
         </div>
       )}
-      {asking && !hits.error && hits.data && found.length === 0 && (
+      {asking && found.length === 0 && socialResults && (
+        <div className={css.results}>
+          <div className={css.column}>{socialResults}</div>
+        </div>
+      )}
+      {asking && !error && hits.data && !others.isPending && found.length + social.length === 0 && (
         <NoHits
           words={asked}
           stale={hits.isPlaceholderData}
-          filters={countFilters(filters, searchDefaults)}
+          filters={inLibrary ? countFilters(filters, searchDefaults) : 0}
           clear={() => setFilters(searchDefaults)}
         />
       )}
@@ -157,11 +230,14 @@ export default function Search() {
           loading={isFetchingNextPage}
           rest={few}
           opened={() => rememberSearch(words)}
-          leave={() => field.current?.focus()}
+          leave={() => (socialLinks().at(-1) ?? field.current)?.focus()}
+          before={socialResults}
         />
       )}
       <span className="visually-hidden" role="status">
-        {asking && hits.data && total === 0 && !hits.isFetching ? intl.formatMessage({ id: 'search.none' }) : ''}
+        {asking && hits.data && total === 0 && !hits.isFetching && !others.isFetching
+          ? intl.formatMessage({ id: 'search.none' })
+          : ''}
       </span>
     </div>
   )

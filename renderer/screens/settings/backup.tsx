@@ -21,7 +21,7 @@ export function BackupSection() {
       {account && !account.phraseConfirmed && (
         <Notice kind="warning">
           <p>{text('settings.backup.words')}</p>
-          <PhraseSteps typed={<Link href="/settings/keys">{text('settings.backup.words.link')}</Link>} />
+          <PhraseSteps />
         </Notice>
       )}
       <PageSection title={text('settings.backup.make')}>

@@ -4,6 +4,7 @@ import { useText } from '../../app/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
+import { PushSettings } from './push.tsx'
 
 const key = ['app', 'notifications']
 const settingsOf = {
@@ -12,10 +13,10 @@ const settingsOf = {
   none: { quiet: true, details: false },
 }
 
-/** System notification settings. Desktop only. */
+/** The desktop app's system notifications, or a browser's Web Push. */
 export function NotificationSettings() {
   const host = useHost()
-  return host.offers('notifications.get') ? <NotificationForm /> : null
+  return host.offers('notifications.get') ? <NotificationForm /> : <PushSettings />
 }
 
 function NotificationForm() {

@@ -1,30 +1,19 @@
-import { type ReactNode, useState } from 'react'
+import { useState } from 'react'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Command } from '../../components/command.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { useToast } from '../../components/toasts.tsx'
 import { useConfirmPhrase } from '../../queries/locks.ts'
 import { PassphraseForm } from '../locked/passphrase-form.tsx'
 import { PhraseForm } from '../locked/phrase-form.tsx'
 import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
+import { BrowserPhrase } from '../welcome/browser-phrase.tsx'
 
-/** Steps to view and confirm the recovery phrase. Browsers show the `typed` instructions instead. */
-export function PhraseSteps({ typed = <Commands /> }: { typed?: ReactNode }) {
-  return useHost().offers('phrase.show') ? <DesktopPhraseSteps /> : typed
-}
-
-function Commands() {
-  const text = useText()
-  return (
-    <>
-      <p>{text('settings.keys.words.terminal')}</p>
-      <Command line="vivim account phrase" hint={text('settings.keys.words.show')} />
-      <Command line="vivim account confirm" hint={text('settings.keys.words.confirm')} />
-    </>
-  )
+/** Steps to view and confirm the recovery phrase. */
+export function PhraseSteps() {
+  return useHost().offers('phrase.show') ? <DesktopPhraseSteps /> : <BrowserPhrase />
 }
 
 /** The host displays the phrase and does not send it to the renderer. */

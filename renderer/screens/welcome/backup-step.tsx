@@ -5,7 +5,7 @@ import type { Preferences } from '../../app/preferences.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
 import fields from '../../components/fields.module.css'
 import { MakeBackup } from '../settings/make-backup.tsx'
-import { CliStep } from './cli-step.tsx'
+import { BackupFolder } from './backup-folder.tsx'
 import { PhraseSection } from './phrase-section.tsx'
 import css from './welcome.module.css'
 
@@ -24,8 +24,8 @@ export function BackupStep() {
       <section className={css.section}>
         <h2>{text('welcome.backup')}</h2>
         <p>{text('welcome.backup.text')}</p>
-        <MakeBackup />
-        <CliStep words="settings.backup.make.or" command="backup /media/usb/vivim.backup" />
+        <BackupFolder />
+        <MakeBackup kind="plain" />
         <p>
           <Link href="/settings/backup">{text('welcome.backup.more')}</Link>
         </p>

@@ -1,7 +1,6 @@
 import { useText } from '../../app/language.tsx'
 import { useAccount } from '../../queries/account.ts'
 import { PhraseSteps } from '../settings/phrase-steps.tsx'
-import { CliStep } from './cli-step.tsx'
 import css from './welcome.module.css'
 
 /** Asks the user to write down and confirm the recovery phrase. */
@@ -11,17 +10,8 @@ export function PhraseSection() {
   return (
     <section className={css.section}>
       <h2>{text('welcome.phrase')}</h2>
-      <p>{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
-      {account && !account.phraseConfirmed && (
-        <PhraseSteps
-          typed={
-            <>
-              <CliStep words="welcome.phrase.where" command="account phrase" />
-              <CliStep words="welcome.phrase.confirm" command="account confirm" />
-            </>
-          }
-        />
-      )}
+      <p aria-live="polite">{text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}</p>
+      {account && !account.phraseConfirmed && <PhraseSteps />}
     </section>
   )
 }

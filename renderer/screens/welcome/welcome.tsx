@@ -1,4 +1,4 @@
-/** Onboarding: name and network, import, then recovery. Shown once, and every step is optional. */
+/** Onboarding: name and network, import, recovery, then sharing. Shown once, and every step is optional. */
 import { type ReactNode, useEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { useEntryState } from '../../app/entry-state.ts'
@@ -11,20 +11,26 @@ import { useImports } from '../../queries/imports.ts'
 import { BackupStep } from './backup-step.tsx'
 import { ChatsStep } from './chats-step.tsx'
 import { IdentityStep } from './identity-step.tsx'
+import { StartStep } from './start-step.tsx'
 import css from './welcome.module.css'
 
 interface Step {
   readonly name: MessageId
   readonly title: MessageId
-  readonly content: (next: () => void) => ReactNode
+  readonly content: (move: (to: number) => void) => ReactNode
 }
 const formId = 'welcome-profile'
+const chats = 1
 const steps: readonly Step[] = [
-  { name: 'welcome.identity', title: 'welcome.identity.title', content: (next) => <IdentityStep formId={formId} next={next} /> },
+  {
+    name: 'welcome.identity',
+    title: 'welcome.identity.title',
+    content: (move) => <IdentityStep formId={formId} next={() => move(chats)} />,
+  },
   { name: 'welcome.chats', title: 'welcome.chats.title', content: () => <ChatsStep /> },
   { name: 'welcome.safe', title: 'welcome.safe.title', content: () => <BackupStep /> },
+  { name: 'welcome.start', title: 'welcome.start.title', content: (move) => <StartStep toImport={() => move(chats)} /> },
 ]
-const chats = 1
 
 export default function Welcome() {
   const text = useText()
@@ -67,7 +73,7 @@ export default function Welcome() {
       <h1 className={css.title} ref={title} tabIndex={-1}>
         {text(step.title)}
       </h1>
-      {step.content(() => move(at + 1))}
+      {step.content(move)}
       <div className={css.actions}>
         {at > 0 && <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>}
         {at === 0 && (

@@ -1,0 +1,69 @@
+/** Securing an account from a browser on the node's own computer: the recovery phrase, and a folder for backups. */
+import { z } from 'zod'
+import { defineMethods } from '../method.ts'
+import { nothing } from './fields.ts'
+
+/** The methods are POSTs even where they only read, because browsers then always send the Origin header. */
+const method = { kind: 'json', callers: 'session', capability: 'admin' } as const
+const phrase = z.string().max(500)
+const path = z.string().min(1).max(4096)
+
+export const firstRun = defineMethods({
+  'first-run.state': {
+    ...method,
+    http: 'POST /api/v1/first-run/state',
+    summary: 'Tells whether this session may see the recovery phrase and browse folders, or how it can get that right.',
+    input: z.strictObject({}),
+    output: z.object({
+      state: z
+        .enum(['proven', 'needs-passphrase', 'needs-link', 'elsewhere'])
+        .describe('`elsewhere`: a paired device, an API token, or a connection from another machine, a proxy or a tunnel.'),
+    }),
+    errors: [],
+  },
+  'first-run.prove': {
+    ...method,
+    http: 'POST /api/v1/first-run/proof',
+    summary: 'Proves with the key file’s passphrase that the owner is present. The proof lasts 30 minutes.',
+    input: z.strictObject({ passphrase: z.string().min(1).max(1024) }),
+    output: nothing,
+    errors: ['keychain-wrong-passphrase', 'keychain-unavailable'],
+  },
+  'first-run.phrase': {
+    ...method,
+    http: 'POST /api/v1/first-run/phrase',
+    summary: 'Returns the recovery phrase until it is confirmed. Needs a fresh proof.',
+    input: z.strictObject({}),
+    output: z.object({ phrase }),
+    errors: ['phrase-confirmed'],
+  },
+  'first-run.confirm': {
+    ...method,
+    http: 'POST /api/v1/first-run/phrase/confirm',
+    summary: 'Confirms that the recovery phrase was saved, after which the node deletes its copy. Needs a fresh proof.',
+    input: z.strictObject({ phrase }),
+    output: nothing,
+    errors: ['phrase-invalid', 'phrase-mismatch', 'phrase-confirmed'],
+  },
+  'first-run.folders': {
+    ...method,
+    http: 'POST /api/v1/first-run/folders',
+    summary: 'Lists up to 500 folders inside a folder of the node’s computer. Needs a fresh proof.',
+    input: z.strictObject({ path: path.optional().describe('An absolute path. Defaults to the home folder.') }),
+    output: z.object({
+      path,
+      parent: path.nullable(),
+      folders: z.array(z.object({ name: z.string(), path })),
+      places: z.array(z.object({ name: z.string(), path })).describe('The home folder and other disks.'),
+    }),
+    errors: ['not-found'],
+  },
+  'first-run.back-up': {
+    ...method,
+    http: 'POST /api/v1/first-run/backups',
+    summary: 'Schedules backups into “VIVIM Backups” inside a folder, and creates it. Needs a fresh proof.',
+    input: z.strictObject({ path }),
+    output: z.object({ folder: path }),
+    errors: ['not-writable', 'storage-full'],
+  },
+})

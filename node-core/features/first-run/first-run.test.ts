@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest'
+import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
+import { createFirstRun } from './first-run.ts'
+
+function stateOf(now: number, caller: object) {
+  const context = { clock: { now: () => now }, config: {} }
+  const { handlers } = createFirstRun(context as never, {
+    keychain: new MemoryKeychain(),
+    provenAt: () => 0,
+    handlers: {} as never,
+  })
+  return handlers['first-run.state']({}, { session: 'session', direct: true, ...caller } as never)
+}
+
+it('accepts a sign-in link as proof for 30 minutes', async () => {
+  expect(await stateOf(29 * 60_000, {})).toEqual({ state: 'proven' })
+  expect(await stateOf(30 * 60_000, {})).toEqual({ state: 'needs-link' })
+})
+
+it('refuses a paired device, even on the same computer', async () => {
+  expect(await stateOf(0, { device: 'did:key:phone' })).toEqual({ state: 'elsewhere' })
+})

@@ -1,0 +1,49 @@
+/** Lists folders for a browser, which has no dialog that returns a path. */
+import { readdir, stat } from 'node:fs/promises'
+import { homedir } from 'node:os'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { VivimError } from '../../contract/errors.ts'
+
+const MAX_FOLDERS = 500
+
+interface Folder {
+  name: string
+  path: string
+}
+
+const isFolder = async (path: string): Promise<boolean> => (await stat(path).catch(() => undefined))?.isDirectory() === true
+
+export function absolute(path: string): string {
+  if (!isAbsolute(path) || path.includes('\0')) throw new VivimError('bad-request', 'path: must be absolute.')
+  return resolve(path)
+}
+
+async function foldersIn(parent: string): Promise<Folder[]> {
+  const folders: Folder[] = []
+  const entries = (await readdir(parent, { withFileTypes: true })).sort((a, b) => a.name.localeCompare(b.name))
+  for (const entry of entries) {
+    if (entry.name.startsWith('.') || folders.length === MAX_FOLDERS) continue
+    const path = join(parent, entry.name)
+    if (entry.isDirectory() || (entry.isSymbolicLink() && (await isFolder(path)))) folders.push({ name: entry.name, path })
+  }
+  return folders
+}
+
+async function disks(): Promise<Folder[]> {
+  if (process.platform === 'win32') {
+    const drives = [...'CDEFGHIJKLMNOPQRSTUVWXYZ'].map((letter) => ({ name: `${letter}:`, path: `${letter}:\\` }))
+    return (await Promise.all(drives.map(async (drive) => ((await isFolder(drive.path)) ? [drive] : [])))).flat()
+  }
+  const user = basename(homedir())
+  const mounts = ['/Volumes', `/media/${user}`, `/run/media/${user}`, '/mnt']
+  return (await Promise.all(mounts.map((mount) => foldersIn(mount).catch(() => [])))).flat()
+}
+
+export async function listFolders(given = homedir()) {
+  const path = absolute(given)
+  const folders = await foldersIn(path).catch((cause: unknown) => {
+    throw new VivimError('not-found', 'There is no such folder, or it cannot be read.', { cause })
+  })
+  const home = { name: basename(homedir()) || homedir(), path: homedir() }
+  return { path, parent: dirname(path) === path ? null : dirname(path), folders, places: [home, ...(await disks())] }
+}

@@ -1,0 +1,27 @@
+import { Check, CheckCheck, CircleAlert, Clock } from 'lucide-react'
+import { useIntl } from 'react-intl'
+import type { DeliveryState } from '../../../node-core/contract/api/delivery.ts'
+import { useText } from '../../app/language.tsx'
+
+/** How far an own message has come. It says nothing about reading. A failure is also spelled out. */
+export function Ticks({ delivery: { state, total, delivered, outstanding } }: { delivery: DeliveryState }) {
+  const text = useText()
+  const intl = useIntl()
+  const isPartial = delivered > 0 && state !== 'delivered'
+  const icons = { 'waiting': isPartial ? Check : Clock, 'on-its-way': Check, 'delivered': CheckCheck, 'failed': CircleAlert }
+  const Icon = icons[state]
+  const names = intl.formatList(outstanding.slice(0, 3).map(({ person }) => person.name))
+  const label = isPartial ? text('chat.tick.some', { delivered, total }) : text(`chat.tick.${state}`, { names })
+  if (state === 'failed')
+    return (
+      <>
+        <span>{label}</span>
+        <Icon size={14} aria-hidden />
+      </>
+    )
+  return (
+    <span role="img" aria-label={label} title={label}>
+      <Icon size={14} aria-hidden />
+    </span>
+  )
+}

@@ -1,0 +1,72 @@
+/** Web Push settings for this browser. */
+import { useMutation, useQuery } from '@tanstack/react-query'
+import { push } from '../../../node-core/contract/api/push.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { HelpText, PageSection } from '../../components/parts.tsx'
+import { browserSubscription, canPush, PushRefused, subscribeBrowser } from '../../offline/push.ts'
+import { Choice } from './choice.tsx'
+
+const modes = ['off', 'plain', 'content'] as const
+type Mode = (typeof modes)[number]
+
+export function PushSettings() {
+  const text = useText()
+  return (
+    <PageSection title={text('push.title')}>
+      <p>{text('push.text')}</p>
+      {canPush() ? <PushForm /> : <HelpText>{text('push.unsupported')}</HelpText>}
+    </PageSection>
+  )
+}
+
+function PushForm() {
+  const text = useText()
+  const { call } = useClient()
+  const state = useQuery({
+    queryKey: ['push'],
+    async queryFn({ signal }) {
+      const { publicKey, subscription } = await call(push['push.get'], {}, signal)
+      // Either side can have dropped the subscription.
+      const isOn = subscription && subscription.endpoint === (await browserSubscription())?.endpoint
+      const mode: Mode = isOn ? (subscription.content ? 'content' : 'plain') : 'off'
+      return { publicKey, mode }
+    },
+  })
+  const change = useMutation({
+    async mutationFn({ mode, publicKey }: { mode: Mode; publicKey: string }) {
+      if (mode === 'off') {
+        await call(push['push.unsubscribe'], {})
+        await (await browserSubscription())?.unsubscribe()
+        return
+      }
+      const titles = { message: text('push.message'), call: text('push.call'), reply: text('push.reply') }
+      const subscription = await subscribeBrowser(publicKey)
+      await call(push['push.subscribe'], { ...subscription, titles, host: location.host, content: mode === 'content' })
+    },
+    onSettled: () => state.refetch(),
+  })
+  const { data } = state
+  const error = change.error ?? state.error
+  return (
+    <>
+      {data && (
+        <Choice
+          quiet
+          name={text('push.title')}
+          value={change.isPending ? change.variables.mode : data.mode}
+          change={(mode) => change.mutate({ mode, publicKey: data.publicKey })}
+          options={modes.map((value) => ({ value, label: text(`push.${value}`), more: text(`push.${value}.more`) }))}
+        />
+      )}
+      {error instanceof PushRefused ? (
+        <Notice kind="warning">
+          <p>{text(`push.refused.${error.by}`)}</p>
+        </Notice>
+      ) : (
+        error && <ErrorNotice error={error} />
+      )}
+    </>
+  )
+}

@@ -1,0 +1,119 @@
+/** Chooses the folder for automatic backups: with the system's dialog in the desktop app, and from a list in a browser. */
+import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
+import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
+import { useEffect, useRef, useState } from 'react'
+import { firstRun } from '../../../node-core/contract/api/first-run.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useHost } from '../../app/host-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import dialog from '../../components/dialog.module.css'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { Actions } from '../../components/parts.tsx'
+import { Modal, Pending } from '../../components/social/controls.tsx'
+import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
+import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
+import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
+import css from './welcome.module.css'
+
+export function BackupFolder() {
+  const text = useText()
+  const host = useHost()
+  const { state } = useOwnerState()
+  const { data: plan, refetch } = useScheduledBackups()
+  const schedule = useSetBackupSchedule()
+  const [run, pending, error] = useAsyncAction()
+  const [browsing, setBrowsing] = useState(false)
+  const isNative = host.offers('folders.choose')
+  if (!plan || !(isNative || (state && state !== 'elsewhere'))) return null
+  const chooseNatively = async (): Promise<void> => {
+    const { path } = await host.call('folders.choose', undefined)
+    if (path !== null) await schedule.mutateAsync({ folder: path, every: plan.every, keep: plan.keep })
+  }
+  return (
+    <>
+      <p role="status">
+        {text(plan.folder === null ? 'welcome.folder.text' : 'welcome.folder.chosen')}{' '}
+        {plan.folder !== null && (
+          <bdi dir="ltr" className={css.path}>
+            {plan.folder}
+          </bdi>
+        )}
+      </p>
+      <ActionError error={error} />
+      <Actions>
+        <Button disabled={pending} onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}>
+          {text(plan.folder === null ? 'welcome.folder' : 'welcome.folder.change')}
+        </Button>
+      </Actions>
+      {browsing && (
+        <Modal title={text('welcome.folder')} close={() => setBrowsing(false)}>
+          <OwnerGate>
+            <FolderList chosen={() => refetch().then(() => setBrowsing(false))} />
+          </OwnerGate>
+          <div className={dialog.actions}>
+            <Button onClick={() => setBrowsing(false)}>{text('app.cancel')}</Button>
+          </div>
+        </Modal>
+      )}
+    </>
+  )
+}
+
+function FolderList({ chosen }: { chosen: () => Promise<void> }) {
+  const text = useText()
+  const { call } = useClient()
+  const checkProof = useProofCheck()
+  const [trail, setTrail] = useState<string[]>([])
+  const heading = useRef<HTMLParagraphElement>(null)
+  const path = trail.at(-1)
+  const { data, error, isPlaceholderData } = useQuery({
+    queryKey: ['folders', path],
+    queryFn: ({ signal }) => call(firstRun['first-run.folders'], { path }, signal),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  })
+  useEffect(() => checkProof(error), [error, checkProof])
+  const use = useMutation({
+    mutationFn: (folder: string) => call(firstRun['first-run.back-up'], { path: folder }),
+    onSuccess: chosen,
+    onError: checkProof,
+  })
+  if (!data)
+    return (
+      <>
+        <Pending error={error} />
+        {error && path && <Button onClick={() => setTrail(trail.slice(0, -1))}>{text('welcome.back')}</Button>}
+      </>
+    )
+  const row = (name: string, to: string, Icon: typeof Folder) => (
+    <Button
+      key={to}
+      kind="quiet"
+      onClick={() => {
+        setTrail([...trail, to])
+        heading.current?.focus()
+      }}
+    >
+      <Icon size={16} aria-hidden />
+      <bdi>{name}</bdi>
+    </Button>
+  )
+  return (
+    <div className={css.section}>
+      <Actions>{data.places.map((place) => row(place.name, place.path, HardDrive))}</Actions>
+      <p ref={heading} tabIndex={-1} role="status" className={css.path} dir="ltr">
+        {data.path}
+      </p>
+      <div className={css.folders}>
+        {data.parent !== null && row(text('welcome.folder.up'), data.parent, CornerLeftUp)}
+        {data.folders.map((folder) => row(folder.name, folder.path, Folder))}
+      </div>
+      <p className={css.soft}>{text('welcome.folder.hint')}</p>
+      {use.isError && <ErrorNotice error={use.error} />}
+      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.mutate(data.path)}>
+        {text('welcome.folder.use')}
+      </Button>
+    </div>
+  )
+}

@@ -1,0 +1,137 @@
+/** Shows the recovery phrase in a browser, and confirms it by asking for three of its words. */
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { firstRun } from '../../../node-core/contract/api/first-run.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { useRandom } from '../../app/random-context.tsx'
+import { Button } from '../../components/button.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { Actions } from '../../components/parts.tsx'
+import { Field } from '../../components/social/controls.tsx'
+import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
+import css from './welcome.module.css'
+
+/** One word is asked from each third of the 24. */
+const THIRD = 8
+const focus = (element: HTMLElement | null): void => element?.focus()
+
+export function BrowserPhrase() {
+  const text = useText()
+  const { state } = useOwnerState()
+  const [started, setStarted] = useState(false)
+  if (started || state === 'elsewhere' || state === 'proven')
+    return (
+      <OwnerGate>
+        <Steps />
+      </OwnerGate>
+    )
+  return (
+    <Actions>
+      <Button disabled={!state} onClick={() => setStarted(true)}>
+        {text('settings.keys.words.app.show')}
+      </Button>
+    </Actions>
+  )
+}
+
+function Steps() {
+  const text = useText()
+  const { call } = useClient()
+  const random = useRandom()
+  const [asked, setAsked] = useState<number[]>()
+  // Not cached: the phrase is forgotten when the screen closes.
+  const show = useMutation({ mutationFn: () => call(firstRun['first-run.phrase'], {}), onError: useProofCheck(), gcTime: 0 })
+  const words = show.data?.phrase.split(' ')
+  if (words && asked) return <Check words={words} asked={asked} back={() => setAsked(undefined)} />
+  if (!words)
+    return (
+      <>
+        {show.isError && <ErrorNotice error={show.error} />}
+        <Actions>
+          <Button disabled={show.isPending} onClick={() => show.mutate()}>
+            {text('settings.keys.words.app.show')}
+          </Button>
+        </Actions>
+      </>
+    )
+  return (
+    <>
+      <p>{text('welcome.phrase.write')}</p>
+      <ol
+        ref={focus}
+        tabIndex={-1}
+        className={css.words}
+        dir="ltr"
+        lang="en"
+        translate="no"
+        aria-label={text('settings.keys.words')}
+      >
+        {[...words.entries()].map(([index, word]) => (
+          <li key={index}>{word}</li>
+        ))}
+      </ol>
+      <Actions>
+        <Button kind="primary" onClick={() => setAsked(Array.from(random(3), (byte, third) => third * THIRD + (byte % THIRD)))}>
+          {text('settings.keys.words.app.written')}
+        </Button>
+      </Actions>
+    </>
+  )
+}
+
+function Check({ words, asked, back }: { words: readonly string[]; asked: readonly number[]; back: () => void }) {
+  const text = useText()
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const [wrong, setWrong] = useState<number>()
+  const confirm = useMutation({
+    mutationFn: () => call(firstRun['first-run.confirm'], { phrase: words.join(' ') }),
+    onError: useProofCheck(),
+    onSuccess: () => Promise.all(['account', 'status'].map((key) => queries.invalidateQueries({ queryKey: [key] }))),
+    gcTime: 0,
+  })
+  return (
+    <form
+      className={css.identity}
+      onSubmit={(event) => {
+        event.preventDefault()
+        const typed = new FormData(event.currentTarget)
+        const mistake = asked.find(
+          (index) =>
+            String(typed.get(String(index)))
+              .trim()
+              .toLowerCase() !== words[index],
+        )
+        setWrong(mistake)
+        if (mistake === undefined) confirm.mutate()
+      }}
+    >
+      <p>{text('welcome.phrase.check')}</p>
+      {asked.map((index, place) => (
+        <Field
+          key={index}
+          ref={place === 0 ? focus : undefined}
+          required
+          name={String(index)}
+          dir="ltr"
+          spellCheck={false}
+          autoCapitalize="none"
+          label={text('welcome.phrase.word', { number: index + 1 })}
+        />
+      ))}
+      {wrong !== undefined && (
+        <Notice kind="danger">
+          <p>{text('welcome.phrase.wrong', { number: wrong + 1 })}</p>
+        </Notice>
+      )}
+      {confirm.isError && <ErrorNotice error={confirm.error} />}
+      <Actions>
+        <Button kind="primary" type="submit" disabled={confirm.isPending}>
+          {text('settings.keys.words.app.confirm')}
+        </Button>
+        <Button onClick={back}>{text('welcome.phrase.again')}</Button>
+      </Actions>
+    </form>
+  )
+}

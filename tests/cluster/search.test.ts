@@ -1,0 +1,22 @@
+import { expect, it, vi } from 'vitest'
+import { befriend, chatNode } from '../kit/chats.ts'
+import { postgresForTests } from '../kit/postgres.ts'
+import { settled } from '../kit/social.ts'
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
+const postgres = postgresForTests()
+
+it('indexes and drops logged and cached posts on PostgreSQL', async () => {
+  await using ada = await chatNode({ handle: 'ada' })
+  await using bo = await chatNode({ handle: 'bo', settings: await postgres.clusterSettings() })
+  await befriend(ada, bo)
+  await settled(ada, bo)
+  const found = async () => (await bo.call('search.find', { q: 'lichen', in: 'all' })).total
+  const shares = []
+  for (const policy of [{ public: true }, { people: [bo.did] }])
+    shares.push(await ada.call('shares.create', { comment: 'Notes on lichen', policy }))
+  await expect.poll(found).toBe(2)
+  for (const { id } of shares) await ada.call('shares.revoke', { share: id })
+  await expect.poll(found).toBe(0)
+  expect(bo.errors).toEqual([])
+})

@@ -1,0 +1,116 @@
+/** A new user secures the account and turns on notifications, in a browser and without a terminal. */
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { pushService } from '../kit/push-service.ts'
+import { requires } from '../kit/requires.ts'
+import { socialNode } from '../kit/social.ts'
+import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
+
+const cleanup = new AsyncDisposableStack()
+let ada: SocialUser
+let page: Page
+beforeAll(async () => {
+  if (await chromiumMissing()) return
+  ada = await socialUser(
+    cleanup,
+    cleanup.adopt(await launchChromium(), (browser) => browser.close()),
+    'ada',
+  )
+  page = ada.page
+})
+afterAll(() => cleanup.disposeAsync())
+beforeEach((test) => requires(test, 'chromium'))
+
+const accessible = async () => expect(await axeFindings(page)).toEqual([])
+
+it('confirms the recovery phrase, chooses a backup folder, and ends on sharing and friends', async () => {
+  await page.getByRole('textbox').first().fill('Ada')
+  await press(page, 'Continue')
+  await press(page, 'Skip for now')
+  await press(page, 'Show recovery phrase')
+  const list = page.getByRole('list', { name: 'Your recovery phrase' }).getByRole('listitem')
+  await expect.poll(() => list.count()).toBe(24)
+  const words = await list.allTextContents()
+  await accessible()
+  await press(page, 'I have written it down')
+  await page
+    .getByLabel(/^Word /)
+    .first()
+    .waitFor()
+  const fields = await page.getByLabel(/^Word /).all()
+  for (const field of fields) await field.fill('wrong')
+  await press(page, 'Confirm recovery phrase')
+  await page.getByText('does not match').waitFor()
+  for (const field of fields) await field.fill(words[Number(await field.getAttribute('name'))] ?? '')
+  await press(page, 'Confirm recovery phrase')
+  await expect.poll(async () => (await ada.call('status.get', {})).warnings).toEqual([])
+
+  await press(page, 'Choose a backup folder')
+  const home = (await page.getByRole('dialog').getByRole('status').filter({ hasText: /[/\\]/ }).textContent()) ?? ''
+  expect(home).toContain(ada.machine.folder)
+  await press(page, 'Cancel')
+  await mkdir(join(home, 'Cloud'))
+  await press(page, 'Choose a backup folder')
+  await press(page, 'Cloud')
+  await page.getByText(join(home, 'Cloud'), { exact: true }).waitFor()
+  await accessible()
+  await press(page, 'Use this folder')
+  await page.getByText('Backups are saved automatically to:').waitFor()
+  expect(await ada.call('backups.schedule', {})).toMatchObject({ folder: join(home, 'Cloud', 'VIVIM Backups') })
+  expect(
+    await page
+      .getByRole('main')
+      .getByText(/^vivim /)
+      .count(),
+  ).toBe(0)
+
+  await press(page, 'Continue')
+  await page.getByRole('heading', { name: 'Add a friend' }).waitFor()
+  await ada.call('library.capture', { title: 'Tides', text: 'Twice a day' })
+  await page.getByText('Tides').waitFor()
+  await accessible()
+  await press(page.getByRole('main'), 'Share')
+  await page.getByRole('dialog').getByText('Twice a day').first().waitFor()
+})
+
+it('subscribes to a push service, and shows a push while no page of the app is open', async () => {
+  using service = await pushService()
+  await using bo = await socialNode({ handle: 'bo' })
+  const context = page.context()
+  await context.grantPermissions(['notifications'])
+  // The browser's own subscription would contact its vendor's service.
+  await page.addInitScript(({ endpoint, ...keys }) => {
+    const subscription = { endpoint, toJSON: () => ({ keys }), unsubscribe: async () => true }
+    Object.assign(PushManager.prototype, { subscribe: async () => subscription, getSubscription: async () => subscription })
+  }, service.subscription)
+  const devtools = await context.newCDPSession(page)
+  let registrationId = ''
+  devtools.on('ServiceWorker.workerRegistrationUpdated', ({ registrations }) => {
+    registrationId = registrations.find(({ scopeURL }) => scopeURL.endsWith('/push/'))?.registrationId ?? registrationId
+  })
+  await devtools.send('ServiceWorker.enable')
+  await page.goto(`${ada.node.origin}/settings/privacy`)
+  const [worker] = await Promise.all([
+    context.waitForEvent('serviceworker'),
+    page.waitForResponse((response) => response.request().method() === 'POST' && response.url().endsWith('/push')),
+    page.getByRole('radio', { name: /^Notify without content/ }).click(),
+  ])
+  await accessible()
+  await page.goto('about:blank')
+  // Headless Chromium has nowhere to display a notification.
+  await worker.evaluate('self.shown = []; registration.showNotification = async (...call) => void shown.push(call)')
+
+  const { id: chat } = await bo.call('chats.open', { who: ada.address })
+  await bo.call('chats.send', { chat, text: 'Secret plans' })
+  await expect.poll(() => service.received).toHaveLength(1)
+  await devtools.send('ServiceWorker.deliverPushMessage', {
+    origin: ada.node.origin,
+    registrationId,
+    data: service.received[0]?.text ?? '',
+  })
+  await expect.poll(() => worker.evaluate('shown')).toMatchObject([['New message', { body: '', data: `/messages/${chat}` }]])
+})

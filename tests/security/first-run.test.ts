@@ -1,0 +1,83 @@
+/** Who may see the recovery phrase and the node's folders. */
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { browserSession, callOver } from '../kit/browser-session.ts'
+import { openQuickKeychain } from '../kit/quick-keychain.ts'
+import { type SocialNode, socialNode } from '../kit/social.ts'
+
+const passphrase = 'correct horse'
+let node: SocialNode
+let folder: string
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'vivim-folders-'))
+  node = await socialNode({
+    settings: { publicUrl: 'https://vivim.example' },
+    keychain: (directory) => openQuickKeychain(directory, passphrase),
+  })
+})
+afterAll(() => Promise.all([node.close(), rm(folder, { recursive: true })]))
+
+type Session = ReturnType<typeof callOver>
+async function expectRefused(session: Session, headers = {}) {
+  const calls = { 'phrase': {}, 'phrase/confirm': { phrase: 'x' }, 'folders': { path: folder }, 'backups': { path: folder } }
+  for (const [route, body] of Object.entries(calls))
+    expect(await session(`POST first-run/${route}`, body, headers), route).toMatchObject({ code: 'forbidden' })
+}
+
+it('asks for the passphrase, for each session', async () => {
+  const session = await browserSession(node)
+  expect(await session('POST first-run/state', {})).toEqual({ state: 'needs-passphrase' })
+  expect(await session('POST first-run/proof', { passphrase: 'wrong' })).toMatchObject({ code: 'keychain-wrong-passphrase' })
+  await expectRefused(session)
+  await session('POST first-run/proof', { passphrase })
+  expect(await session('POST first-run/phrase', {})).toEqual(await node.call('account.phrase', {}))
+  await expectRefused(await browserSession(node))
+})
+
+it('does not let a session create a link that is a proof', async () => {
+  const session = await browserSession(node, { proof: true })
+  expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
+})
+
+it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { host: 'vivim.example' }])(
+  'refuses a proven session through a proxy or under the public name: %o',
+  async (headers) => {
+    const session = await browserSession(node, { proof: true })
+    expect(await session('POST first-run/state', {}, headers)).toEqual({ state: 'elsewhere' })
+    expect(await session('POST first-run/proof', { passphrase }, headers)).toMatchObject({ code: 'forbidden' })
+    await expectRefused(session, headers)
+  },
+)
+
+it('refuses an API token, even with the passphrase', async () => {
+  const session = callOver(node.url, (await node.call('tokens.create', { name: 'script', scopes: ['write', 'share'] })).token)
+  expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'forbidden' })
+  await expectRefused(session)
+})
+
+it('lists folders, and schedules backups outside the data directory only', async () => {
+  const session = await browserSession(node, { proof: true })
+  for (const name of ['Disk', '.hidden']) await mkdir(join(folder, name))
+  expect((await session('POST first-run/folders', { path: folder })).folders).toEqual([
+    { name: 'Disk', path: join(folder, 'Disk') },
+  ])
+  expect(await session('POST first-run/backups', { path: node.data })).toMatchObject({ code: 'bad-request' })
+  expect(await readdir(node.data)).not.toContain('VIVIM Backups')
+  await session('POST first-run/backups', { path: folder })
+  expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
+})
+
+it('clears the warning on confirmation, and never shows the phrase again', async () => {
+  const session = await browserSession(node, { proof: true })
+  await session('POST first-run/phrase/confirm', await session('POST first-run/phrase', {}))
+  expect((await node.call('status.get', {})).warnings).toEqual([])
+  expect(await session('POST first-run/phrase', {})).toMatchObject({ code: 'phrase-confirmed' })
+})
+
+it('limits guesses of the passphrase', async () => {
+  const session = await browserSession(node)
+  for (let n = 0; n < 10; n++) await session('POST first-run/proof', { passphrase: 'wrong' })
+  expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'too-many-requests' })
+})

@@ -1,0 +1,99 @@
+/** Web Push to Bo's browser, through a push service on loopback. */
+import { createPublicKey, verify } from 'node:crypto'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { browserSession } from '../kit/browser-session.ts'
+import { befriend, type ChatNode, chatNode } from '../kit/chats.ts'
+import { pushService } from '../kit/push-service.ts'
+import { sdpWith } from '../kit/realtime.ts'
+import { settled, socialNode } from '../kit/social.ts'
+
+let ada: ChatNode
+let bo: ChatNode
+let chat: string
+let service: Awaited<ReturnType<typeof pushService>>
+let browser: Awaited<ReturnType<typeof browserSession>>
+const input = (more = {}) => ({
+  ...service.subscription,
+  host: 'vivim.example',
+  titles: { message: 'Message', call: 'Call', reply: 'Reply' },
+  ...more,
+})
+const payloads = () => service.received.map(({ text }) => JSON.parse(text))
+async function say(text: string) {
+  await bo.call('chats.read', { chat })
+  await ada.say(chat, text)
+  await settled(ada, bo)
+}
+
+beforeAll(async () => {
+  ;[ada, bo, service] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' }), pushService()])
+  await befriend(ada, bo)
+  chat = (await ada.call('chats.open', { who: bo.did })).id
+  await ada.say(chat, 'Hello')
+  await settled(ada, bo)
+})
+beforeEach(async () => {
+  browser = await browserSession(bo)
+  service.received.length = 0
+  service.status = 201
+  expect(await browser('POST push', input())).toEqual({})
+})
+afterAll(async () => {
+  service[Symbol.dispose]()
+  await Promise.all([ada.close(), bo.close()])
+  expect(bo.errors).toEqual([])
+})
+
+it('sends content only on request, signed with the VAPID key and always of one size', async () => {
+  await say('Lunch?')
+  await browser('POST push', input({ content: true }))
+  await say('At one')
+  expect(payloads()).toMatchObject([
+    { title: 'Message', body: '', path: `/messages/${chat}` },
+    { title: 'ada', body: 'At one' },
+  ])
+  expect(new Set(service.received.map(({ bytes }) => bytes)).size).toBe(1)
+
+  const [, signed = '', signature = ''] = /^vapid t=(.+)\.([\w-]+),/.exec(service.received[0]?.headers.authorization ?? '') ?? []
+  const point = Buffer.from((await browser('GET push')).publicKey, 'base64url')
+  const [x, y] = [point.subarray(1, 33).toString('base64url'), point.subarray(33).toString('base64url')]
+  const key = createPublicKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', x, y } })
+  expect(verify('sha256', Buffer.from(signed), { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(signature, 'base64url'))).toBe(
+    true,
+  )
+})
+
+it('announces calls and replies, but not likes', async () => {
+  const { id } = await bo.call('shares.create', { comment: 'Hello', policy: { public: true } })
+  await settled(ada, bo)
+  await ada.call('feed.like', { id })
+  await ada.call('feed.reply', { id, text: 'Hi' })
+  await settled(ada, bo)
+  await ada.call('calls.offer', { peer: bo.did, sdp: sdpWith('AA') })
+  await settled(ada, bo)
+  expect(payloads()).toMatchObject([{ title: 'Reply', path: `/post/${id}` }, { title: 'Call' }])
+  expect(service.received[1]?.headers.ttl).toBe('45')
+})
+
+it.each([404, 410])('drops a subscription that the service answers with %i', async (status) => {
+  service.status = status
+  await say('One')
+  await say('Two')
+  expect(service.received).toHaveLength(1)
+  expect((await browser('GET push')).subscription).toBeNull()
+})
+
+it.each(['DELETE push', 'DELETE auth/session'])('sends nothing after %s', async (route) => {
+  await browser(route)
+  await say('Private')
+  expect(service.received).toEqual([])
+})
+
+it('refuses an address that is not public, and a key that is not on the curve', async () => {
+  await using node = await socialNode({ settings: { allowLoopbackPeers: false } })
+  const session = await browserSession(node)
+  const endpoint = service.subscription.endpoint.replace('http:', 'https:')
+  expect(await session('POST push', input({ endpoint }))).toMatchObject({ code: 'forbidden' })
+  expect(await session('POST push', input())).toMatchObject({ code: 'bad-request' })
+  expect(await browser('POST push', input({ p256dh: `B${'A'.repeat(86)}` }))).toMatchObject({ code: 'bad-request' })
+})
