@@ -1,8 +1,11 @@
+import { Download } from 'lucide-react'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
+import buttons from '../../components/button.module.css'
 import { Button } from '../../components/button.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
@@ -111,6 +114,9 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
         <div className={css.titles}>
           <Title className={css.name}>{text('app.library')}</Title>
           <span className={css.tools}>
+            <Link href="/import" className={buttons['icon']} aria-label={text('app.import')} title={text('app.import')}>
+              <Download size={18} strokeWidth={1.75} aria-hidden />
+            </Link>
             <Button kind="quiet" onClick={() => setSelection(selection ? undefined : new Set())}>
               {text(selection ? 'app.cancel' : 'library.bulk.select')}
             </Button>

@@ -1,4 +1,4 @@
-import { Download, Folder, NotebookPen, Star, Tag } from 'lucide-react'
+import { Folder, NotebookPen, Star, Tag } from 'lucide-react'
 import { useState } from 'react'
 import { Link } from 'wouter'
 import { useText } from '../../app/language.tsx'
@@ -30,10 +30,6 @@ export function Views({ filters, change }: { filters: Filters; change: (next: Fi
         <Link href="/notes">
           <NotebookPen size={14} aria-hidden />
           {text('notes.title')}
-        </Link>
-        <Link href="/import">
-          <Download size={14} aria-hidden />
-          {text('app.import')}
         </Link>
         {groups.map(([facet, name, Icon]) => (
           <button
