@@ -19,6 +19,7 @@ const messages = [
   said('user', 'Add a schedule\n\n<system-reminder>\nBe brief\n\nand kind\n</system-reminder>'),
   said('assistant', 'It runs at dawn.', { model: 'ft:gpt-4o:acme:secret-project' }),
   said('user', '<user_shell_command>\nrhubarb\n</user_shell_command>'),
+  said('tool', '<bash-stdout>leeks</bash-stdout>'),
   said('user', 'Skip rainy days'),
   said('assistant', 'Uses the barometer.', { extra: rollback }),
   said('user', 'Print it'),
@@ -52,7 +53,7 @@ it('leaves injected text and rolled-back turns out of a stored session and its t
 it('shares injected text on request, but not as the user’s words', async () => {
   const { content } = await ada.call('shares.preview', { items, include: ['tools', 'system'] })
   const spoken = (role: string) => content.units.flatMap((unit) => (unit.role === role ? unit.text.trim() : [])).join('|')
-  expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb'])
+  expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb|leeks'])
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 

@@ -20,8 +20,10 @@ function included(unit: Unit, { kind }: Injected, text: string, include: Include
 export function separate(units: readonly Unit[], include: Include): Unit[][] {
   const [head] = units
   const isResult = head?.kind === 'tool-result'
-  if (isResult ? include.includes('system') : head?.role !== 'user' || head.file) return units.map((unit) => [unit])
   const whole = units.map(({ text }) => text).join('')
+  const [opening] = isResult || head?.role === 'tool' ? findInjected(whole) : []
+  if (opening?.kind === 'output' && opening.start === 0) return units.map((unit) => included(unit, opening, unit.text, ['tools']))
+  if (isResult ? include.includes('system') : head?.role !== 'user' || head.file) return units.map((unit) => [unit])
   // A tool's result is output already, but programs append reminders to it.
   const blocks = findInjected(whole).filter(({ kind, start }) => !isResult || (kind === 'context' && whole[start] === '<'))
   let end = 0

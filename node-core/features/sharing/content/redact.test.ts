@@ -118,3 +118,7 @@ it('undoes and adds redactions', async () => {
   const keep = (await redact([{ text }], {})).redactions.map(({ id }) => id)
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')
 })
+
+it('does not list a dated model name as uncertain', async () => {
+  expect((await redact([{ text: 'claude-3-sonnet-20240229' }], {})).uncertain).toEqual([])
+})

@@ -37,6 +37,8 @@ export function isRandom(whole: string): boolean {
   const value = whole.slice(0, 200)
   if (value.length < 10 || !/[a-z]/i.test(value)) return false
   if (isHex(value) || isUuid(value)) return /\d/.test(value) && entropy(value) > 2.2
+  // Dated names, such as those of models.
+  if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_.-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
   for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
     if (/[aeiouy]/i.test(word) && !/[^aeiouy_/.-]{5}|[qjz][^aeiou_/.-]|^[^aeiouy]{4}/i.test(word)) inWords += word.length
