@@ -70,6 +70,7 @@ export const post = z.object({
   content: postContent,
   truncated: z.boolean().optional().describe('True if `content` is an excerpt. `posts.open` returns all of it.'),
   limited: z.boolean().optional().describe('True if views are limited: `content` is empty and `posts.open` uses up a view.'),
+  unlisted: z.boolean().optional().describe('True for a public Fediverse post that its author keeps off public timelines.'),
   mentions: z.array(actorId).max(50).optional(),
   url: webUrl.optional().describe('The post’s web page, for Fediverse posts.'),
 })

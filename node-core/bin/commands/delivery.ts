@@ -1,4 +1,5 @@
 /** `vivim home`, `delivery` and `doctor federation`. */
+import type { NotShownReason } from '../../contract/api/delivery.ts'
 import { errorOf } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { formatDateTime, number, oneLine } from '../cli/format.ts'
@@ -68,6 +69,15 @@ const retry = command({
   },
 })
 
+const notShownReasons: Record<NotShownReason, string> = {
+  'unknown-type': 'of a type that VIVIM does not handle',
+  'unknown-object': 'about an object that VIVIM does not handle',
+  'unknown-post': 'about a post that is not stored here',
+  'unknown-thread': 'replying in a thread that is not stored here',
+  'no-recipient': 'for nobody on this node',
+  'unconfirmed': 'forwarded, but not confirmed by their origin',
+}
+
 const doctor = command({
   name: 'doctor federation',
   summary: 'checks whether this node can federate with a host',
@@ -82,11 +92,15 @@ const doctor = command({
     await using node = await connect()
     const result = await node.call('delivery.diagnose', { host }, signal)
     if (terminal.json) terminal.printJson(result)
-    else
+    else {
       for (const { name, status, detail, remedy } of result.checks) {
         terminal.print(`${status.padEnd(8)}${name.padEnd(13)}${oneLine(detail)}`)
         if (remedy) terminal.print(' '.repeat(21) + remedy)
       }
+      if (result.notShown?.length) terminal.print('\nAccepted from any host but not shown, since the node started:')
+      for (const { reason, count } of result.notShown ?? [])
+        terminal.print(`${String(count).padStart(7)} ${notShownReasons[reason]}`)
+    }
     return result.ok ? 0 : 1
   },
 })

@@ -16,6 +16,15 @@ import { oneLine, pluralize } from '../cli/format.ts'
 import { nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../cli/social.ts'
 import { validators } from '../cli/validators.ts'
 
+const onOff = (summary: string) =>
+  ({
+    type: 'string',
+    value: 'on|off',
+    takes: { what: '“on” or “off”', accepts: (text: string) => text === 'on' || text === 'off' },
+    summary,
+  }) as const
+const isOn = (value: string | undefined): boolean | undefined => (value === undefined ? undefined : value === 'on')
+
 const profileLines = (profile: Profile): string[] => [
   nameOf(profile),
   ...(profile.bio ? [oneLine(profile.bio)] : []),
@@ -58,26 +67,23 @@ const set = command({
     'bio': { type: 'string', value: 'TEXT', takes: textUpTo(MAX_BIO_LENGTH), summary: 'a short description' },
     'avatar': { type: 'string', value: 'FILE', takes: validators.file, summary: 'a PNG, JPEG or WebP picture of up to 512 KiB' },
     'no-avatar': { type: 'boolean', summary: 'removes your picture' },
-    'approve': {
-      type: 'string',
-      value: 'on|off',
-      takes: { what: '“on” or “off”', accepts: (text: string) => text === 'on' || text === 'off' },
-      summary: 'whether new followers need your approval',
-    },
+    'approve': onOff('whether new followers need your approval'),
+    'discoverable': onOff('whether Fediverse servers may suggest your profile'),
+    'indexable': onOff('whether Fediverse servers may include your public posts in their search'),
   },
   examples: [['profile set --handle alice --name Alice', 'creates a profile']],
   more: 'On a node with a public URL, a profile is public and turns on federation for the account.',
-  async run({ values: { handle, name, bio, avatar, approve, 'no-avatar': noAvatar }, context }) {
+  async run({ values: { handle, name, bio, avatar, approve, discoverable, indexable, 'no-avatar': noAvatar }, context }) {
     const picture =
       avatar &&
       (await readFile(avatar).catch((cause: unknown) => {
         throw new VivimError('not-found', `Cannot read ${avatar}.`, { cause })
       }))
-    const approveFollowers = approve === undefined ? undefined : approve === 'on'
+    const choices = { approveFollowers: isOn(approve), discoverable: isOn(discoverable), indexable: isOn(indexable) }
     return await printResult(
       context,
       async (node, signal) => {
-        const saved = await node.call('profile.set', { handle, name, bio, approveFollowers }, signal)
+        const saved = await node.call('profile.set', { handle, name, bio, ...choices }, signal)
         if (picture) return await node.upload('profile.set-avatar', {}, Readable.from([picture]), signal)
         return noAvatar ? await node.call('profile.remove-avatar', {}, signal) : saved
       },

@@ -33,6 +33,9 @@ const domainRule = z.object({ domain: z.string(), rule, comment })
 const reads = { kind: 'json', callers: 'session', capability: 'read' } as const
 const administers = { kind: 'json', callers: 'session', capability: 'admin', scope: 'node' } as const
 
+const notShownReason = z.enum(['unknown-type', 'unknown-object', 'unknown-post', 'unknown-thread', 'no-recipient', 'unconfirmed'])
+export type NotShownReason = z.output<typeof notShownReason>
+
 export const inviteLinks = defineMethods({
   'delivery.invite': {
     ...reads,
@@ -147,6 +150,10 @@ export const delivery = defineMethods({
           remedy: z.string().nullable(),
         }),
       ),
+      notShown: z
+        .array(z.object({ reason: notShownReason, count }))
+        .optional()
+        .describe('Activities from any host that were accepted but not shown, since the node started.'),
     }),
     errors: [],
   },

@@ -13,6 +13,8 @@ const profile = person
     username: handle.describe('The handle without its host.'),
     bio: z.string(),
     approveFollowers: z.boolean(),
+    discoverable: z.boolean().describe('Fediverse servers may suggest the profile to their users.'),
+    indexable: z.boolean().describe('Fediverse servers may include the public posts in their search.'),
     followers: count,
     following: count,
   })
@@ -73,6 +75,8 @@ export const people = defineMethods({
       name: z.string().trim().max(MAX_NAME_LENGTH).optional(),
       bio: z.string().trim().max(MAX_BIO_LENGTH).optional(),
       approveFollowers: z.boolean().optional(),
+      discoverable: z.boolean().optional(),
+      indexable: z.boolean().optional(),
     }),
     output: profile,
     errors: ['already-there'],

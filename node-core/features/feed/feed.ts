@@ -103,10 +103,10 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     },
     async locate(account, name) {
       const entry = (await posts.find(account, name)) ?? (await timeline.page(account, lists.url(name), undefined, 1)).items[0]
-      if (entry) return { post: refOf(entry.post) }
+      if (entry) return { post: refOf(entry.post), public: entry.post.audience === 'public' }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
       return isReply(reply) && !reply.unverified
-        ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }) }
+        ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }), public: reply.body.public }
         : undefined
     },
     async publicReply(account, id) {

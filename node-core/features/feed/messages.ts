@@ -23,6 +23,8 @@ export const replyBody = z.object({
   published: time,
   /** False under a private post, and for a Fediverse reply with a narrower audience than its post. */
   public: z.boolean(),
+  /** Public, but kept off public timelines. */
+  unlisted: z.boolean().optional(),
 })
 export type ReplyBody = z.output<typeof replyBody>
 
@@ -32,7 +34,9 @@ const underPost = { stream: ({ post }: { post: PostRef }) => post.id }
 export const replyStatement = defineMessage('feed.reply-statement', replyBody)
 /** `card` is the contact card of the post's author, for a recipient who has to fetch the post. */
 const card = signedBytes.optional()
-export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card }), underPost)
+/** Set by the bridge for a reply that it fetched: the followed account that led to it. */
+const via = actorId.optional()
+export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), underPost)
 export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }), underPost)
 /** `active: false` undoes a like or a reshare. */
 export const likeMessage = defineMessage('feed.like', z.object({ post: postRef, active: z.boolean() }), underPost)

@@ -44,6 +44,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const parent = isReply(found) ? found : undefined
     const { post } = await posts.require(account, parent?.post.id ?? target, 'comment')
     const isPublic = post.audience === 'public' && (parent?.body.public ?? true)
+    // Fediverse servers expect a reply to keep the warning of what it answers.
+    const warning = isDid((parent ?? post).author) ? undefined : (parent?.body ?? post.content).warning
     const body: ReplyBody = {
       key: toBase32(random(16)),
       post: refOf(post),
@@ -53,6 +55,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       mentions: isPublic ? await resolveMentions(account, text) : [],
       published: clock.now(),
       public: isPublic,
+      ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
+      ...(warning && { warning }),
     }
     const proof = await delivery.sign(account, replyStatement, body)
     const reply = await threads.verified(account, proof)
@@ -76,17 +80,22 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     return post !== undefined && (await people.isSubscribed(account, author))
   }
 
-  delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, ...body } }) => {
+  /** Only the bridge can vouch, and only within Fediverse threads. */
+  const isVouchedFor = async (account: Did, { author, post }: StoredReply, via: string | undefined): Promise<boolean> =>
+    via !== undefined && !isDid(author) && !isDid(post.author) && (await people.isSubscribed(account, via))
+
+  delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, via, ...body } }) => {
     const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : replyOf(from, time, body)
     if (reply?.author !== from) throw new VivimError('proof-invalid', 'The reply is not signed by its sender.')
     if (!mayReply(account, from)) throw new VivimError('too-many-requests')
     const { id } = reply.post
     const known = (await posts.find(account, id))?.post
     if ((known ?? reply.post).author === account) await posts.authorize(account, id, from, 'comment')
-    else if (!(await isWelcome(account, reply, known))) return
+    else if (!(await isVouchedFor(account, reply, via)) && !(await isWelcome(account, reply, known))) return
     const fetched = known ? undefined : await posts.obtain(account, reply.post, card)
     await withPost(account, id, async () => {
-      if (fetched?.permissions.comment && !(await timeline.get(account, id)))
+      // A Fediverse post may allow replies from others than this account.
+      if (fetched && (fetched.permissions.comment || !isDid(fetched.author)) && !(await timeline.get(account, id)))
         await timeline.put(account, { post: fetched, at: clock.now() })
       const entry = await posts.find(account, id)
       if (entry) await threads.add(account, entry.post, reply)

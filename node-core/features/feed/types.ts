@@ -7,7 +7,7 @@ import type { PostRef, ReplyBody } from './messages.ts'
 export interface Feed {
   readonly searchSources: readonly SearchSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
-  locate(account: Did, idOrUrl: string): Promise<{ post: PostRef; parent?: PostRef } | undefined>
+  locate(account: Did, idOrUrl: string): Promise<{ post: PostRef; parent?: PostRef; public: boolean } | undefined>
   /** One of the account's own replies, if it is public. */
   publicReply(account: Did, id: string): Promise<ReplyBody | undefined>
   /** The public responses to one of the account's own public posts. */

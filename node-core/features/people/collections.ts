@@ -14,6 +14,8 @@ export const ownProfile = defineCollection<OwnProfile>({
     bio: z.string(),
     avatar: z.object({ blob: blobId, mediaType: z.string() }).optional(),
     approveFollowers: z.boolean(),
+    discoverable: z.boolean().optional(),
+    indexable: z.boolean().optional(),
     created: time,
     updated: time,
   }),

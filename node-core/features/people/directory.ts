@@ -29,7 +29,10 @@ interface Seen {
 }
 export interface DirectoryDeps {
   delivery: Pick<Delivery, 'on' | 'request' | 'resolve' | 'isHome' | 'publicUrl'>
-  fediverse: { profile(account: Did, actor: string): Promise<RemoteProfile> }
+  fediverse: {
+    profile(account: Did, actor: string): Promise<RemoteProfile>
+    identify(account: Did, url: string): Promise<string>
+  }
 }
 export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
@@ -141,9 +144,14 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
     const found = await stored(account, id)
     if (!refresh && found.checked > 0) return id
     // A VIVIM account may be asleep, but a URL without an actor document names nobody.
-    if (isDid(id) || found.profile) await download(account, id, handle).catch(unreachable)
-    else await download(account, id)
-    return id
+    if (isDid(id) || found.profile)
+      return await download(account, id, handle).then(
+        () => id,
+        (error) => unreachable(error) ?? id,
+      )
+    const actor = await fediverse.identify(account, id)
+    await download(account, actor)
+    return actor
   }
 
   const byAddress = async (account: Did, who: string): Promise<string | undefined> =>

@@ -34,9 +34,9 @@ export function createProfile(deps: PeopleDeps) {
   })
 
   async function view(account: Did, profile: OwnProfile): Promise<Profile> {
-    const { handle: username, bio, approveFollowers } = profile
+    const { handle: username, bio, approveFollowers, discoverable = false, indexable = false } = profile
     const person = personOf(account, publicProfile(profile, delivery.publicUrl()))
-    return { ...person, username, bio, approveFollowers, ...(await counts(account)) }
+    return { ...person, username, bio, approveFollowers, discoverable, indexable, ...(await counts(account)) }
   }
 
   async function save(account: Did, change: (before: OwnProfile) => OwnProfile): Promise<Profile> {
@@ -64,7 +64,7 @@ export function createProfile(deps: PeopleDeps) {
       const profile = await profileOf(account)
       return { profile: profile ? await view(account, profile) : null }
     },
-    'profile.set': ({ handle, name, bio, approveFollowers }, { account }) =>
+    'profile.set': ({ handle, name, bio, approveFollowers, discoverable, indexable }, { account }) =>
       exclusive(handle?.toLowerCase() ?? account, async () => {
         const holder = handle && (await accountByHandle(handle))
         if (holder && holder !== account) throw new VivimError('already-there', 'Another account on this node has that handle.')
@@ -74,6 +74,8 @@ export function createProfile(deps: PeopleDeps) {
           name: name ?? before.name,
           bio: bio ?? before.bio,
           approveFollowers: approveFollowers ?? before.approveFollowers,
+          discoverable: discoverable ?? before.discoverable,
+          indexable: indexable ?? before.indexable,
         }))
         // The look-up records the claim.
         if (handle) await accountByHandle(handle)

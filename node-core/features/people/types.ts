@@ -10,6 +10,8 @@ export interface OwnProfile {
   bio: string
   avatar?: { blob: BlobId; mediaType: string } | undefined
   approveFollowers: boolean
+  discoverable?: boolean | undefined
+  indexable?: boolean | undefined
   created: number
   updated: number
 }

@@ -85,11 +85,11 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
   }
 
   /** Returns false for a duplicate. */
-  function handle(type: string, message: Incoming<unknown>): Promise<boolean> {
+  function handle(type: string, message: Incoming<unknown>, again = false): Promise<boolean> {
     const { id } = context.accountOf(message.account)
     const name = context.keysOf(id).keyed('delivery-seen', JSON.stringify([message.from, type, message.id]))
     return locked(toText(name), async () => {
-      if (await reader.get('SELECT 1 FROM delivery_seen WHERE account = ? AND name = ?', [id, name])) return false
+      if (!again && (await reader.get('SELECT 1 FROM delivery_seen WHERE account = ? AND name = ?', [id, name]))) return false
       const listeners = handlers.get(type)
       if (!listeners) throw unknownType()
       const time = message.time > clock.now() + CLOCK_SKEW_MS ? clock.now() : message.time
@@ -216,7 +216,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
         await gate.filter({ account, peer: from, direction: 'in', type: payload.type })
         return dispatch(account, from, payload)
       }),
-    accept: ({ type }, message) =>
+    accept: ({ type }, message, options) =>
       admitted(async () => {
         const { account, from } = message
         // An HTTP signature proves a URL, never a DID.
@@ -225,7 +225,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
         gate.count(from)
         await gate.checkHost(from)
         await gate.filter({ account, peer: from, direction: 'in', type })
-        return handle(type, message)
+        return handle(type, message, options?.again)
       }),
     on(kind, handler) {
       handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), (message) => handler(validated(kind, message))])

@@ -202,8 +202,8 @@ export interface Network {
   onContact(listener: (account: Did, who: Did) => void): void
   /** The first bridge also receives the inbox requests that are not envelopes. */
   addBridge(bridge: Bridge): void
-  /** The inbox for a message that the bridge has verified: filters, validates and handles it. False for a duplicate. */
-  accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>): Promise<boolean>
+  /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */
+  accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }
 
 export interface Delivery extends Messaging, Cryptography, Network {}

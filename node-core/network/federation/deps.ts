@@ -2,8 +2,10 @@ import type { Circles } from '../../features/circles/index.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Feed } from '../../features/feed/index.ts'
 import type { People } from '../../features/people/index.ts'
+import type { Scheduler } from '../../features/scheduler.ts'
 import type { Sharing } from '../../features/sharing/index.ts'
 import type { Delivery } from '../delivery/index.ts'
+import type { NotShown } from './inbound/not-shown.ts'
 import type { Actors } from './remote/actors.ts'
 import type { Client } from './remote/client.ts'
 import type { BridgeStore } from './store.ts'
@@ -17,6 +19,8 @@ export interface FederationDeps {
   readonly circles: Circles
   readonly sharing: Sharing
   readonly feed: Feed
+  readonly notShown: NotShown
+  readonly tasks: Scheduler
 }
 
 export interface BridgeDeps extends FederationDeps {

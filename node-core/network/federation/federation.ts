@@ -1,25 +1,33 @@
 /** Connects the bridge to the node. Its code and libraries are loaded on first use. */
 
+import type { delivery as methods } from '../../contract/api/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureContext, FeatureHooks } from '../../features/feature.ts'
+import type { Output } from '../../contract/method.ts'
+import type { Feature, FeatureContext } from '../../features/feature.ts'
 import type { Delivery } from '../delivery/index.ts'
 import type { LoadedBridge } from './bridge.ts'
 import type { FederationDeps } from './deps.ts'
 import type { Fediverse } from './fediverse.ts'
+import { createNotShown } from './inbound/not-shown.ts'
 import { announceMove } from './moves.ts'
 import { publicRoutes } from './site/routes.ts'
 
-interface Services extends FederationDeps {
-  readonly delivery: FederationDeps['delivery'] & Pick<Delivery, 'addBridge' | 'onCard'>
+/** This feature adds its counts to delivery's diagnosis. */
+type Diagnosis = Pick<typeof methods, 'delivery.diagnose'>
+
+interface Services extends Omit<FederationDeps, 'notShown' | 'tasks'> {
+  readonly delivery: FederationDeps['delivery'] & Pick<Delivery, 'addBridge' | 'onCard'> & Pick<Feature<Diagnosis>, 'handlers'>
   readonly hosting: { isActive(account: Did): Promise<boolean> }
   readonly fediverse: Pick<Fediverse, 'reading'>
 }
 
-export function createFederation(context: FeatureContext, { hosting, fediverse, ...services }: Services): FeatureHooks {
+export function createFederation(context: FeatureContext, { hosting, fediverse, ...services }: Services): Feature<Diagnosis> {
   const { delivery } = services
   // A suspended account has no public pages and is not federated.
   const isHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
-  const deps: FederationDeps = { ...services, delivery: { ...delivery, isHome } }
+  const notShown = createNotShown(context.metrics)
+  const tasks = context.scheduler.scope('confirming a forwarded activity')
+  const deps: FederationDeps = { ...services, notShown, tasks, delivery: { ...delivery, isHome } }
   let loading: Promise<LoadedBridge> | undefined
   const bridge = (): Promise<LoadedBridge> => {
     loading ??= import('./bridge.ts').then(async ({ createBridge }) => createBridge(context, deps, await fediverse.reading()))
@@ -33,5 +41,14 @@ export function createFederation(context: FeatureContext, { hosting, fediverse, 
   })
   delivery.onCard(({ account }) => void announceMove(context, deps, account).catch(context.failed('announcing a new address')))
 
-  return { routes: publicRoutes(async () => (await bridge()).site) }
+  return {
+    routes: publicRoutes(async () => (await bridge()).site),
+    stop: tasks.stop,
+    handlers: {
+      'delivery.diagnose': async (input, call) => ({
+        ...((await delivery.handlers['delivery.diagnose'](input, call)) as Output<Diagnosis['delivery.diagnose']>),
+        notShown: await notShown.list(),
+      }),
+    },
+  }
 }

@@ -8,6 +8,8 @@ import type { Reading, ReadingDeps } from './remote/reading.ts'
 export interface Fediverse {
   reading(): Promise<Reading>
   profile(account: Did, actor: string): Promise<RemoteProfile>
+  /** The id of the actor that a link leads to, as that actor spells it. */
+  identify(account: Did, url: string): Promise<string>
   /** Fetches a public post from its origin. */
   post(account: Did, url: string): Promise<StoredPost>
 }
@@ -21,6 +23,7 @@ export function createFediverse(context: FeatureContext, delivery: ReadingDeps):
   return {
     reading,
     profile: async (account, actor) => (await reading()).profile(account, actor),
-    post: async (account, url) => (await reading()).post(account, url),
+    post: async (account, url) => (await (await reading()).post(account, url)).post,
+    identify: async (account, url) => (await reading()).identify(account, url),
   }
 }

@@ -15,8 +15,8 @@ type Direction = 'in' | 'out'
 export interface BridgeStore {
   /** Creates the key on first use. */
   key(account: Did): Promise<ActorKey>
-  remember(account: Did, direction: Direction, name: string, activity: ActivityRef): Promise<void>
-  recall(account: Did, direction: Direction, name: string): Promise<ActivityRef | undefined>
+  remember(account: Did, direction: Direction, name: string, value: object): Promise<void>
+  recall<Value = ActivityRef>(account: Did, direction: Direction, name: string): Promise<Value | undefined>
 }
 
 /** Per account and direction. */
@@ -54,13 +54,13 @@ export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: 
 
   return {
     key: (account) => keys.forceFetch(account),
-    async remember(account, direction, name, activity) {
+    async remember(account, direction, name, value) {
       const { id, sealer, hashed, place } = locate(account, direction, name)
       const outgoing = Number(direction === 'out')
       const insert = {
         sql: `INSERT INTO activity_ref (account, name, outgoing, stored, sealed) VALUES (?, ?, ?, ?, ?)
           ON CONFLICT (account, name) DO UPDATE SET stored = excluded.stored, sealed = excluded.sealed`,
-        parameters: [id, hashed, outgoing, clock.now(), sealer.seal(place, Buffer.from(JSON.stringify(activity)))],
+        parameters: [id, hashed, outgoing, clock.now(), sealer.seal(place, Buffer.from(JSON.stringify(value)))],
       }
       const prune = {
         sql: `DELETE FROM activity_ref WHERE account = ? AND outgoing = ? AND stored <= (
@@ -76,7 +76,7 @@ export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: 
         id,
         hashed,
       ])
-      return row && (JSON.parse(Buffer.from(sealer.open(place, row.sealed)).toString()) as ActivityRef)
+      return row && JSON.parse(Buffer.from(sealer.open(place, row.sealed)).toString())
     },
   }
 }

@@ -77,5 +77,11 @@ export function timeOf(value: unknown, now: number): number | undefined {
 }
 export const isoTime = (time: number): string => new Date(time).toISOString()
 
-export const isPublic = (document: Document): boolean =>
-  [...listOf(document['to']), ...listOf(document['cc'])].some((to) => to === PUBLIC || to === 'as:Public' || to === 'Public')
+/** Every recipient, however many there are, with each spelling of Public as `PUBLIC`. */
+export const addressesOf = (document: Document, names = ['to', 'cc', 'bto', 'bcc', 'audience']): string[] =>
+  names.flatMap((name) => [document[name]].flat()).flatMap((to) => (to === 'as:Public' || to === 'Public' ? PUBLIC : idsOf(to)))
+
+export const isPublic = (document: Document): boolean => addressesOf(document).includes(PUBLIC)
+
+/** Whether two URLs differ at most in percent-encoding of their letters. */
+export const sameUrl = (a: string, b: string): boolean => a === b || URL.parse(a)?.href === new URL(b).href

@@ -33,6 +33,8 @@ export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () 
           name: field('name'),
           bio: field('bio'),
           approveFollowers: data.has('approve'),
+          discoverable: data.has('discoverable'),
+          indexable: data.has('indexable'),
         })
         const file = data.get('avatar')
         if (file instanceof File && file.size > 0)
@@ -57,6 +59,8 @@ export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () 
           <TextArea label={text('social.profile.bio')} name="bio" maxLength={MAX_BIO_LENGTH} defaultValue={profile.bio} />
           <Field label={text('social.profile.picture')} name="avatar" type="file" accept="image/*" />
           <Checkbox label={text('social.profile.approve')} name="approve" defaultChecked={profile.approveFollowers} />
+          <Checkbox label={text('social.profile.discoverable')} name="discoverable" defaultChecked={profile.discoverable} />
+          <Checkbox label={text('social.profile.indexable')} name="indexable" defaultChecked={profile.indexable} />
         </>
       )}
     </Form>

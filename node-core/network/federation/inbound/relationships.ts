@@ -16,7 +16,7 @@ import { found, homeAccounts, ownersOf } from '../local.ts'
 import { RECHECK_MS } from '../remote/actors.ts'
 import { parseUrl } from '../urls.ts'
 import { documentsOf, hasType, idOf, idsOf, sameOrigin, textOf } from '../vocabulary.ts'
-import { accept, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
+import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
 
 /** An alias is usually added just before the move, so the target is fetched again. */
 const MOVE_RECHECK_MS = 1000
@@ -30,14 +30,15 @@ export async function onFollow(received: Received, active: boolean): Promise<voi
   const account = await addressee(received)
   // After a Move, servers unfollow the old actor. That must not end their follow of the new one.
   if (!active && !sameOrigin(requiredId(received.activity, 'object'), received.deps.origin())) return
-  if (!active) return accept(received, account, unfollowMessage, {})
-  await accept(received, account, followMessage, { profile: received.actor.profile })
+  const change = { subject: 'follow', active }
+  if (!active) return acceptChange(received, account, change, unfollowMessage, {})
+  await acceptChange(received, account, change, followMessage, { profile: received.actor.profile })
   await rememberForUndo(received, account, 'Follow')
 }
 
 export async function onBlock(received: Received, active: boolean): Promise<void> {
   const account = await addressee(received)
-  await accept(received, account, blockMessage, { active })
+  await acceptChange(received, account, { subject: 'block', active }, blockMessage, { active })
   if (active) await rememberForUndo(received, account, 'Block')
 }
 
@@ -45,12 +46,16 @@ export async function onBlock(received: Received, active: boolean): Promise<void
 export async function onAnswer(received: Received, accepted: boolean): Promise<void> {
   const { deps, activity, actor } = received
   const [embedded] = documentsOf(activity['object'])
-  if (embedded?.['type'] && !hasType(embedded, 'Follow')) return
+  if (embedded?.['type'] && !hasType(embedded, 'Follow')) return deps.notShown.count('unknown-object')
   if ((idOf(embedded?.['object']) ?? actor.id) !== actor.id)
     throw new VivimError('forbidden', 'The Follow was for another actor.')
   const follower = idOf(embedded?.['actor']) ?? requiredId(activity, 'object').replace(/\/activities\/[\w-]+$/, '')
   const account = found((await ownersOf(deps, [follower]))[0])
-  await accept(received, account, accepted ? acceptMessage : rejectMessage, { profile: actor.profile })
+  // Mastodon gives all its Accepts one id.
+  const answer = { ...received, id: `${received.id} ${idOf(activity['object'])}` }
+  const kind = accepted ? acceptMessage : rejectMessage
+  await acceptChange(answer, account, { subject: 'answer', active: accepted }, kind, { profile: actor.profile })
+  if (accepted) await rememberForUndo(received, account, 'Accept', follower)
 }
 
 export async function onFlag(received: Received): Promise<void> {

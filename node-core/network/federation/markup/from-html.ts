@@ -15,6 +15,7 @@ interface Element {
 
 export const MAX_HTML_LENGTH = 100_000
 const MAX_TAGS = 4000
+const MAX_IMAGES = 16
 const MAX_DEPTH = 12
 const dropped = new Set(['script', 'style', 'template', 'iframe', 'object', 'svg', 'head', 'title', 'textarea', 'noscript'])
 const blocks = /^(?:p|div|h[1-6]|li|table|section|article|details|summary|figure|hr|dt|dd)$/
@@ -30,6 +31,17 @@ export function htmlToText(html: string): string {
   return plain(parse(html))
     .replace(/\n{3,}/g, '\n\n')
     .trim()
+}
+
+/** The pictures in the text, without emoji. */
+export function imagesIn(html: string): { url: string; alt: string }[] {
+  const collect = (node: Element | string): { url: string; alt: string }[] => {
+    if (typeof node === 'string') return []
+    const { src, alt = '', class: classes = '' } = node.attributes
+    const url = node.name === 'img' && !/emoji|smil/i.test(classes) && !/^:\w+:$/.test(alt) && webUrl(src)
+    return url ? [{ url, alt }] : node.children.flatMap(collect)
+  }
+  return /<img/i.test(html) ? collect(parse(html)).slice(0, MAX_IMAGES) : []
 }
 
 function parse(html: string): Element {

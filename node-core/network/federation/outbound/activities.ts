@@ -15,6 +15,7 @@ import type { MessageKind, Outgoing } from '../../delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, urlOfActor, urlOfPost } from '../local.ts'
 import { movedMessage } from '../moves.ts'
+import { authorizationUrl, quoteAnswerMessage } from '../quotes.ts'
 import { actorUrl, type ObjectKind, objectUrl } from '../urls.ts'
 import { type Document, isoTime, webUrl } from '../vocabulary.ts'
 import { actorDocument, createActivity, postNote, replyNote, toEveryone } from './objects.ts'
@@ -126,6 +127,13 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
     return createActivity(await replyNote(deps, author, reply))
   }),
   translation(replyDeleteMessage, 'all', ({ key }, draft) => deletion(draft, 'replies', key)),
+  translation(quoteAnswerMessage, 'each', ({ request, allowed, ...quote }, draft) => {
+    const { deps, author } = draft
+    const object = objectUrl(author.view.actor, 'posts', quote.post)
+    const asked = { id: request, type: 'QuoteRequest', actor: quote.actor, object, instrument: quote.quote }
+    if (!allowed) return activity(draft, 'Reject', asked)
+    return { ...activity(draft, 'Accept', asked), result: authorizationUrl(deps, author.account, quote) }
+  }),
   translation(likeMessage, 'each', ({ post, active }, draft) => toggle(draft, active, 'Like', post.url)),
   translation(reshareMessage, 'all', async ({ post, active }, draft) => {
     const { deps, author } = draft

@@ -12,6 +12,15 @@ import { actorUrl, keyUrl } from '../urls.ts'
 import { ACTIVITY_STREAMS, type Document, isoTime, PUBLIC } from '../vocabulary.ts'
 
 const reference = (id: string): Document => ({ '@id': id, '@type': '@id' })
+const policyRules = { canLike: 'react', canReply: 'comment', canAnnounce: 'reshare', canQuote: 'quote' } as const
+const policyTerms = [
+  ...Object.keys(policyRules),
+  'interactionPolicy',
+  'automaticApproval',
+  'always',
+  'interactingObject',
+  'interactionTarget',
+]
 /** VIVIM's own terms are inline, so that no receiver has to fetch them. */
 const jsonLdContext = [
   ACTIVITY_STREAMS,
@@ -19,9 +28,10 @@ const jsonLdContext = [
   'https://w3id.org/security/data-integrity/v1',
   'https://w3id.org/security/multikey/v1',
   {
+    '@version': 1.1,
     vivim: 'https://vivim.social/vocab#',
     AIChatUnit: 'vivim:AIChatUnit',
-    aiChatUnit: 'vivim:aiChatUnit',
+    aiChatUnit: { '@id': 'vivim:aiChatUnit', '@type': '@json' },
     contactCard: 'vivim:contactCard',
     Hashtag: 'as:Hashtag',
     sensitive: 'as:sensitive',
@@ -30,6 +40,13 @@ const jsonLdContext = [
     alsoKnownAs: reference('as:alsoKnownAs'),
     movedTo: reference('as:movedTo'),
     assertionMethod: reference('https://w3id.org/security#assertionMethod'),
+    toot: 'http://joinmastodon.org/ns#',
+    discoverable: 'toot:discoverable',
+    indexable: 'toot:indexable',
+    gts: 'https://gotosocial.org/ns#',
+    ...Object.fromEntries(policyTerms.map((term) => [term, reference(`gts:${term}`)])),
+    QuoteRequest: 'https://w3id.org/fep/044f#QuoteRequest',
+    QuoteAuthorization: 'https://w3id.org/fep/044f#QuoteAuthorization',
   },
 ]
 /** Leaves room for the activity and its proof within Misskey's 64 KiB. */
@@ -67,6 +84,8 @@ export async function actorDocument(deps: BridgeDeps, author: Author): Promise<D
     // A cluster routes by account, and a shared inbox names none.
     ...(!deps.context.config.databaseUrl && { endpoints: { sharedInbox: new URL('/inbox', id).href } }),
     manuallyApprovesFollowers: profile.approveFollowers,
+    discoverable: profile.discoverable ?? false,
+    indexable: profile.indexable ?? false,
     alsoKnownAs: (await originsOf(deps.context, account)).map((origin) => actorUrl(origin, account)).filter((url) => url !== id),
     ...(id !== current && { movedTo: current }),
     ...(profile.avatar && { icon: { type: 'Image', mediaType: profile.avatar.mediaType, url: view.avatar } }),
@@ -80,7 +99,7 @@ async function note(
   author: Author,
   post: PostView,
   mentioned: readonly string[],
-  open: boolean,
+  audience: 'public' | 'unlisted' | 'private',
 ): Promise<Document> {
   const names = namesIn(post.comment)
   const mentions: [name: string, href: string][] = []
@@ -100,11 +119,15 @@ async function note(
     url: post.url,
     published: isoTime(post.published),
     ...(post.updated !== undefined && { updated: isoTime(post.updated) }),
-    ...(open ? toEveryone(author.view.actor, ...addressed) : { to: addressed, cc: [] }),
+    ...{
+      public: toEveryone(author.view.actor, ...addressed),
+      unlisted: { to: [`${author.view.actor}/followers`], cc: [PUBLIC, ...addressed] },
+      private: { to: addressed, cc: [] },
+    }[audience],
     ...(post.inReplyTo && { inReplyTo: post.inReplyTo }),
     ...(post.quote && { quoteUrl: post.quote }),
-    // Some servers read a summary as HTML and others as text.
-    ...(post.warning && { summary: excerpt(post.warning, 500).replaceAll('<', '&lt;') }),
+    // Mastodon shows a summary as plain text. Servers that read it as HTML sanitize it.
+    ...(post.warning && { summary: excerpt(post.warning, 500) }),
     sensitive: post.warning !== '',
     content: portableHtml(post, new Map(mentions)),
     tag: [
@@ -116,7 +139,15 @@ async function note(
 
 export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost): Promise<Document> {
   const view = await postView(deps, author, post)
-  const base = await note(deps, author, view, post.mentions ?? [], true)
+  const rules = Object.entries(policyRules).map(([name, action]) => {
+    const allowed = [post.permissions[action] ? PUBLIC : author.view.actor]
+    // GoToSocial before 0.20 reads `always`.
+    return [name, { automaticApproval: allowed, always: allowed }]
+  })
+  const base = {
+    ...(await note(deps, author, view, post.mentions ?? [], 'public')),
+    interactionPolicy: Object.fromEntries(rules),
+  }
   let room = MAX_NOTE_BYTES
   const fits = (value: object): boolean => {
     room -= Buffer.byteLength(JSON.stringify(value)) + 1
@@ -146,7 +177,13 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
 /** Servers notify only the people that a reply mentions, so it mentions the author that it answers. */
 export async function replyNote(deps: BridgeDeps, author: Author, reply: ReplyBody): Promise<Document> {
   const mentioned = [(reply.parent ?? reply.post).author, ...(reply.public ? [reply.post.author, ...(reply.mentions ?? [])] : [])]
-  return note(deps, author, await replyView(deps, author, reply), mentioned, reply.public)
+  return note(
+    deps,
+    author,
+    await replyView(deps, author, reply),
+    mentioned,
+    !reply.public ? 'private' : reply.unlisted ? 'unlisted' : 'public',
+  )
 }
 
 export function createActivity(object: Document): Document {

@@ -15,6 +15,8 @@ export interface RemoteActor {
   readonly inbox: string
   readonly sharedInbox: string | undefined
   readonly followers: string | undefined
+  readonly following: string | undefined
+  readonly isGroup: boolean
   readonly aliases: readonly string[]
   readonly keys: ReadonlyMap<string, KeyObject>
   readonly profile: RemoteProfile
@@ -65,6 +67,8 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
       inbox,
       sharedInbox: idOf(documentsOf(document['endpoints'])[0]?.['sharedInbox']),
       followers: idOf(document['followers']),
+      following: idOf(document['following']),
+      isGroup: hasType(document, 'Group'),
       aliases: idsOf(document['alsoKnownAs']).slice(0, 20),
       keys: await keysOf(account, id, document),
       profile: profileOf(id, document, clock.now()),

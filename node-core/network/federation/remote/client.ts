@@ -30,6 +30,14 @@ export interface Client {
 
 /** The server says that the document was deleted. */
 export class Gone extends VivimError {}
+/** The URL led to a document with another id, which only that id's own URL can confirm. */
+export class OtherId extends VivimError {
+  readonly id: string | undefined
+  constructor(id: string | undefined) {
+    super('bad-request', 'The document’s id is not the URL that it came from.')
+    this.id = id
+  }
+}
 /** Too many fetches are running, so the server was not asked. */
 export class Busy extends VivimError {}
 
@@ -59,8 +67,8 @@ export function createClient({ http, clock, keyOf }: ClientDeps): Client {
     if (!/^application\/(?:activity\+json|ld\+json.*activitystreams)/i.test(String(response.headers['content-type'])))
       throw new VivimError('bad-request', 'The server did not return an ActivityPub document.')
     const document = parseDocument(response.body)
-    if (webUrl(document['id']) !== url || !sameOrigin(response.url, url))
-      throw new VivimError('bad-request', 'The document’s id is not the URL that it came from.')
+    const id = webUrl(document['id'])
+    if (id !== url || !sameOrigin(response.url, url)) throw new OtherId(id)
     return document
   }
 

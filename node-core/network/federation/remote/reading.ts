@@ -7,7 +7,7 @@ import { createPostFetcher, type FetchPost } from '../inbound/notes.ts'
 import { type BridgeStore, createBridgeStore } from '../store.ts'
 import { actorUrl, keyUrl } from '../urls.ts'
 import { type Actors, createActors, RECHECK_MS } from './actors.ts'
-import { type Client, createClient } from './client.ts'
+import { type Client, createClient, OtherId } from './client.ts'
 
 export type ReadingDeps = Pick<Delivery, 'http' | 'publicUrl' | 'isHome'>
 
@@ -17,6 +17,7 @@ export interface Reading {
   readonly actors: Actors
   readonly post: FetchPost
   profile(account: Did, actor: string): Promise<RemoteProfile>
+  identify(account: Did, url: string): Promise<string>
 }
 
 export function createReading(context: FeatureContext, delivery: ReadingDeps): Reading {
@@ -35,6 +36,14 @@ export function createReading(context: FeatureContext, delivery: ReadingDeps): R
     store,
     client,
     actors,
+    identify: (account, url) =>
+      actors.get(account, url, RECHECK_MS).then(
+        () => url,
+        async (error: unknown) => {
+          if (!(error instanceof OtherId && error.id)) throw error
+          return (await actors.get(account, error.id, RECHECK_MS)).id
+        },
+      ),
     post: createPostFetcher(client, clock),
     profile: async (account, actor) => (await actors.get(account, actor, RECHECK_MS)).profile,
   }

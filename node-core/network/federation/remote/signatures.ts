@@ -21,6 +21,8 @@ export interface SignedRequest {
 }
 export interface Signature {
   readonly keyId: string
+  /** When the request was signed, by the sender's clock. */
+  readonly time: number
   madeBy(key: KeyObject): boolean
 }
 interface Candidate {
@@ -75,7 +77,7 @@ export async function readSignature(request: SignedRequest, now: number): Promis
   if (Number.isNaN(time)) throw badSignature('The signature must cover a date.')
   if (Math.abs(now - time) > MAX_SKEW_MS) throw badSignature('The signature’s date is over 65 minutes off. Check both clocks.')
   if (request.body) checkDigest(covered.get('content-digest') ?? covered.get('digest'), request.body)
-  return { keyId, madeBy: (key) => verify(key.asymmetricKeyType === 'rsa' ? 'sha256' : null, base, key, value) }
+  return { keyId, time, madeBy: (key) => verify(key.asymmetricKeyType === 'rsa' ? 'sha256' : null, base, key, value) }
 }
 
 async function firstSignature({ method, url, headers }: SignedRequest, standard: boolean): Promise<Candidate> {

@@ -1,6 +1,7 @@
 /** ActivityPub documents. None needs a signature, so servers that require signed fetches can always get our keys. */
 import type { BridgeDeps } from '../deps.ts'
 import { actorDocument, createActivity, postNote, proved, replyNote, withContext } from '../outbound/objects.ts'
+import { authorizationDocument } from '../quotes.ts'
 import { actorUrl, objectUrl } from '../urls.ts'
 import { ACTIVITY_JSON, type Document } from '../vocabulary.ts'
 import { authorAt, authorOf, type Entry, nodeTimeline, ownerOfPost, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
@@ -8,7 +9,18 @@ import { missing } from './pages.ts'
 import { cacheable, json, lifetime, type RenderCache, redirect } from './responses.ts'
 import { type Endpoint, type Site, type SiteResponse, wantsHtml } from './routes.ts'
 
-type Names = 'actor' | 'outbox' | 'followers' | 'following' | 'note' | 'creation' | 'unit' | 'nodeOutbox' | 'inbox' | 'feed'
+type Names =
+  | 'actor'
+  | 'outbox'
+  | 'followers'
+  | 'following'
+  | 'note'
+  | 'creation'
+  | 'quoteAuthorization'
+  | 'unit'
+  | 'nodeOutbox'
+  | 'inbox'
+  | 'feed'
 
 export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site, Names> {
   const { clock } = deps.context
@@ -90,6 +102,10 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
     following: people('following'),
     note: object('Note'),
     creation: object('Create'),
+    async quoteAuthorization({ params }) {
+      const { account } = await authorOf(deps, params)
+      return json(withContext(await authorizationDocument(deps, account, validId(params.id), params['*'] ?? '')))
+    },
     async unit({ params, headers }) {
       const id = validId(params.id)
       const account = await ownerOfPost(deps, id)

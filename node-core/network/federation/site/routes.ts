@@ -17,6 +17,8 @@ const paths = {
   note: ['/actor/:did/posts/:id', '/actor/:did/replies/:id'],
   creation: ['/actor/:did/posts/:id/activity', '/actor/:did/replies/:id/activity'],
   file: ['/actor/:did/posts/:id/files/:index'],
+  // A wildcard, because the token is longer than a parameter may be.
+  quoteAuthorization: ['/actor/:did/posts/:id/quotes/*'],
   avatar: ['/actor/:did/avatar/:version'],
   atom: ['/actor/:did/feed.atom'],
   unit: ['/acu/:id'],
@@ -42,7 +44,7 @@ export interface SiteRequest {
   /** The validated host that the client asked for. */
   readonly host: string
   readonly headers: IncomingHttpHeaders
-  readonly params: Readonly<Partial<Record<'did' | 'id' | 'index' | 'version' | 'handle' | 'tag', string>>>
+  readonly params: Readonly<Partial<Record<'did' | 'id' | 'index' | 'version' | 'handle' | 'tag' | '*', string>>>
   readonly query: URLSearchParams
   readonly body: Uint8Array | undefined
 }

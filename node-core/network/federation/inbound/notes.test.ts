@@ -1,0 +1,91 @@
+import { describe, expect, it } from 'vitest'
+import { PUBLIC } from '../vocabulary.ts'
+import { permissionsOf, readFetched, readPost } from './notes.ts'
+
+const host = 'https://good.example'
+const author = `${host}/users/ada`
+const note = (fields: object) => ({ id: `${host}/notes/1`, type: 'Note', attributedTo: author, to: [PUBLIC], ...fields })
+const read = (fields: object) => readPost(note(fields), author, 0)
+
+describe('the text of a remote post', () => {
+  it.each<[string, object, string]>([
+    ['Markdown', { mediaType: 'text/markdown', content: 'One\r\n\r\n- **a**\r\n- b' }, 'One\n\n- **a**\n- b'],
+    ['plain text with a tag', { mediaType: 'text/plain', content: '<b>a' }, '\\<b>a'],
+    ['only a source', { source: { mediaType: 'text/markdown', content: '**a**' } }, '**a**'],
+    ['an article with only an abstract', { type: 'Article', summary: '<p>Short</p>' }, 'Short'],
+    [
+      'a hashtag only in `tag`',
+      { content: 'a #one', tag: ['#One', 'Two'].map((name) => ({ type: 'Hashtag', name })) },
+      'a #one\n\n#Two',
+    ],
+    [
+      'an event',
+      {
+        type: 'Event',
+        startTime: '2031-05-17T12:00:00+02:00',
+        location: { name: 'Hall', address: { streetAddress: 'Elm Row' } },
+      },
+      '2031-05-17 12:00 UTC+02:00\n\nHall, Elm Row',
+    ],
+  ])('is read from %s', (_name, fields, text) => {
+    expect(read(fields).content.comment).toBe(text)
+  })
+
+  it('keeps an attached link as a link, and drops a script link', () => {
+    const attachment = [`${host}/essay`, 'javascript:alert(1)'].map((href) => ({ type: 'Link', href }))
+    const { comment, attachments } = read({ attachment }).content
+    expect(comment).toContain(`${host}/essay`)
+    expect(comment).not.toContain('javascript')
+    expect(attachments).toEqual([])
+  })
+
+  it.each([
+    ['<spoiler> & more', '<spoiler> & more'],
+    ['<p>a &amp; b</p>', 'a & b'],
+  ])('reads the warning %s as %s', (summary, warning) => {
+    expect(read({ summary }).content.warning).toBe(warning)
+  })
+})
+
+it.each<[string, object]>([
+  ['a Document without a media type', { attachment: { type: 'Document', url: `${host}/a.PNG` } }],
+  ['a Link to an image', { attachment: { type: 'Link', href: `${host}/a`, mediaType: 'image/png' } }],
+  ['a list of Links', { attachment: { type: 'Document', url: [{ href: `${host}/a`, mediaType: 'image/png' }] } }],
+  ['the `image` property', { image: { url: `${host}/a` } }],
+  ['an Image post', { type: 'Image', url: [{ href: `${host}/page`, mediaType: 'text/html' }, `${host}/a.jpg`] }],
+  ['the text, beside an emoji', { content: `<img src="${host}/a"><img class="emoji" src="${host}/b">` }],
+  ['the text and an attachment alike', { content: `<img src="${host}/a.png">`, attachment: `${host}/a.png` }],
+])('finds one picture in %s', (_name, fields) => {
+  expect(read(fields).content.attachments.map(({ kind }) => kind)).toEqual(['image'])
+})
+
+it('finds Public after 100 other recipients, and tells unlisted from listed', () => {
+  const others = Array.from({ length: 150 }, (_, n) => `${host}/users/${n}`)
+  expect(read({ to: [...others, 'as:Public'] })).not.toHaveProperty('unlisted')
+  expect(read({ to: others, cc: [...others, PUBLIC] })).toMatchObject({ audience: 'public', unlisted: true })
+  expect(read({ to: others }).audience).toBe('direct')
+})
+
+it('takes a video’s author rather than its channel', () => {
+  const attributedTo = [
+    { type: 'Group', id: `${host}/channel` },
+    { type: 'Person', id: author },
+  ]
+  expect(readFetched(note({ type: 'Video', attributedTo }), 0).post.author).toBe(author)
+})
+
+describe('replying to a remote post', () => {
+  const me = 'https://other.example/me'
+  const only = (id: string, rule = 'automaticApproval') => ({ interactionPolicy: { canReply: { [rule]: [id] } } })
+  it.each<[string, object, string[], boolean]>([
+    ['there is no rule for replies', { interactionPolicy: { canQuote: {} } }, [me], true],
+    ['only the author may', only(author), [me], false],
+    ['only the author may, but mentions the viewer', { ...only(author), cc: me }, [me], true],
+    ['followers may, and the viewer follows', only(`${author}/followers`, 'always'), [me, `${author}/followers`], true],
+    ['followers may, and the viewer does not follow', only(`${author}/followers`), [me], false],
+    ['anyone may after approval', only(PUBLIC, 'manualApproval'), [me], true],
+    ['comments are off', { commentsEnabled: false }, [me], false],
+  ])('is decided when %s', (_name, fields, viewer, allowed) => {
+    expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
+  })
+})
