@@ -53,6 +53,7 @@ describe('a mistake', () => {
     await goTo(page, 'Import')
     await page.getByRole('heading', { level: 1, name: 'Import' }).waitFor()
     await page.goBack()
+    await page.goBack()
     await stopped(page).waitFor()
     await page.unrouteAll()
     await page.getByRole('button', { name: 'Reload page' }).click()

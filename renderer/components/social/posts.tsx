@@ -51,8 +51,10 @@ export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: Rea
 
   const { data: head } = useFeedPage(filter, visit.id, pages[0])
   const fresh = head?.fresh.length ?? 0
-  // There is no reading position to protect in an empty list, or when the user has just posted.
-  const showAtOnce = fresh > 0 && (head?.items.length === 0 || head?.fresh.some(({ own }) => own))
+  // There is no reading position to protect in an empty list, or when the user has just posted from the top.
+  const showAtOnce =
+    fresh > 0 &&
+    (head?.items.length === 0 || (head?.fresh.some(({ own }) => own) && (scroller()?.scrollTop ?? 0) < window.innerHeight / 2))
   useEffect(() => {
     if (showAtOnce) restart(tag)
   }, [showAtOnce, restart, tag])

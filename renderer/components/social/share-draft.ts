@@ -1,10 +1,14 @@
-import { useMemo } from 'react'
+import { useMemo, useState } from 'react'
 import { z } from 'zod'
 import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/shares.ts'
 import { consentRule } from '../../../node-core/contract/policy.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
 
-const shareDraft = z.object({ changes: shareSource, policy: policyInput.optional(), rule: consentRule.optional() })
+const shareDraft = z.object({
+  changes: shareSource,
+  policy: policyInput.optional().catch(undefined),
+  rule: consentRule.optional(),
+})
 export type ShareDraft = z.output<typeof shareDraft>
 
 /** The place of a dialog's draft. Each selection has its own, so choices made for one never apply to another. */
@@ -17,7 +21,9 @@ export function placeOf({ items = [], quote, leaf }: ShareSource, share: Share |
 /** What the user has entered in the share dialog. Undefined while it loads. Writing undefined discards it. */
 export function useShareDraft(place: string) {
   const [text, write] = useSavedDraft(place)
-  const draft = useMemo((): ShareDraft | undefined => {
+  // Only stored text is validated, so a half-typed value cannot discard the rest.
+  const [edited, setEdited] = useState<ShareDraft>()
+  const stored = useMemo((): ShareDraft | undefined => {
     if (text === undefined) return undefined
     try {
       return shareDraft.parse(JSON.parse(text))
@@ -25,5 +31,9 @@ export function useShareDraft(place: string) {
       return { changes: {} }
     }
   }, [text])
-  return { draft, isBegun: Boolean(text), save: (next: ShareDraft | undefined) => write(next ? JSON.stringify(next) : '') }
+  function save(next: ShareDraft | undefined): void {
+    setEdited(next)
+    write(next ? JSON.stringify(next) : '')
+  }
+  return { draft: edited ?? stored, isBegun: Boolean(text), save }
 }
