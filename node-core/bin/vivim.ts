@@ -7,7 +7,7 @@ import { helpOf, overview } from './cli/help.ts'
 import { findVersion } from './cli/installed.ts'
 import { fail } from './cli/outcome.ts'
 import { createTerminal } from './cli/terminal.ts'
-import { commands } from './commands/index.ts'
+import { commands, topics } from './commands/index.ts'
 
 const folder = import.meta.dirname
 const stopping = new AbortController()
@@ -38,7 +38,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
   try {
     const parsed = parseLine(args, commands)
     if (parsed.kind !== 'run') {
-      terminal.print(parsed.kind === 'help' ? (parsed.topic ? helpOf(parsed.topic) : overview(commands)) : findVersion(folder))
+      terminal.print(parsed.kind === 'help' ? (parsed.topic ? helpOf(parsed.topic) : overview(topics)) : findVersion(folder))
       return 0
     }
     const { command, given, globals } = parsed

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { commands } from '../commands/index.ts'
+import { commands, topics } from '../commands/index.ts'
 import { parseLine } from './arguments.ts'
 import { helpOf, overview } from './help.ts'
 
@@ -92,7 +92,8 @@ describe('the help', () => {
   it.each(commands.map((command) => [command.name, command] as const))(
     'of %s shows usage, options and examples that parse',
     (name, command) => {
-      const text = helpOf([command])
+      const asked = parse(`${name} --help`)
+      const text = helpOf((asked.kind === 'help' && asked.topic) || [])
       expect(text).toContain(`Usage: vivim ${name}`)
       for (const option of Object.keys(command.options)) expect(text).toContain(`--${option}`)
       expect(command.examples.length).toBeGreaterThan(0)
@@ -105,8 +106,14 @@ describe('the help', () => {
     },
   )
 
+  it('names a command’s subcommands after its own options', () => {
+    expect(helpOf(commands.filter(({ name }) => /^share\b/.test(name)))).toMatch(
+      /--circle[\s\S]+Related commands[\s\S]+vivim share revoke/,
+    )
+  })
+
   it('lists every command', () => {
-    const text = overview(commands)
+    const text = overview(topics)
     for (const { name } of commands) expect(text).toContain(`  ${name}`)
   })
 })

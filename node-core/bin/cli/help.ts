@@ -2,16 +2,19 @@
 import type { Command } from './arguments.ts'
 import { globals, type Options } from './options.ts'
 
+export interface Topic {
+  readonly title: string
+  readonly commands: readonly Command[]
+}
+
 /** Top-level help, with one line per command. */
-export function overview(commands: readonly Command[]): string {
-  const lines = commands.map(({ name, words, summary }) => [`${name} ${words}`.trim(), summary] as const)
+export function overview(topics: readonly Topic[]): string {
   return [
     'vivim: your AI conversations, on your own encrypted node.',
     '',
     'Usage: vivim COMMAND …',
     '',
-    ...columns(lines),
-    '',
+    ...topics.flatMap(({ title, commands }) => [`${title}:`, ...commandLines(commands, ''), '']),
     'Global options:',
     ...optionLines(globals),
     '',
@@ -20,18 +23,12 @@ export function overview(commands: readonly Command[]): string {
   ].join('\n')
 }
 
-/** Help for one command or a command group. */
+/** Help for a command, followed by its subcommands; or for a group of subcommands. */
 export function helpOf(topic: readonly Command[]): string {
-  const [only] = topic
-  if (topic.length !== 1 || !only) {
-    return [
-      ...columns(topic.map(({ name, words, summary }) => [`vivim ${name} ${words}`.trim(), summary] as const)),
-      '',
-      'Examples:',
-      ...columns(topic.flatMap(exampleLines)),
-    ].join('\n')
-  }
-  const { name, words, summary, options, more } = only
+  const main = topic.find(({ name }) => topic.length === 1 || !name.includes(' '))
+  if (!main) return [...commandLines(topic, 'vivim '), '', 'Examples:', ...columns(topic.flatMap(exampleLines))].join('\n')
+  const related = topic.filter((command) => command !== main)
+  const { name, words, summary, options, more } = main
   const own = optionLines(options)
   return [
     `vivim ${name}: ${summary}`,
@@ -43,10 +40,14 @@ export function helpOf(topic: readonly Command[]): string {
     ...optionLines(globals),
     '',
     'Examples:',
-    ...columns(exampleLines(only)),
+    ...columns(exampleLines(main)),
     ...(more ? ['', more] : []),
+    ...(related.length > 0 ? ['', 'Related commands, each with its own --help:', ...commandLines(related, 'vivim ')] : []),
   ].join('\n')
 }
+
+const commandLines = (commands: readonly Command[], prefix: string): string[] =>
+  columns(commands.map(({ name, words, summary }) => [`${prefix}${name} ${words}`.trim(), summary]))
 
 const exampleLines = ({ examples }: Command) => examples.map(([line, does]) => [`vivim ${line}`, does] as const)
 

@@ -1,6 +1,7 @@
-/** Every command, in the order of the help. */
+/** Every command, by topic and in the order of the help. */
 
 import type { Command } from '../cli/arguments.ts'
+import type { Topic } from '../cli/help.ts'
 import { accountCommands } from './account.ts'
 import { backupCommands } from './backup.ts'
 import { captureCommand } from './capture.ts'
@@ -39,42 +40,51 @@ import { tokenCommands } from './tokens.ts'
 import { tunnelCommands } from './tunnel.ts'
 import { watchCommands } from './watch.ts'
 
-export const commands: readonly Command[] = [
-  serveCommand,
-  linkCommand,
-  pairCommand,
-  importCommand,
-  ...importsCommands,
-  ...watchCommands,
-  searchCommand,
-  showCommand,
-  listCommand,
-  captureCommand,
-  ...noteCommands,
-  deleteCommand,
-  ...peopleCommands,
-  ...circleCommands,
-  ...shareCommands,
-  ...feedCommands,
-  ...messageCommands,
-  exportCommand,
-  ...backupCommands,
-  restoreCommand,
-  statusCommand,
-  doctorCommand,
-  ...accountCommands,
-  ...moveCommands,
-  ...hostingCommands,
-  ...rootCommands,
-  ...deviceCommands,
-  ...nodeCommands,
-  ...inviteCommands,
-  peersCommand,
-  ...tunnelCommands,
-  ...deliveryCommands,
-  ...domainCommands,
-  ...tokenCommands,
-  mcpCommand,
-  ...tlsCommands,
-  ...configCommands,
+export const topics: readonly Topic[] = [
+  {
+    title: 'Start here',
+    commands: [serveCommand, importCommand, searchCommand, ...shareCommands, ...inviteCommands, ...feedCommands],
+  },
+  { title: 'Friends, circles and messages', commands: [...peopleCommands, ...circleCommands, ...messageCommands] },
+  {
+    title: 'Your library',
+    commands: [
+      showCommand,
+      listCommand,
+      captureCommand,
+      ...noteCommands,
+      deleteCommand,
+      ...importsCommands,
+      ...watchCommands,
+      exportCommand,
+    ],
+  },
+  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand] },
+  {
+    title: 'Your account and devices',
+    commands: [
+      linkCommand,
+      pairCommand,
+      ...accountCommands,
+      ...moveCommands,
+      ...rootCommands,
+      ...deviceCommands,
+      ...nodeCommands,
+    ],
+  },
+  { title: 'Other programs', commands: [...tokenCommands, mcpCommand] },
+  {
+    title: 'Network and server',
+    commands: [
+      peersCommand,
+      ...tunnelCommands,
+      ...deliveryCommands,
+      ...domainCommands,
+      ...hostingCommands,
+      ...tlsCommands,
+      ...configCommands,
+    ],
+  },
 ]
+
+export const commands: readonly Command[] = topics.flatMap((topic) => topic.commands)
