@@ -55,6 +55,11 @@ export function authorize(method: Method, caller: Caller): void {
   if (method.callers === 'open' || caller.kind === 'local') return
   if (caller.kind === 'open') throw new VivimError('unauthenticated')
   if (method.callers !== 'session') throw new VivimError('forbidden')
+  // An API token without capabilities has only the “add” scope.
+  if (caller.session.startsWith(API_TOKEN_SESSION) && caller.capabilities.length === 0) {
+    if (method.addOnly) return
+    throw new VivimError('forbidden', 'This token can only add conversations.')
+  }
   if (method.capability && !caller.capabilities.includes(method.capability))
     throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
   // The raw log holds encryption keys, which would outlive the token.

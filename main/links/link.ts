@@ -5,9 +5,11 @@
  * - `vivim://search?q=WORDS`
  * - `vivim://settings/SECTION`
  * - `vivim://pair?node=ADDRESS&code=CODE`
+ * - `vivim://extension/KEY` and `vivim://share/CONVERSATION`
  * - `vivim://invite/CARD`
  */
 import { z } from 'zod'
+import { extensionKeyPattern } from '../../node-core/contract/capture.ts'
 import { entityPattern, unitPattern } from '../../node-core/contract/ids.ts'
 import { readCode } from '../../node-core/contract/pairing.ts'
 
@@ -31,6 +33,8 @@ const code = z
 
 const link = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('open'), conversation: id, unit: z.string().regex(unitPattern).optional() }),
+  z.strictObject({ kind: z.literal('extension'), id: z.string().regex(extensionKeyPattern) }),
+  z.strictObject({ kind: z.literal('share'), id }),
   z.strictObject({ kind: z.literal('search'), words }),
   z.strictObject({ kind: z.literal('settings'), section: section.optional() }),
   z.strictObject({ kind: z.literal('pair'), node: address, code: code.optional() }),
@@ -58,6 +62,9 @@ export function pathOf(found: Link): string {
   switch (found.kind) {
     case 'open':
       return `/c/${found.conversation}${found.unit === undefined ? '' : `?unit=${found.unit}`}`
+    case 'extension':
+    case 'share':
+      return `/import/${found.kind}/${found.id}`
     case 'search':
       return '/search'
     case 'settings':
@@ -76,6 +83,7 @@ function fieldsOf(kind: string, path: readonly string[], query: Readonly<Record<
   if (kind === 'search' && path.length === 0) return { kind, words: q, ...others }
   if (kind === 'settings' && path.length <= 1) return { kind, ...(path[0] && { section: path[0] }), ...query }
   if (kind === 'invite' && path.length === 1) return { kind, ...query, card: path[0] }
+  if ((kind === 'extension' || kind === 'share') && path.length === 1) return { kind, ...query, id: path[0] }
   if (kind === 'pair' && path.length === 0) return { kind, ...query }
   return undefined
 }

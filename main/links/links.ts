@@ -32,6 +32,8 @@ export function createLinks({
       await ask({ type: 'warning', message: say('link.unknown'), detail: say('link.unknown.text'), buttons: [say('dialog.ok')] })
       return
     }
+    // These screens ask for confirmation themselves.
+    if (link.kind === 'extension' || link.kind === 'share') return windows.tell(windows.show(), { type: 'go', path: pathOf(link) })
     const { response } = await ask({
       type: 'question',
       message: say('link.asks'),
@@ -73,7 +75,7 @@ export function createLinks({
   }
 }
 
-function detailOf(link: Link, say: Words): string {
+function detailOf(link: Exclude<Link, { kind: 'extension' | 'share' }>, say: Words): string {
   switch (link.kind) {
     case 'invite':
       return say('link.invite')

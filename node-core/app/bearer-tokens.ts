@@ -9,7 +9,8 @@ export function bearerTokens(sessions: TokenCheck, tokens: Tokens): TokenCheck {
     const { account, token, revoked } = await tokens.verify(secret)
     if (token.tags.length + token.projects.length > 0)
       throw new VivimError('forbidden', 'A token that is limited to tags or projects works only with MCP.')
-    return { account, session: (API_TOKEN_SESSION + token.id) as SessionId, capabilities: token.scopes, ended: revoked }
+    const capabilities = token.scopes.filter((scope) => scope !== 'add')
+    return { account, session: (API_TOKEN_SESSION + token.id) as SessionId, capabilities, ended: revoked }
   }
   return {
     verify: (secret) => (secret.startsWith(TOKEN_PREFIX) ? verifyApiToken(secret) : sessions.verify(secret)),

@@ -241,6 +241,19 @@ export const features = featureList<Core>()
         },
       }),
   })
+  .add('capture', {
+    hosted: ['captures', 'extension'],
+    async create(context, { imports: { jobs }, outbound, dispatch }) {
+      const { createCapture } = await import('../features/capture/capture.ts')
+      const { internalApi } = await import('./internal-api.ts')
+      return createCapture(context, {
+        jobs,
+        web: outbound.createClient(() => {}),
+        importedBy: async (account, run) =>
+          (await internalApi(dispatch(), account)('conversations.list', { import: run })).items[0]?.id,
+      })
+    },
+  })
   .add('export', {
     hosted: ['export'],
     async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {

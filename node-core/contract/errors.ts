@@ -29,6 +29,12 @@ export const catalogue = {
   'connection-behind': entry(503, 'The connection did not keep up with what was sent, and was closed. Nothing was lost.', true),
   'unavailable': entry(503, 'The node is starting or stopping.', true),
   'certificate-unknown': entry(502, 'The other node’s certificate is not trusted.'),
+  // capturing
+  'site-changed': entry(422, 'No conversation was found in the site’s reply. The site may have changed. Nothing was saved.'),
+  'site-challenge': entry(
+    502,
+    'The site refused the request or asked for a browser check. Open the link in your browser and save it with the VIVIM extension.',
+  ),
   // authentication and authorization
   'unauthenticated': entry(401, 'Sign-in required. Open a sign-in link, or create one with “vivim link”.'),
   'forbidden': entry(403, 'You do not have permission to do that.'),

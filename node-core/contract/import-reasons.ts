@@ -28,6 +28,9 @@ export const importReasons = {
   'long-name': 'a name or title in it is too long to store',
   'parts': 'it needs too many parts ({parts, number})',
   'memory': 'one conversation exceeds the memory limit for imports',
+  // a capture
+  'capture-changed': 'it holds no conversation in a known shape',
+  'capture-incomplete': 'messages may be missing',
   // a file
   'empty': 'it is empty',
   'blank': 'it contains only whitespace',

@@ -42,6 +42,8 @@ export interface Method {
   readonly callers: Callers
   /** The capability that a session needs. If absent, any session may call the method on itself. */
   readonly capability?: Capability
+  /** Whether an add-only token may call it. Such a token can call nothing else. */
+  readonly addOnly?: true
   /** Also accepts DAG-CBOR bodies, which may be large, and responds in the same encoding. */
   readonly cbor?: boolean
   /** Whether the call concerns one account (the default) or the node. Open methods are node-scoped. */

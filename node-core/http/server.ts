@@ -9,6 +9,7 @@ import type { Server as SecureServer } from 'node:https'
 import type { Server as NetServer, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import fastify, { type FastifyPluginAsync, type FastifyRequest } from 'fastify'
+import { isExtensionRequest } from '../contract/capture.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
@@ -223,7 +224,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       request.hostName = host?.toLowerCase() ?? ''
       // Health probes arrive under remapped ports and container addresses, and their responses reveal nothing.
       const isProbe = (request.url === '/healthz' || request.url === '/readyz') && request.headers.origin === undefined
-      if (!isProbe && !needs.router?.isForwarded(request.raw)) hostsOf(request).check(host, request.headers.origin, secure)
+      const origin = isExtensionRequest(request.url, request.headers.origin) ? undefined : request.headers.origin
+      if (!isProbe && !needs.router?.isForwarded(request.raw)) hostsOf(request).check(host, origin, secure)
       if (isEarlyWrite(request.raw)) throw new VivimError('too-early')
       if (isLocal(request)) needs.assertUnlocked?.(request.headers['vivim-account'])
     } catch (error) {

@@ -8,6 +8,9 @@ const Notes = lazy(() => import('../screens/notes/notes.tsx'))
 const Capture = lazy(() => import('../screens/capture/capture.tsx'))
 const Imports = lazy(() => import('../screens/imports/imports.tsx'))
 const ImportReport = lazy(() => import('../screens/imports/report.tsx'))
+const Paste = lazy(() => import('../screens/imports/paste.tsx'))
+const Extension = lazy(() => import('../screens/imports/extension.tsx'))
+const ShareCaptured = lazy(() => import('../screens/imports/share-captured.tsx'))
 const Settings = lazy(() => import('../screens/settings/settings.tsx'))
 const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
@@ -51,6 +54,9 @@ export const Routes = () => (
     <Route path="/import">
       <Imports />
     </Route>
+    <Route path="/import/paste" component={Paste} />
+    <Route path="/import/extension/:key?">{({ key }) => <Extension key={key} pairing={key} />}</Route>
+    <Route path="/import/share/:id">{({ id }) => <ShareCaptured key={id} id={id} />}</Route>
     <Route path="/import/:run">{({ run }) => <ImportReport run={run} />}</Route>
     <Route path="/settings/:section?">{({ section }) => <Settings section={section} />}</Route>
     <Route path="/welcome">

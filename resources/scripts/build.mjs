@@ -16,7 +16,7 @@ const sources = [
   'package.json',
   'package-lock.json',
 ]
-const tools = ['scripts/build.mjs', 'scripts/bundle.mjs', 'scripts/bundle-worker.mjs', 'package/product.mjs'].map(
+const tools = ['scripts/build.mjs', 'scripts/bundle.mjs', 'scripts/bundle-worker.mjs', 'scripts/bundle-extension.mjs', 'package/product.mjs'].map(
   (name) => `resources/${name}`,
 )
 

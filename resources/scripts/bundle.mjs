@@ -7,6 +7,7 @@ import { build as buildApp } from 'electron-vite'
 import { build } from 'vite'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
+import { bundleExtension } from './bundle-extension.mjs'
 import { bundleWorker } from './bundle-worker.mjs'
 
 const root = resolve(import.meta.dirname, '../..')
@@ -29,6 +30,8 @@ const inlineStyles = {
 
 await buildApp({ root, logLevel: 'warn', build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))
+// After the service worker, which need not cache the extension.
+await bundleExtension(root, join(out, 'renderer'))
 await build({
   root,
   configFile: false,

@@ -58,12 +58,18 @@ const offlinePreferences = {
 }
 
 export async function firefox(home: string, cleanup: AsyncDisposableStack): Promise<Tab> {
+  const { send, tabAt } = await firefoxSession(home, cleanup)
+  return tabAt((await send('browsingContext.create', { type: 'tab' })).context)
+}
+
+/** `proxy` is a loopback port for all HTTPS traffic. With it, the browser's own window can be scripted too. */
+export async function firefoxSession(home: string, cleanup: AsyncDisposableStack, proxy?: number) {
   await writeFile(
     join(home, 'user.js'),
     Object.entries(offlinePreferences).map(([name, value]) => `user_pref("${name}", ${value});\n`),
   )
   const host = await startDriver(
-    (port) => ['firefox', '--headless', '--no-remote', '--profile', home, `--remote-debugging-port=${port}`, 'about:blank'],
+    (port) => ['firefox', '--headless', '--no-remote', '--profile', home, `--remote-debugging-port=${port}`, ...(proxy ? ['--remote-allow-system-access'] : []), 'about:blank'],
     home,
     cleanup,
   )
@@ -84,11 +90,12 @@ export async function firefox(home: string, cleanup: AsyncDisposableStack): Prom
       return reply.result
     }
   }
-  await send('session.new', { capabilities: {} })
-  const { context } = await send('browsingContext.create', { type: 'tab' })
-  return {
+  const proxied = { acceptInsecureCerts: true, proxy: { proxyType: 'manual', sslProxy: `127.0.0.1:${proxy}` } }
+  await send('session.new', { capabilities: proxy ? { alwaysMatch: proxied } : {} })
+  const tabAt = (context: string): Tab => ({
     goto: (url) => send('browsingContext.navigate', { context, url, wait: 'complete' }),
     evaluate: async (expression) =>
       (await send('script.evaluate', { expression, target: { context }, awaitPromise: true })).result.value,
-  }
+  })
+  return { send, tabAt }
 }

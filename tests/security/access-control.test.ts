@@ -95,6 +95,11 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'domains.remove': 'admin',
   'domains.import': 'admin',
   'tokens.create': 'admin',
+  'tokens.pair': 'admin',
+  'captures.paste': 'write',
+  'extension.info': 'anyone',
+  'extension.check': 'write',
+  'extension.capture': 'write',
   'tokens.list': 'admin',
   'tokens.revoke': 'admin',
   'assistant.call': 'own user',
@@ -334,6 +339,7 @@ const values: Record<string, unknown> = {
 }
 /** Values of fields that another method has by the same name, in another form. */
 const special: Record<string, Record<string, unknown>> = {
+  'tokens.pair': { key: 'a'.repeat(64) },
   'auth.session': { challenge: 'A'.repeat(64) },
   'hosting.sign-up': { code: 'code' },
   'account.succeed': { keep: [] },

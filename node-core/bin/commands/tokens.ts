@@ -8,8 +8,8 @@ import { formatDateTime, oneLine } from '../cli/format.ts'
 import { type Validator, validators } from '../cli/validators.ts'
 
 const scope: Validator = {
-  what: 'read, write or share',
-  accepts: (text) => text.split(',').every((one) => tokenScopes.some((known) => known === one)),
+  what: 'read, write, share or add',
+  accepts: (text) => text === 'add' || text.split(',').every((one) => tokenScopes.some((known) => known === one)),
 }
 
 export const accessOptions = {
@@ -31,7 +31,7 @@ const create = command({
   least: 1,
   most: 1,
   options: {
-    scope: { type: 'string', multiple: true, value: 'SCOPE', takes: scope, summary: 'read (default), write or share' },
+    scope: { type: 'string', multiple: true, value: 'SCOPE', takes: scope, summary: 'read (default), write, share, or add alone' },
     expires: {
       type: 'string',
       value: 'DURATION',
@@ -43,7 +43,9 @@ const create = command({
   examples: [['token create scripts --scope write --expires 90d', 'can read and write for 90 days']],
   async run({ values, words: [name = ''], context: { terminal, signal, connect } }) {
     const asked = values.scope.flatMap((text) => text.split(','))
-    const scopes = tokenScopes.filter((one) => one === 'read' || asked.includes(one))
+    const scopes = ([...tokenScopes, 'add'] as const).filter(
+      (one) => asked.includes(one) || (one === 'read' && !asked.includes('add')),
+    )
     const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
     await using node = await connect()
     const created = await node.call(

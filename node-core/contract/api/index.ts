@@ -6,6 +6,7 @@ import { anonymousPosts } from './anonymous-posts.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
 import { calls } from './calls.ts'
+import { capture, extensionPairing } from './capture.ts'
 import { chats } from './chats.ts'
 import { circles } from './circles.ts'
 import { conversations } from './conversations.ts'
@@ -81,5 +82,7 @@ export const api = {
   ...shares,
   ...tokens,
   ...assistant,
+  ...capture,
+  ...extensionPairing,
 }
 export type Api = typeof api

@@ -11,7 +11,12 @@ export const assistantToolNames = ['search', 'read_conversation', 'save_snippet'
 const tokenId = z.string().regex(entityPattern)
 const access = z.object({
   name: label,
-  scopes: z.array(z.enum(tokenScopes)).min(1).max(3).default(['read']),
+  scopes: z
+    .array(z.enum([...tokenScopes, 'add']))
+    .min(1)
+    .max(3)
+    .default(['read'])
+    .describe('`add` stands alone, and allows only saving captured conversations.'),
   tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
   projects: z
     .array(label)
@@ -39,7 +44,7 @@ export type AssistantActivity = z.output<typeof activity>
 export const tokens = defineMethods({
   'tokens.create': {
     http: 'POST /api/v1/tokens',
-    summary: 'Creates an API token. The secret is returned only once. Every scope includes reading.',
+    summary: 'Creates an API token. The secret is returned only once. Every scope but `add` includes reading.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

@@ -72,6 +72,7 @@ export function createAssistant(context: FeatureContext, { tokens, apiOf }: Assi
       })
       app.post('/mcp', async (request) => {
         const { account, token } = await authenticate(request)
+        if (token.scopes.includes('add')) throw new VivimError('forbidden', 'This token can only add conversations.')
         if (Array.isArray(request.body)) throw new VivimError('bad-request', 'Batches are not supported.')
         const [{ createMcpServer }, { WebStandardStreamableHTTPServerTransport: Transport }] = await Promise.all([
           import('./mcp-server.ts'),

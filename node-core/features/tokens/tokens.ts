@@ -1,17 +1,18 @@
 /** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
 import { hash } from 'node:crypto'
 import type { auth } from '../../contract/api/auth.ts'
-import type { ApiToken, tokens } from '../../contract/api/tokens.ts'
+import type { extensionPairing } from '../../contract/api/capture.ts'
+import type { Access, ApiToken, tokens } from '../../contract/api/tokens.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { Handlers } from '../../contract/method.ts'
+import type { Capability, Handlers } from '../../contract/method.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 
 /** Signing out everywhere revokes the tokens too, so this feature wraps that method. */
 type EndAll = Pick<typeof auth, 'sessions.end-all'>
 
-export interface Tokens extends Feature<typeof tokens & EndAll> {
+export interface Tokens extends Feature<typeof tokens & typeof extensionPairing & EndAll> {
   /** `revoked` aborts on revocation. Errors: `unauthenticated`, with the reason; `account-suspended`. */
   verify(secret: string): Promise<{ account: Did; token: ApiToken; revoked: AbortSignal }>
   /** Whether a token that was verified is still valid. */
@@ -68,6 +69,25 @@ export function createTokens(
     endStreams(id)
   }
 
+  async function insert(
+    did: Did,
+    capabilities: readonly Capability[],
+    access: Access & Pick<ApiToken, 'expires'>,
+    digest: Uint8Array,
+  ): Promise<ApiToken> {
+    if (access.scopes.some((scope) => !capabilities.includes(scope === 'add' ? 'write' : scope)))
+      throw new VivimError('forbidden', 'A token cannot grant more than you have.')
+    if ((await list(did)).length >= MAX_TOKENS)
+      throw new VivimError('bad-request', `An account can have ${MAX_TOKENS} tokens. Revoke one first.`)
+    const created: ApiToken = { ...access, id: toBase32(random(16)), created: clock.now(), lastUsed: null }
+    const account = accountOf(did).id
+    const sealed = sealCell(keysOf(account), `api_token/${did}/${created.id}`, created)
+    await writer.execute([
+      { sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)', parameters: [account, created.id, digest, sealed] },
+    ])
+    return created
+  }
+
   hosting.onSignOut(interrupt)
 
   return {
@@ -106,24 +126,20 @@ export function createTokens(
         return await devices.handlers['sessions.end-all'](input, call)
       },
       async 'tokens.create'(input, { account: did, capabilities }) {
-        const scopes = [...new Set(['read' as const, ...input.scopes])]
-        if (scopes.some((scope) => !capabilities.includes(scope)))
-          throw new VivimError('forbidden', 'A token cannot grant more than you have.')
+        const addOnly = input.scopes.includes('add')
+        if (addOnly && input.scopes.length + input.tags.length + input.projects.length > 1)
+          throw new VivimError('bad-request', 'The “add” scope cannot be combined with other scopes or limits.')
         if (input.expires !== null && input.expires <= clock.now())
           throw new VivimError('bad-request', 'expires: must be in the future.')
-        if ((await list(did)).length >= MAX_TOKENS)
-          throw new VivimError('bad-request', `An account can have ${MAX_TOKENS} tokens. Revoke one first.`)
-        const created: ApiToken = { ...input, scopes, id: toBase32(random(16)), created: clock.now(), lastUsed: null }
+        const scopes = addOnly ? input.scopes : [...new Set(['read' as const, ...input.scopes])]
         const secret = TOKEN_PREFIX + toBase32(random(32))
-        const account = accountOf(did).id
-        const sealed = sealCell(keysOf(account), `api_token/${did}/${created.id}`, created)
-        await writer.execute([
-          {
-            sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)',
-            parameters: [account, created.id, hashOf(secret), sealed],
-          },
-        ])
-        return { ...created, token: secret }
+        return { ...(await insert(did, capabilities, { ...input, scopes }, hashOf(secret))), token: secret }
+      },
+      async 'tokens.pair'({ name, key }, { account, capabilities }) {
+        const digest = Buffer.from(key, 'hex')
+        if (await reader.get(`${select} WHERE t.hash = ?`, [digest])) throw new VivimError('already-there')
+        const { id } = await insert(account, capabilities, { name, scopes: ['add'], tags: [], projects: [], expires: null }, digest)
+        return { id }
       },
       'tokens.list': async (_, { account }) => ({ items: await list(account), next: null }),
       async 'tokens.revoke'({ token }, { account }) {

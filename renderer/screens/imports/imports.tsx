@@ -8,6 +8,7 @@ import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/imports.ts'
 import { ActiveImports } from './active-imports.tsx'
 import css from './imports.module.css'
+import { OneConversation } from './one-conversation.tsx'
 import { PastImports } from './past-imports.tsx'
 import { WatchedFolders } from './watched-folders.tsx'
 
@@ -22,6 +23,7 @@ export default function Imports() {
         <SampleOffer offer={runs?.length === 0} />
       </div>
       <ActiveImports />
+      <OneConversation />
       <Deferred>
         <WatchedFolders />
         <PastImports />

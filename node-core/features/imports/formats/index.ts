@@ -6,6 +6,7 @@ import { importError } from '../reading/errors.ts'
 import { aiStudio } from './ai-studio/ai-studio.ts'
 import { aider } from './aider/aider.ts'
 import { antigravity } from './antigravity/antigravity.ts'
+import { capture, sharePage } from './capture/capture.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
@@ -41,6 +42,7 @@ import { zed } from './zed/zed.ts'
 
 /** Earlier entries win ties in {@link detectFormat}. */
 export const formats: readonly Format[] = [
+  capture,
   vivim,
   shareFile,
   chatgpt,
@@ -72,6 +74,7 @@ export const formats: readonly Format[] = [
   zed,
   sillytavern,
   aider,
+  sharePage,
   perplexity,
   markdown,
   plainMessages,

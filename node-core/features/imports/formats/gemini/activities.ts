@@ -177,7 +177,7 @@ function canvasOf(title: string, lines: readonly string[]): Activity['canvas'] {
   return name === undefined ? undefined : { title: name, text: lines.join('\n') }
 }
 
-const idOf = (when: number | undefined, prompt: string): string =>
+export const idOf = (when: number | undefined, prompt: string): string =>
   `${when === undefined ? 'undated' : Math.floor(when / 1000)}-${hash('sha256', prompt.replace(/\s+/g, ' ').trim()).slice(0, 16)}`
 
 function finish(

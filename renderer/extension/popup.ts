@@ -1,0 +1,38 @@
+/** Opening the popup is the click that saves the conversation. Its button opens the share preview. */
+import type { Outcome } from './background.ts'
+import { browser } from './browser.ts'
+import { openApp, savedConnection } from './node.ts'
+import { element, type MessageName, showStatus, text } from './view.ts'
+
+const actions = element('#actions')
+
+function addButton(name: MessageName, onclick: () => unknown): void {
+  actions.append(Object.assign(document.createElement('button'), { textContent: text(name), onclick }))
+  actions.querySelector('button')?.focus()
+}
+
+async function capture(): Promise<void> {
+  actions.replaceChildren()
+  showStatus(text('saving'))
+  const [tab] = await browser.tabs.query({ active: true, currentWindow: true })
+  const outcome: Outcome = tab ? await browser.runtime.sendMessage({ tab: tab.id }) : { fault: 'unreadable' }
+  if ('fault' in outcome) {
+    showStatus(text(outcome.fault), outcome.detail)
+    if (outcome.fault !== 'unpaired') addButton('again', capture)
+    if (outcome.fault === 'unpaired' || outcome.fault === 'stopped') addButton('connect', () => browser.runtime.openOptionsPage())
+    return
+  }
+  const { saved, changed, origins } = outcome
+  const { id, messages, incomplete, missingFiles } = saved
+  const connection = await savedConnection()
+  showStatus(
+    id ? text('saved', messages) : text('queued'),
+    changed && text('fallback'),
+    incomplete && text('incomplete'),
+    missingFiles > 0 && text('missing-files', missingFiles),
+  )
+  if (id && connection) addButton('share', () => openApp(connection, 'share', id))
+  if (origins.length > 0) addButton('allow-files', async () => (await browser.permissions.request({ origins })) && capture())
+}
+
+void capture()

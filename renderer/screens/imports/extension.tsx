@@ -1,0 +1,92 @@
+/** Offers the browser extension, and confirms its pairing. */
+import { useMutation } from '@tanstack/react-query'
+import { Link } from 'wouter'
+import { extensionPairing } from '../../../node-core/contract/api/capture.ts'
+import { extensionKeyPattern, pairingCodeOf } from '../../../node-core/contract/capture.ts'
+import { VivimError } from '../../../node-core/contract/errors.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { CodeLine } from '../../components/command.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { Page as Frame } from '../../components/page.tsx'
+import { Actions, HelpText, Page, PageSection } from '../../components/parts.tsx'
+import { downloadBlob } from '../../components/save-file.ts'
+import { useStatus } from '../../queries/status.ts'
+
+const FILE = 'vivim-extension.zip'
+
+export default function Extension({ pairing }: { pairing: string | undefined }) {
+  const text = useText()
+  return (
+    <Frame>
+      <Page title={text('extension.title')} lead={text('extension.lead')}>
+        {pairing && extensionKeyPattern.test(pairing) ? <Confirmation pairing={pairing} /> : <Installation />}
+      </Page>
+    </Frame>
+  )
+}
+
+function Confirmation({ pairing }: { pairing: string }) {
+  const text = useText()
+  const { call } = useClient()
+  const pair = useMutation({ mutationFn: () => call(extensionPairing['tokens.pair'], { name: text('extension.title'), key: pairing }) })
+  return (
+    <PageSection title={text('extension.confirm')}>
+      {pair.isSuccess ? (
+        <Notice>
+          <p role="status">{text('extension.connected')}</p>
+        </Notice>
+      ) : (
+        <>
+          <p>{text('extension.confirm.text')}</p>
+          <CodeLine line={pairingCodeOf(pairing)} />
+          <Actions>
+            <Button kind="primary" disabled={pair.isPending} onClick={() => pair.mutate()}>
+              {text('extension.allow')}
+            </Button>
+          </Actions>
+        </>
+      )}
+      {pair.error && <ErrorNotice error={pair.error} />}
+      <p>
+        <Link href="/settings/api">{text('extension.revoke')}</Link>
+      </p>
+    </PageSection>
+  )
+}
+
+function Installation() {
+  const text = useText()
+  const address = useStatus().data?.address
+  const download = useMutation({
+    async mutationFn() {
+      const response = await fetch(`/${FILE}`)
+      if (!response.ok) throw new VivimError('not-found')
+      downloadBlob(await response.blob(), FILE)
+    },
+  })
+  return (
+    <>
+      <Actions>
+        <Button kind="primary" onClick={() => download.mutate()}>
+          {text('extension.download')}
+        </Button>
+      </Actions>
+      {download.error && <ErrorNotice error={download.error} />}
+      <PageSection title={text('extension.chromium')}>
+        <p>{text('extension.chromium.steps')}</p>
+        <CodeLine line="chrome://extensions" />
+      </PageSection>
+      <PageSection title={text('extension.firefox')}>
+        <p>{text('extension.firefox.steps')}</p>
+        <CodeLine line="about:debugging#/runtime/this-firefox" />
+      </PageSection>
+      <PageSection title={text('extension.connect')}>
+        <p>{text('extension.connect.steps')}</p>
+        <CodeLine line={location.protocol === 'https:' ? location.origin : (address ?? '')} />
+      </PageSection>
+      <HelpText>{text('extension.terms')}</HelpText>
+    </>
+  )
+}

@@ -1,0 +1,18 @@
+import { Link } from 'wouter'
+import { useText } from '../../app/language.tsx'
+import css from './imports.module.css'
+import { PasteForm } from './paste-form.tsx'
+
+/** The ways to add one conversation without an account export. */
+export function OneConversation() {
+  const text = useText()
+  return (
+    <section className={css.how}>
+      <h2>{text('paste.title')}</h2>
+      <PasteForm />
+      <p>
+        <Link href="/import/extension">{text('extension.offer')}</Link>
+      </p>
+    </section>
+  )
+}

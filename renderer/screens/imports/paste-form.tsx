@@ -1,0 +1,53 @@
+import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
+import { Link } from 'wouter'
+import { type Captured, capture } from '../../../node-core/contract/api/capture.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { Button } from '../../components/button.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { Actions } from '../../components/parts.tsx'
+import { TextArea } from '../../components/social/controls.tsx'
+import { ShareButton } from '../../components/social/share-button.tsx'
+import css from './paste-form.module.css'
+
+/** Saves a share link, a share page's HTML or copied text. */
+export function PasteForm({ initial = '' }: { initial?: string }) {
+  const text = useText()
+  const client = useClient()
+  const [pasted, setPasted] = useState(initial)
+  const save = useMutation({
+    mutationFn: () => client.upload(capture['captures.paste'], {}, new Blob([pasted]), { signal: new AbortController().signal, onSent() {} }),
+    onSuccess: () => setPasted(''),
+  })
+  return (
+    <div className={css.form}>
+      <TextArea label={text('paste.label')} rows={3} value={pasted} onChange={(event) => setPasted(event.target.value)} />
+      <Actions>
+        <Button disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
+          {text('paste.save')}
+        </Button>
+      </Actions>
+      {save.error && <ErrorNotice error={save.error} />}
+      {save.data && <Saved {...save.data} />}
+    </div>
+  )
+}
+
+function Saved({ id, messages, incomplete, missingFiles }: Captured) {
+  const text = useText()
+  return (
+    <Notice kind={incomplete ? 'warning' : 'note'}>
+      <p role="status">
+        {id ? text('paste.saved', { count: messages }) : text('paste.queued')} {incomplete && text('paste.incomplete')}{' '}
+        {missingFiles > 0 && text('paste.files', { count: missingFiles })}
+      </p>
+      {id && (
+        <div className={css.next}>
+          <Link href={`/c/${id}`}>{text('paste.open')}</Link>
+          <ShareButton label={text('social.share')} source={{ items: [id] }} />
+        </div>
+      )}
+    </Notice>
+  )
+}

@@ -1,0 +1,43 @@
+// @ts-check
+// Builds the browser extension into one ZIP file, which both Chromium and Firefox can load.
+import { createWriteStream, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { build } from 'vite'
+import { ZipFile } from 'yazl'
+
+/**
+ * Writes `vivim-extension.zip` beside the built page, where the app offers it.
+ * @param {string} root of the project
+ * @param {string} folder the built page
+ */
+export async function bundleExtension(root, folder) {
+  const read = (/** @type {string} */ path) => readFileSync(join(root, path))
+  const zip = new ZipFile()
+  // A fixed local time makes the file the same in every build.
+  const add = (/** @type {string} */ name, /** @type {Buffer | string} */ content) =>
+    zip.addBuffer(Buffer.from(content), name, { mtime: new Date(2000, 0, 1), forceDosTimestamp: true })
+  for (const name of ['background', 'content', 'options', 'popup']) {
+    const built = await build({
+      root,
+      configFile: false,
+      logLevel: 'warn',
+      publicDir: false,
+      // Not minified, so that users can read what they install.
+      build: {
+        write: false,
+        minify: false,
+        target: 'es2023',
+        rolldownOptions: { input: join(root, `renderer/extension/${name}.ts`), output: { format: 'iife' } },
+      },
+    })
+    if (!('output' in built)) throw new Error(`The extension's ${name} was not built.`)
+    add(`${name}.js`, built.output[0].code)
+  }
+  for (const name of ['options.html', 'popup.html', 'style.css']) add(name, read(`renderer/extension/${name}`))
+  for (const size of [32, 128]) add(`icon-${size}.png`, read(`resources/package/icons/${size}x${size}.png`))
+  const { version } = JSON.parse(read('package.json').toString())
+  add('manifest.json', JSON.stringify({ ...JSON.parse(read('renderer/extension/manifest.json').toString()), version }, null, 2))
+  zip.end()
+  await pipeline(zip.outputStream, createWriteStream(join(folder, 'vivim-extension.zip')))
+}

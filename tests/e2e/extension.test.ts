@@ -1,0 +1,126 @@
+/** The built extension in real browsers, against imitations of the five sites. */
+import { mkdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it, vi } from 'vitest'
+import { chatSites as siteNames } from '../../node-core/contract/capture.ts'
+import { chatSites, chatUrls, SITE_SECRET } from '../kit/chat-sites.ts'
+import { extensionBrowser } from '../kit/extension.ts'
+import { firefoxSession } from '../kit/other-browsers.ts'
+import { patient } from '../kit/paired-nodes.ts'
+import { processNode } from '../kit/process-node.ts'
+import { newMachine } from '../kit/product.ts'
+import { requires, requiresPrograms } from '../kit/requires.ts'
+import { socialNode } from '../kit/social.ts'
+
+const signInLink = async ({ machine }: Awaited<ReturnType<typeof processNode>>) =>
+  /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
+
+it('captures from five sites in Chromium, shares with a friend, and explains each failure', { timeout: 240_000 }, async (context) => {
+  requiresPrograms(context, 'chromium', 'openssl')
+  await using sites = await chatSites()
+  await using ada = await processNode(await newMachine(), 'ada')
+  await using bo = await socialNode({ handle: 'bo' })
+  await using browser = await extensionBrowser(ada.machine.folder, ada.origin, sites.proxyPort)
+  const manifest = JSON.parse(await readFile(join(ada.machine.folder, 'extension/manifest.json'), 'utf8'))
+  expect([manifest.permissions, manifest.content_scripts]).toEqual([['activeTab', 'scripting', 'storage'], undefined])
+  const sent: string[] = []
+  browser.context.on('request', (request) => {
+    if (request.url().includes('/extension/captures')) sent.push(JSON.stringify([request.headers(), request.postData()]))
+  })
+  const page = await browser.context.newPage()
+  await page.goto(await signInLink(ada))
+  await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
+  async function capture(url: string) {
+    await page.goto(url)
+    return await browser.click(page)
+  }
+
+  expect((await capture(chatUrls.claude)).text).toContain('Connect the extension')
+  const confirmation = await browser.connect()
+  const code = /\d{3} \d{3}/.exec(await browser.options.getByRole('status').innerText())?.[0] ?? 'no code'
+  await confirmation.getByText(code).waitFor()
+  await confirmation.getByRole('button', { name: 'Allow' }).click()
+  await confirmation.getByText('Connected.').waitFor()
+  await confirmation.close()
+  expect(sites.state.requests).toEqual([])
+
+  for (const site of siteNames) {
+    const { text } = await capture(chatUrls[site])
+    expect(text).toContain('Messages: 7.')
+    // Gemini's file host needs a permission that the user has not given.
+    expect(text.includes('Files not saved: 1.') && text.includes('Allow access')).toBe(site === 'gemini')
+  }
+  const { items } = await ada.call('conversations.list', {})
+  expect(items.map(({ source, branches }) => [source, branches]).sort()).toEqual(siteNames.map((site) => [site, 1]).sort())
+
+  await ada.call('people.follow', { who: await bo.invite() })
+  const opened = browser.context.waitForEvent('page')
+  await (await capture(chatUrls.claude)).press()
+  const preview = await opened
+  await preview.getByRole('dialog').getByText('claude message 0').waitFor()
+  const captured = preview.url().split('/').at(-1) ?? ''
+  await preview.close()
+  await bo.call('people.follow', { who: await ada.invite() })
+  await ada.call('shares.create', { items: [captured], policy: { people: [bo.did] } })
+  await vi.waitFor(async () => {
+    const [post] = (await bo.call('feed.list', {})).items
+    expect(post?.content).toMatchObject({ title: 'claude title', attachments: [{ kind: 'image' }] })
+  }, patient)
+
+  Object.assign(sites.state, { mode: 'paged', count: 100 })
+  expect((await capture(chatUrls.chatgpt)).text).toMatch(/Messages: 100\.\s+Share/)
+  for (const [mode, url, message] of [
+    ['broken-page', chatUrls.chatgpt, 'did not send the whole conversation'],
+    ['signed-out', chatUrls.chatgpt, 'Sign in to this site'],
+    ['signed-out', chatUrls.grok, 'Sign in to this site'],
+    ['challenge', chatUrls.claude, 'browser check'],
+    ['usual', 'https://claude.ai/new', 'Open a conversation first'],
+    ['usual', 'https://claude.ai/share/share01', 'Messages: 101.'],
+    ['changed', chatUrls.deepseek, 'The site has changed'],
+    ['usual', `https://chat.example/t/1?key=${SITE_SECRET}`, 'Messages may be missing'],
+  ] as const) {
+    sites.state.mode = mode
+    expect((await capture(url)).text).toContain(message)
+  }
+  expect((await ada.call('conversations.list', {})).items).toHaveLength(8)
+  expect(sent.join()).toContain('Visible question')
+  expect(sent.join()).not.toContain(SITE_SECRET)
+  await ada.stop()
+  expect((await capture(chatUrls.claude)).text).toContain('VIVIM is not running')
+})
+
+it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
+  await requires(context, 'firefox')
+  await using cleanup = new AsyncDisposableStack()
+  const sites = cleanup.use(await chatSites())
+  const ada = cleanup.use(await processNode(await newMachine(), 'ada'))
+  const home = join(ada.machine.folder, 'firefox')
+  await mkdir(home)
+  const { send, tabAt } = await firefoxSession(home, cleanup, sites.proxyPort)
+  const contextAt = (part: string): Promise<string> =>
+    vi.waitFor(async () => (await send('browsingContext.getTree', {})).contexts.find(({ url }: { url: string }) => url.includes(part)).context, patient)
+  const { context: first } = await send('browsingContext.create', { type: 'tab' })
+  const tab = tabAt(first)
+  await tab.goto(await signInLink(ada))
+  await vi.waitUntil(() => tab.evaluate(`document.querySelector('nav') !== null`), patient)
+  const path = join(import.meta.dirname, '../../out/renderer/vivim-extension.zip')
+  await send('webExtension.install', { extensionData: { type: 'archivePath', path } })
+  const options = tabAt(await contextAt('options.html'))
+  await vi.waitUntil(() => options.evaluate(`document.querySelector('#address')?.value`), patient)
+  await options.evaluate(`document.querySelector('#address').value = '${ada.origin}'; document.querySelector('button').click()`)
+  const confirmation = tabAt(await contextAt('/import/extension/'))
+  await vi.waitFor(() => confirmation.evaluate(`[...document.querySelectorAll('button')].find((one) => one.textContent === 'Allow').click()`), patient)
+  await vi.waitUntil(async () => (await ada.call('tokens.list', {})).items.length === 1, patient)
+
+  await send('browsingContext.activate', { context: first })
+  await tab.goto(chatUrls.chatgpt)
+  const window = tabAt((await send('browsingContext.getTree', { 'moz:scope': 'chrome' })).contexts[0].context)
+  await window.evaluate(`{
+    const { ExtensionParent } = ChromeUtils.importESModule('resource://gre/modules/ExtensionParent.sys.mjs')
+    const { extension } = WebExtensionPolicy.getByID('extension@vivim.invalid')
+    void ExtensionParent.apiManager.global.browserActionFor(extension).triggerAction(window)
+  }`)
+  const saved = await vi.waitUntil(async () => (await ada.call('conversations.list', {})).items[0], patient)
+  expect(saved).toMatchObject({ source: 'chatgpt', messages: 7, branches: 1 })
+  expect((await ada.call('conversations.units', { conversation: saved.id })).items[0]?.file?.blob).toBeDefined()
+})

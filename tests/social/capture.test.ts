@@ -1,0 +1,173 @@
+/** Captures, share links, pasted text and add-only tokens, on a whole node. */
+import { hash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import fc from 'fast-check'
+import { afterAll, beforeEach, describe, expect, it } from 'vitest'
+import { directDialer } from '../../node-core/adapters/web/connections.ts'
+import { api } from '../../node-core/contract/api/index.ts'
+import { type Capture, chatSites as siteNames } from '../../node-core/contract/capture.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { addressOf, type Method } from '../../node-core/contract/method.ts'
+import { chatgptShareIn } from '../../node-core/features/imports/formats/capture/turbo-stream.ts'
+import { chatgptSharePage, chatSites, repliesOf, siteReplies } from '../kit/chat-sites.ts'
+import { socialNode } from '../kit/social.ts'
+
+const sites = await chatSites()
+let resolved = '93.184.216.34'
+const node = await socialNode({
+  outbound: {
+    authorities: sites.authority,
+    names: { addressesOf: async () => [resolved] },
+    dial: (target, signal) => directDialer({ ...target, addresses: ['127.0.0.1'], port: sites.port }, signal),
+  },
+})
+afterAll(() => Promise.all([node.close(), sites[Symbol.asyncDispose]()]))
+beforeEach(() => void Object.assign(sites.state, { mode: 'usual', requests: [] }))
+
+const bytes = (text: string) => Readable.from([Buffer.from(text)])
+const capture = (captured: Capture) => node.client().upload('extension.capture', {}, bytes(JSON.stringify(captured)))
+const paste = (text: string) => node.client().upload('captures.paste', {}, bytes(text))
+const units = async (id: ConversationId | null) => (await node.call('conversations.units', { conversation: id ?? '' })).items
+const texts = async (id: ConversationId | null) => (await units(id)).filter(({ file }) => !file).map(({ text }) => text.trim())
+const expected = (site: string, count: number) => Array.from({ length: count }, (_, n) => `${site} message ${n}`)
+async function importFile(name: string, content: string) {
+  const { id } = await node.client().upload('imports.upload', { name }, bytes(content))
+  for await (const _ of node.client().events('imports.events', { import: id }));
+  return await node.call('imports.report', { import: id })
+}
+
+describe('a capture', () => {
+  it.each(siteNames)('of %s keeps branches, and a second one extends it', async (site) => {
+    const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
+    expect(first).toMatchObject({ messages: 5, incomplete: false })
+    const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+    expect(second.id).toBe(first.id)
+    expect(await texts(second.id)).toEqual(expected(site, 6))
+    expect(await node.call('conversations.get', { conversation: first.id ?? '' })).toMatchObject({ source: site, messages: 7, branches: 1 })
+  })
+
+  it('keeps its files and gains no duplicate when the account export follows', async () => {
+    const entry = { ...siteReplies.claude(4), uuid: 'exported' }
+    const files = [{ pointer: 'f1', mime: 'image/png', base64: 'AAAA' }]
+    const { id, missingFiles } = await capture({ site: 'claude', replies: [JSON.stringify(entry)], files })
+    expect(missingFiles).toBe(0)
+    expect(await importFile('conversations.json', JSON.stringify([entry]))).toMatchObject({ conversations: { imported: 0 }, messages: { added: 0 } })
+    expect((await units(id))[0]?.file?.blob).toBeDefined()
+  })
+
+  it('of Gemini merges with a later Takeout', async () => {
+    await capture({ site: 'gemini', id: 'takeout1', replies: repliesOf('gemini', 2).map((one) => one.replaceAll('gemini', 'own')) })
+    const record = { header: 'Gemini Apps', products: ['Gemini Apps'], title: 'Prompted own message 0', time: new Date(1_790_000_000_300).toISOString(), safeHtmlItem: [{ html: '<p>own message 1</p>' }] }
+    expect(await importFile('MyActivity.json', JSON.stringify([record]))).toMatchObject({ conversations: { imported: 0 }, messages: { added: 0 } })
+  })
+
+  it('with a renamed field is refused', async () => {
+    const renamed = repliesOf('grok', 4).map((reply) => reply.replaceAll('"message"', '"body"').replaceAll('fileAtt', 'x'))
+    await expect(capture({ site: 'grok', id: 'x', replies: renamed })).rejects.toMatchObject({ code: 'site-changed' })
+    await expect(capture({ site: 'gemini', id: 'x', replies: ['{}'] })).rejects.toMatchObject({ code: 'site-changed' })
+  })
+
+  it('with a gap or an unread page is tagged as possibly incomplete', async () => {
+    const whole = siteReplies.claude(6)
+    const gap = { ...whole, uuid: 'gap', chat_messages: whole.chat_messages.slice(2, 6) }
+    const messages = Object.values(siteReplies.chatgpt(4).mapping).map(({ message }) => message)
+    for (const [site, reply] of [['claude', gap], ['chatgpt', { messages, page_info: { has_previous_page: true } }]] as const) {
+      const { id, incomplete } = await capture({ site, id: 'partial', replies: [JSON.stringify(reply)] })
+      expect(incomplete).toBe(true)
+      expect((await node.call('conversations.get', { conversation: id ?? '' })).tags).toEqual(['possibly incomplete'])
+    }
+  })
+})
+
+describe('pasting', () => {
+  it.each([
+    ['chatgpt', 'https://chatgpt.com/share/share01'],
+    ['claude', 'Look at this https://claude.ai/share/share01'],
+    ['gemini', 'https://g.co/gemini/share/short01'],
+    ['deepseek', 'https://chat.deepseek.com/share/share01\n'],
+    ['grok', 'https://grok.com/share/share01?from=app'],
+  ])('a share link of %s saves its conversation', async (site, link) => {
+    const { id, incomplete } = await paste(link)
+    expect([await texts(id), incomplete]).toEqual([expected(site, 6), false])
+    expect(await node.call('conversations.get', { conversation: id ?? '' })).toMatchObject({ key: 'share:share01', title: `${site} title` })
+  })
+
+  it('reports a challenge after one request, and a deleted link', async () => {
+    await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
+    Object.assign(sites.state, { mode: 'challenge', requests: [] })
+    await expect(paste('https://claude.ai/share/share01')).rejects.toMatchObject({ code: 'site-challenge' })
+    expect(sites.state.requests).toHaveLength(1)
+  })
+
+  it('fetches no other address, and no site that resolves to a private one', async () => {
+    for (const link of ['https://chatgpt.com/c/chat01', 'https://chatgpt.com.example/share/share01', `${node.url}/share/share01`])
+      await expect(paste(link)).rejects.toMatchObject({ code: 'bad-request' })
+    resolved = '10.0.0.1'
+    await expect(paste('https://chat.openai.com/share/share01')).rejects.toMatchObject({ code: 'forbidden' })
+    expect(sites.state.requests).toEqual([])
+  })
+
+  it('splits copied text by speaker, and keeps other text whole', async () => {
+    expect(await texts((await paste('You said:\nHow far?\nChatGPT said:\nTen miles.')).id)).toEqual(['How far?', 'Ten miles.'])
+    expect(await paste('Only an answer.')).toMatchObject({ messages: 1, incomplete: true })
+  })
+
+  it('imports saved share pages, and refuses an empty one', async () => {
+    const saved = chatgptSharePage({ ...siteReplies.chatgpt(4), conversation_id: 'saved' })
+    expect(await importFile('page.html', saved)).toMatchObject({ messages: { added: 5 }, warnings: [] })
+    const shell = '<!-- saved from url=(0031)https://claude.ai/share/share01 --><html><body>'
+    const turns = '<div data-testid="user-message"><p>Why?</p></div><div class="a font-claude-response"><div>Because.</div></div>'
+    expect(await importFile('page.html', shell + turns)).toMatchObject({ messages: { added: 2 }, warnings: [{ code: 'capture-incomplete' }] })
+    await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
+  })
+
+  it('decodes any value from a share page, and gives up on a cycle', () => {
+    fc.assert(fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
+      const data = JSON.parse(JSON.stringify(value))
+      expect(JSON.stringify(chatgptShareIn(chatgptSharePage(data)))).toBe(JSON.stringify(data))
+    }))
+    expect(chatgptShareIn('streamController.enqueue("[[0,0]]")')).toBeUndefined()
+  })
+})
+
+describe('an add-only token', () => {
+  const extension = 'chrome-extension://abcdefgh'
+  const send = (token: string, path: string, init: RequestInit & { origin?: string } = {}) =>
+    fetch(node.url + path, { ...init, headers: { authorization: `Bearer ${token}`, ...(init.origin && { origin: init.origin }) } })
+
+  it('works only between its confirmation and its revocation, and never from a web page', async () => {
+    const token = 'vivim_generated-by-the-extension'
+    const body = JSON.stringify({ site: 'text', replies: ['Hello'] })
+    const status = async (origin: string) => (await send(token, '/api/v1/extension/captures', { method: 'POST', body, origin })).status
+    expect(await status(extension)).toBe(401)
+    const { id } = await node.call('tokens.pair', { name: 'Extension', key: hash('sha256', token) })
+    expect(await status(extension)).toBe(200)
+    for (const origin of ['https://chatgpt.com', 'null']) expect(await status(origin)).toBe(403)
+    await node.call('tokens.revoke', { token: id })
+    expect(await status(extension)).toBe(401)
+  })
+
+  it('can call nothing else', async () => {
+    const { token } = await node.call('tokens.create', { name: 'Adder', scopes: ['add'] })
+    const allowed = []
+    for (const [name, method] of Object.entries<Method>(api)) {
+      if (method.callers === 'open') continue
+      const { verb, path } = addressOf(method)
+      if ((await send(token, path.replace(/\{\w+\}/g, 'x'), { method: verb })).status !== 403) allowed.push(name)
+    }
+    expect(allowed).toEqual(['extension.check', 'extension.capture'])
+    expect((await send(token, '/mcp', { method: 'POST' })).status).toBe(403)
+    await expect(node.call('tokens.create', { name: 'Both', scopes: ['add', 'read'] })).rejects.toMatchObject({ code: 'bad-request' })
+  })
+
+  it('cannot import another format', async () => {
+    const body = JSON.stringify([{ ...siteReplies.claude(2), uuid: 'export' }])
+    await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
+  })
+
+  it('is the only reason to accept an extension’s origin', async () => {
+    const { token } = await node.call('tokens.create', { name: 'Reader' })
+    expect((await send(token, '/api/v1/conversations', { origin: extension })).status).toBe(403)
+    expect((await send(token, '/api/v1/extension/token', { origin: extension })).status).toBe(403)
+  })
+})
