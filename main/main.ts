@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { app, dialog, Menu, protocol } from 'electron'
 import { createApp } from './app.ts'
+import { announceCli, cliArguments, runCli } from './cli.ts'
 import { createLaunchQueue } from './lifetime/launch-queue.ts'
 import { launchAfterExit, withoutForeignAppImage } from './lifetime/linux.ts'
 import { wordsFor } from './messages/index.ts'
@@ -43,7 +44,10 @@ const own = process.argv.slice(program)
 /** Sent to an existing instance explicitly, because Chromium reorders the arguments it forwards. */
 const started: SecondInstanceData = { args: own, folder: process.cwd() }
 
-if (app.requestSingleInstanceLock(started)) {
+announceCli(process.env)
+const command = cliArguments(process.argv)
+if (command) void runCli(command)
+else if (app.requestSingleInstanceLock(started)) {
   // macOS delivers files and links as events, which can fire before the app is ready.
   app.on('open-file', (event, path) => {
     event.preventDefault()

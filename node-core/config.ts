@@ -4,6 +4,7 @@ import { homedir, hostname, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { FolderSuggestion } from './contract/api/watching.ts'
+import { type AgentFolders, agentFolders, cliCommand } from './agent-folders.ts'
 import { VivimError } from './contract/errors.ts'
 import { didPattern } from './contract/ids.ts'
 import { announceAddress, listenAddress, peerAddress, peerId } from './contract/multiaddr.ts'
@@ -246,6 +247,9 @@ export interface Config extends Settings {
   readonly deviceName: string
   readonly deviceKind: 'desktop' | 'server'
   readonly version: string
+  readonly agentFolders: AgentFolders
+  /** The words that start the `vivim` command, with absolute paths. */
+  readonly cliCommand: readonly string[]
   /** Local folders with importable files. */
   readonly places: ImportLocations
 }
@@ -328,6 +332,8 @@ export function readConfig(
     deviceName: parsed.deviceName ?? hostname(),
     deviceKind: desktop ? 'desktop' : 'server',
     version: version ?? '0.1.0',
+    agentFolders: agentFolders(env, platform),
+    cliCommand: cliCommand(env),
     places: importLocations(env),
   }
 }

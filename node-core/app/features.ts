@@ -254,6 +254,13 @@ export const features = featureList<Core>()
       })
     },
   })
+  .add('agents', {
+    hosted: ['continuations'],
+    async create(context, { dispatch }) {
+      const { internalApi } = await import('./internal-api.ts')
+      return (await import('../features/agents/agents.ts')).createAgents(context, (account) => internalApi(dispatch(), account))
+    },
+  })
   .add('export', {
     hosted: ['export'],
     async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {

@@ -1,6 +1,6 @@
 /**
  * Time, chance, the environment and the network come in as ports, so that tests own them: they are named only in
- * adapters, config, bin, the renderer's and the app's entry, and tests.
+ * adapters, config, bin, the renderer's and the app's entry, the browser extension, and tests.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,6 +12,7 @@ const owners = [
   /^node-core\/(adapters|bin)\//,
   /^node-core\/config\.ts$/,
   /^renderer\/(main\.tsx|worker\/service-worker\.ts)$/,
+  /^renderer\/extension\//,
   /^main\/main\.ts$/,
   /\.test\.tsx?$/,
 ]

@@ -95,6 +95,10 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'domains.remove': 'admin',
   'domains.import': 'admin',
   'tokens.create': 'admin',
+  'continuations.prepare': 'read',
+  'agents.continue': 'admin',
+  'agents.list': 'admin',
+  'agents.set-up': 'admin',
   'tokens.pair': 'admin',
   'captures.paste': 'write',
   'extension.info': 'anyone',
@@ -339,6 +343,8 @@ const values: Record<string, unknown> = {
 }
 /** Values of fields that another method has by the same name, in another form. */
 const special: Record<string, Record<string, unknown>> = {
+  'agents.continue': { program: 'codex' },
+  'agents.set-up': { target: 'codex' },
   'tokens.pair': { key: 'a'.repeat(64) },
   'auth.session': { challenge: 'A'.repeat(64) },
   'hosting.sign-up': { code: 'code' },

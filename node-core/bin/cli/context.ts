@@ -81,6 +81,9 @@ export function createContext(needs: {
     async keychain(config, { generate = false, anew = false, typed } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
       if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')
+      // The system trusts the app's executable with the keys. Any program can start it as the CLI, so that gets none.
+      if (!desktop && process.versions['electron'])
+        throw new VivimError('unavailable', 'Open and unlock the VIVIM app first. This command uses the running app.')
       // Imported lazily so that commands sent to a running node start quickly.
       const { openKeychain, openKeychainForRecovery } = await import('../secrets/keychain.ts')
       const { finishMove } = await import('../secrets/move.ts')

@@ -3,6 +3,7 @@
 import type { Command } from '../cli/arguments.ts'
 import type { Topic } from '../cli/help.ts'
 import { accountCommands } from './account.ts'
+import { agentCommands } from './agents.ts'
 import { backupCommands } from './backup.ts'
 import { captureCommand } from './capture.ts'
 import { circleCommands } from './circles.ts'
@@ -85,6 +86,45 @@ export const topics: readonly Topic[] = [
       ...configCommands,
     ],
   },
+export const commands: readonly Command[] = [
+  serveCommand,
+  linkCommand,
+  pairCommand,
+  importCommand,
+  ...importsCommands,
+  ...watchCommands,
+  searchCommand,
+  showCommand,
+  listCommand,
+  captureCommand,
+  ...noteCommands,
+  deleteCommand,
+  ...peopleCommands,
+  ...circleCommands,
+  ...shareCommands,
+  ...feedCommands,
+  ...messageCommands,
+  exportCommand,
+  ...backupCommands,
+  restoreCommand,
+  statusCommand,
+  doctorCommand,
+  ...accountCommands,
+  ...moveCommands,
+  ...hostingCommands,
+  ...rootCommands,
+  ...deviceCommands,
+  ...nodeCommands,
+  ...inviteCommands,
+  peersCommand,
+  ...tunnelCommands,
+  ...deliveryCommands,
+  ...domainCommands,
+  ...tokenCommands,
+  mcpCommand,
+  ...agentCommands,
+  ...tlsCommands,
+  ...configCommands,
 ]
 
 export const commands: readonly Command[] = topics.flatMap((topic) => topic.commands)

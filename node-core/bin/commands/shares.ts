@@ -1,6 +1,7 @@
 /** `vivim share` and `vivim consent`. */
 import type { Share, SharePreview, ShareSource } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { ConversationId } from '../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../contract/policy.ts'
 import { textOf } from '../../contract/post.ts'
 import { type Command, command } from '../cli/arguments.ts'
@@ -8,6 +9,7 @@ import type { Context } from '../cli/context.ts'
 import { oneLine, truncate } from '../cli/format.ts'
 import { parseTarget } from '../cli/ids.ts'
 import { checkFileOptions, saveAsFile } from '../cli/share-file.ts'
+import { importLastSession } from '../cli/last-session.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../cli/share-options.ts'
 import { previewLines } from '../cli/share-preview.ts'
 import { indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../cli/social.ts'
@@ -62,6 +64,14 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   return printResult(context, save, shareLines)
 }
 
+async function lastSession({ connect, config, signal, terminal }: Context, words: readonly string[]): Promise<ConversationId> {
+  if (words.length > 0) throw new VivimError('bad-request', 'Give either ids or --last.')
+  await using node = await connect()
+  const { id, program, title } = await importLastSession(node, config(), signal)
+  if (!terminal.json) terminal.say(`Imported the ${program} session “${truncate(oneLine(title ?? ''), 60)}” as ${id}.`)
+  return id
+}
+
 const answerCommand = (verb: string, answer: ConsentAnswer, summary: string): Command =>
   command({
     name: `consent ${verb}`,
@@ -84,14 +94,17 @@ export const shareCommands: readonly Command[] = [
     summary: 'shares conversations, messages or units',
     words: '[ID…]',
     most: 2000,
-    options: shareOptions,
+    options: { last: { type: 'boolean', summary: 'shares the newest agent session of this folder' }, ...shareOptions },
     examples: [
+      ['share --last --to bo@example.org', 'the session that you just had here'],
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
       ['share ID --file out.html', 'saves one page that opens anywhere'],
     ],
-    run: async ({ words, values, context }) =>
-      send(context, values, { items: ifAny(words.map(parseTarget)), ...sourceOf(values) }),
+    async run({ words, values, context }) {
+      const items = values.last ? [await lastSession(context, words)] : ifAny(words.map(parseTarget))
+      return await send(context, values, { items, ...sourceOf(values) })
+    },
   }),
   command({
     name: 'share list',

@@ -2,6 +2,7 @@
 
 import { accounts } from './account.ts'
 import { activities } from './activities.ts'
+import { agents } from './agents.ts'
 import { anonymousPosts } from './anonymous-posts.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -84,5 +85,6 @@ export const api = {
   ...assistant,
   ...capture,
   ...extensionPairing,
+  ...agents,
 }
 export type Api = typeof api

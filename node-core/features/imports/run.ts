@@ -5,6 +5,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { ImportReason } from '../../contract/import-reasons.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
+import { linkContinuation } from './continuation.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
 import { put } from './formats/message-builders.ts'
@@ -95,6 +96,7 @@ export async function runImport(
       else {
         const { conversation } = item
         if (format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, intake.thread)
+        linkContinuation(conversation)
         if (format?.titleFromPrompt && !conversation.title)
           put(
             conversation,

@@ -9,6 +9,7 @@ import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { type Composed, compose } from './content/compose.ts'
+import { creditedPost } from './content/credit.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits } from './content/select.ts'
@@ -62,6 +63,8 @@ export async function prepare(
   old?: Snapshot,
 ): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts'>> {
   const source = { ...old?.source, ...definedFields(given) }
+  const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
+  if (credited) source.quote = credited
   const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)

@@ -1,4 +1,5 @@
 import content from '../../../node-core/view/messages/en.json' with { type: 'json' }
+import agents from './agents.json' with { type: 'json' }
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
@@ -32,6 +33,7 @@ import tunnel from './tunnel.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
+  ...agents,
   ...anonymous,
   ...app,
   ...capture,

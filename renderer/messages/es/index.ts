@@ -1,5 +1,6 @@
 import content from '../../../node-core/view/messages/es.json' with { type: 'json' }
 import type { Messages } from '../shape.ts'
+import agents from './agents.json' with { type: 'json' }
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
 import capture from './capture.json' with { type: 'json' }
@@ -33,6 +34,7 @@ import tunnel from './tunnel.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
+  ...agents,
   ...anonymous,
   ...app,
   ...capture,

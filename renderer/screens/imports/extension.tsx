@@ -3,7 +3,6 @@ import { useMutation } from '@tanstack/react-query'
 import { Link } from 'wouter'
 import { extensionPairing } from '../../../node-core/contract/api/capture.ts'
 import { extensionKeyPattern, pairingCodeOf } from '../../../node-core/contract/capture.ts'
-import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -11,10 +10,7 @@ import { CodeLine } from '../../components/command.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Page as Frame } from '../../components/page.tsx'
 import { Actions, HelpText, Page, PageSection } from '../../components/parts.tsx'
-import { downloadBlob } from '../../components/save-file.ts'
 import { useStatus } from '../../queries/status.ts'
-
-const FILE = 'vivim-extension.zip'
 
 export default function Extension({ pairing }: { pairing: string | undefined }) {
   const text = useText()
@@ -59,21 +55,13 @@ function Confirmation({ pairing }: { pairing: string }) {
 function Installation() {
   const text = useText()
   const address = useStatus().data?.address
-  const download = useMutation({
-    async mutationFn() {
-      const response = await fetch(`/${FILE}`)
-      if (!response.ok) throw new VivimError('not-found')
-      downloadBlob(await response.blob(), FILE)
-    },
-  })
   return (
     <>
-      <Actions>
-        <Button kind="primary" onClick={() => download.mutate()}>
+      <p>
+        <a href="/vivim-extension.zip" download>
           {text('extension.download')}
-        </Button>
-      </Actions>
-      {download.error && <ErrorNotice error={download.error} />}
+        </a>
+      </p>
       <PageSection title={text('extension.chromium')}>
         <p>{text('extension.chromium.steps')}</p>
         <CodeLine line="chrome://extensions" />

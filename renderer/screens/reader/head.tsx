@@ -4,6 +4,7 @@ import { FormattedDateTimeRange } from 'react-intl'
 import { useText } from '../../app/language.tsx'
 import { sourceNames } from '../../components/source-name.ts'
 import type { Conversation } from '../../queries/conversation.ts'
+import { ContinuedFrom } from './continued-from.tsx'
 import css from './head.module.css'
 import { Title } from './title.tsx'
 
@@ -41,6 +42,7 @@ export function Head(props: {
             <Span from={created} to={updated ?? created} />
           </li>
         )}
+        <ContinuedFrom conversation={conversation} />
         {archived && <li>{text('reader.archived')}</li>}
       </ul>
       {children}

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language.tsx'
 import { IconButton } from '../../components/button.tsx'
+import { ContinueButton } from '../../components/continue-button.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { type Conversation, useEditConversation } from '../../queries/conversation.ts'
 import { useTitle } from '../../queries/first-words.ts'
@@ -52,6 +53,7 @@ export function Toolbar(props: {
       <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
         <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
       </IconButton>
+      <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} iconOnly />
       <ShareButton
         kind="icon"
         label={text('social.share')}

@@ -9,6 +9,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../components/parts.tsx'
 import { TimeAgo } from '../../components/time-ago.tsx'
 import { useAssistantActivity, useChangeTokens, useTokens } from '../../queries/tokens.ts'
+import { AgentSetups } from './agent-setups.tsx'
 import { NewToken } from './new-token.tsx'
 
 /** API tokens, and the log of MCP tool calls. */
@@ -20,6 +21,7 @@ export function TokensSection() {
     <Page title={text('tokens.title')} lead={text('tokens.lead')}>
       {data ? (
         <>
+          <AgentSetups />
           <PageSection title={text('tokens.list')}>
             {data.items.length === 0 ? (
               <p>{text('tokens.empty')}</p>

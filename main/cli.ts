@@ -1,0 +1,28 @@
+/** Lets the app's executable serve as the `vivim` command. Its fuses forbid running it as Node. */
+import { app } from 'electron'
+
+const FLAG = '--cli'
+
+/** Tells the node which words start the CLI, so that it can write them into agents' settings. */
+export function announceCli(environment: NodeJS.ProcessEnv): void {
+  // An AppImage and a portable app run from a temporary copy.
+  const executable = environment['APPIMAGE'] ?? environment['PORTABLE_EXECUTABLE_FILE'] ?? process.execPath
+  const headless = process.platform === 'linux' ? ['--ozone-platform=headless'] : []
+  environment['VIVIM_APP_CLI'] = [executable, ...(app.isPackaged ? [] : [app.getAppPath()]), ...headless, FLAG, '--'].join('\n')
+}
+
+/** The CLI's arguments, if the app was started as the CLI. */
+export function cliArguments(args: readonly string[]): string[] | undefined {
+  const end = args.indexOf('--')
+  return end > 0 && args[end - 1] === FLAG ? args.slice(end + 1) : undefined
+}
+
+/** Runs one command without a window, then exits. */
+export async function runCli(args: readonly string[]): Promise<void> {
+  app.dock?.hide()
+  const entry = new URL('../node/vivim.js', import.meta.url).href
+  process.argv = [process.execPath, entry, ...args]
+  await import(entry)
+  for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve))
+  app.exit(Number(process.exitCode ?? 0))
+}

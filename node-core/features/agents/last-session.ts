@@ -1,0 +1,67 @@
+/** Finds a folder's newest session file. It reads times, and only the first line of those that could be the newest. */
+import { hash } from 'node:crypto'
+import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseOrUndefined, textAt } from '../../contract/capture.ts'
+import type { AgentHost } from './host.ts'
+
+export interface SessionFile {
+  path: string
+  updated: number
+}
+
+export const claudeProjectOf = ({ agentFolders }: AgentHost, folder: string): string =>
+  join(agentFolders.claudeCode, 'projects', folder.replace(/[^a-zA-Z0-9]/g, '-'))
+
+/** A file may be missing or unreadable, and then counts as absent. */
+function unlessFailed<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
+
+function newestFirst(folder: string, name: RegExp, recursive = false): SessionFile[] {
+  return (unlessFailed(() => readdirSync(folder, { recursive, withFileTypes: true })) ?? [])
+    .filter((entry) => entry.isFile() && name.test(entry.name))
+    .map((entry) => `${entry.parentPath}/${entry.name}`)
+    .map((path) => ({ path, updated: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .sort((a, b) => b.updated - a.updated)
+}
+
+const buffer = Buffer.alloc(256 * 1024)
+const headOf = (path: string, bytes: number): string =>
+  unlessFailed(() => {
+    const file = openSync(path, 'r')
+    try {
+      return buffer.toString('utf8', 0, readSync(file, buffer, 0, bytes, 0))
+    } finally {
+      closeSync(file)
+    }
+  }) ?? ''
+
+/** Whether the file's first `cwd` is the folder. Subagents' sessions do not count. */
+function startedIn({ path }: SessionFile, folder: string): boolean {
+  for (const bytes of [2048, buffer.length]) {
+    const head = headOf(path, bytes)
+    const cwd = /"cwd": ?("(?:[^"\\]|\\.)*")/.exec(head)?.[1]
+    if (cwd) return parseOrUndefined(cwd) === folder && !head.includes('"source":{"subagent"')
+  }
+  return false
+}
+
+/** Gemini CLI names a project's folder by a short name in `projects.json`, or by the path's hash. */
+function geminiChats({ agentFolders: { gemini } }: AgentHost, folder: string): SessionFile | undefined {
+  const projects = parseOrUndefined(unlessFailed(() => readFileSync(join(gemini, 'projects.json'), 'utf8')))
+  return newestFirst(join(gemini, 'tmp', textAt(projects, 'projects', folder) ?? hash('sha256', folder), 'chats'), /^session-.*\.jsonl?$/)[0]
+}
+
+export const sessionFinders = {
+  'codex': (host: AgentHost, folder: string) =>
+    newestFirst(join(host.agentFolders.codex, 'sessions'), /^rollout-.*\.jsonl$/, true).find((file) => startedIn(file, folder)),
+  // Different paths can have the same project folder.
+  'claude-code': (host: AgentHost, folder: string) =>
+    newestFirst(claudeProjectOf(host, folder), /^(?!agent-).*\.jsonl$/).find((file) => startedIn(file, folder)),
+  'gemini-cli': geminiChats,
+} satisfies Record<string, (host: AgentHost, folder: string) => SessionFile | undefined>

@@ -1,0 +1,73 @@
+/** Continues a conversation in a web chat or an agent program. */
+import { useMutation, useQuery } from '@tanstack/react-query'
+import { agents, type ContinuingProgram, continuingPrograms } from '../../node-core/contract/api/agents.ts'
+import type { MessageId } from '../../node-core/contract/ids.ts'
+import { useClient } from '../app/client-context.tsx'
+import { useText } from '../app/language.tsx'
+import { useAgentSetups } from '../queries/agents.ts'
+import { agentNames } from './agent-names.ts'
+import { Button } from './button.tsx'
+import { CodeLine } from './command.tsx'
+import { CopyButton } from './copy-button.tsx'
+import dialog from './dialog.module.css'
+import { ErrorNotice, Notice } from './notice.tsx'
+import { Actions, HelpText } from './parts.tsx'
+import { Modal, Pending } from './social/controls.tsx'
+
+export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: MessageId | undefined; close: () => void }) {
+  const text = useText()
+  const { call } = useClient()
+  const prompt = useQuery({
+    queryKey: ['continuation', id, leaf],
+    queryFn: ({ signal }) => call(agents['continuations.prepare'], { id, leaf }, signal),
+    gcTime: 0,
+  })
+  const session = useMutation({ mutationFn: (program: ContinuingProgram) => call(agents['agents.continue'], { id, leaf, program }) })
+  // Hosted users and limited devices may not write to the node's computer.
+  const canWrite = useAgentSetups().isSuccess
+  return (
+    <Modal title={text('continue.title')} close={close}>
+      <p>{text('continue.lead')}</p>
+      {prompt.data ? (
+        <>
+          <Actions>
+            <CopyButton content={prompt.data.prompt} what={text('continue.prompt')} wide />
+          </Actions>
+          <Cut {...prompt.data} />
+        </>
+      ) : (
+        <Pending error={prompt.error} />
+      )}
+      {canWrite && prompt.data && (
+        <>
+          <p>{text('continue.agents')}</p>
+          <Actions>
+            {continuingPrograms.map((program) => (
+              <Button key={program} disabled={session.isPending} onClick={() => session.mutate(program)}>
+                {agentNames[program]}
+              </Button>
+            ))}
+          </Actions>
+        </>
+      )}
+      {session.error && <ErrorNotice error={session.error} />}
+      {session.data && (
+        <>
+          <p role="status">{text('continue.command')}</p>
+          <CodeLine line={session.data.command} />
+          <Cut {...session.data} />
+          {session.variables !== 'codex' && <HelpText>{text(`continue.note.${session.variables}`)}</HelpText>}
+        </>
+      )}
+      <div className={dialog.actions}>
+        {session.data && <CopyButton content={session.data.command} wide />}
+        <Button onClick={close}>{text('app.done')}</Button>
+      </div>
+    </Modal>
+  )
+}
+
+function Cut({ omitted, budget }: { omitted: number; budget: number }) {
+  const text = useText()
+  return omitted > 0 && <Notice kind="warning">{text('continue.cut', { omitted, budget })}</Notice>
+}

@@ -1,0 +1,68 @@
+import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
+import { agents, type Setup } from '../../../node-core/contract/api/agents.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language.tsx'
+import { agentNames } from '../../components/agent-names.ts'
+import { Button } from '../../components/button.tsx'
+import { Confirm } from '../../components/confirm.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
+import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
+import { useAgentSetups } from '../../queries/agents.ts'
+import css from './agent-setups.module.css'
+
+/** Adds VIVIM to AI programs on the node's computer. Renders nothing for those who may not. */
+export function AgentSetups() {
+  const text = useText()
+  const { data, refetch } = useAgentSetups()
+  if (!data) return null
+  return (
+    <PageSection title={text('setup.title')}>
+      <HelpText>{text('setup.lead')}</HelpText>
+      <Entries>
+        {data.items.map((setup) => (
+          <SetupEntry key={setup.target} setup={setup} changed={refetch} />
+        ))}
+      </Entries>
+    </PageSection>
+  )
+}
+
+function SetupEntry({ setup: { target, installed, files, problem }, changed }: { setup: Setup; changed: () => Promise<unknown> }) {
+  const text = useText()
+  const { call } = useClient()
+  const [asking, setAsking] = useState(false)
+  const change = useMutation({
+    mutationFn: (on: boolean) => call(agents['agents.set-up'], { target, on }),
+    onSuccess: () => changed().then(() => setAsking(false)),
+  })
+  const name = target === 'command' ? text('setup.command') : agentNames[target]
+  const action = (
+    <Button disabled={!installed && problem !== undefined} onClick={() => (installed ? change.mutate(false) : setAsking(true))}>
+      {text(installed ? 'setup.remove' : 'setup.add')}
+      <span className="visually-hidden"> {name}</span>
+    </Button>
+  )
+  return (
+    <Entry name={name} own={installed && text('setup.added')} actions={action}>
+      {problem && (
+        <EntryFact>
+          {text('setup.problem')} <bdi lang="en">{problem}</bdi>
+        </EntryFact>
+      )}
+      {change.error && !asking && <ErrorNotice error={change.error} />}
+      {asking && (
+        <Confirm title={name} action={text('setup.add')} busy={change.isPending} confirm={() => change.mutate(true)} close={() => setAsking(false)}>
+          <p>{text(target === 'command' ? 'setup.confirm.command' : 'setup.confirm')}</p>
+          {files.map(({ path, content }) => (
+            <pre key={path} className={css.file} dir="ltr">
+              <strong>{path}</strong>
+              {`\n${content}`}
+            </pre>
+          ))}
+          {change.error && <ErrorNotice error={change.error} />}
+        </Confirm>
+      )}
+    </Entry>
+  )
+}

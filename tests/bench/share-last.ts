@@ -1,0 +1,41 @@
+/** `vivim share --last --preview` with many sessions on disk, beside ten. The folder's session is the oldest: the worst case. */
+import { utimes } from 'node:fs/promises'
+import { systemRandom } from '../../node-core/adapters/clock.ts'
+import { readConfig } from '../../node-core/config.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { continuationOf } from '../../node-core/features/agents/history.ts'
+import { writeSession } from '../../node-core/features/agents/new-session.ts'
+import { newMachine } from '../kit/product.ts'
+import { median, printFigures, rounded, timed } from './kit/figures.ts'
+import { readOptions } from './kit/options.ts'
+
+const { size, rounds } = readOptions({ size: 5000, seed: 1, rounds: 7 })
+const history = continuationOf('a'.repeat(26) as ConversationId, '', [{ role: 'user', parts: [{ type: 'text', text: 'word '.repeat(2000) }] }], 20_000)
+await using cleanup = new AsyncDisposableStack()
+
+async function withSessions(count: number) {
+  const machine = cleanup.use(await newMachine())
+  const host = readConfig({ data: machine.data }, machine.environment)
+  for (let n = 0; n < count; n++) {
+    const now = 1.7e12 + n * 3_600_000
+    const { path } = await writeSession('codex', history, { host, folder: n === 0 ? machine.folder : `/projects/${n % 50}`, now, random: systemRandom })
+    await utimes(path, now / 1000, now / 1000)
+  }
+  await machine.serve()
+  await machine.done(['profile', 'set', '--handle', 'ada'])
+  return { machine, times: [] as number[] }
+}
+
+const [few, many] = [await withSessions(10), await withSessions(size)]
+for (let round = 0; round < rounds; round++)
+  for (const { machine, times } of [few, many]) times.push((await timed(() => machine.done(['share', '--last', '--preview']))).milliseconds)
+printFigures({
+  name: 'share-last',
+  size,
+  unit: 'ms',
+  ours: median(many.times),
+  limit: median(few.times),
+  target: 'ratio ≤ 2',
+  ok: median(many.times) <= 2 * median(few.times),
+  details: { few: few.times.map(rounded), many: many.times.map(rounded) },
+})
