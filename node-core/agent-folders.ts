@@ -29,4 +29,7 @@ export function agentFolders(env: Readonly<Record<string, string | undefined>>, 
 
 /** The words that start the CLI. The desktop app sets the variable, because its own executable serves as the CLI. */
 export const cliCommand = (env: Readonly<Record<string, string | undefined>>): string[] =>
-  env['VIVIM_APP_CLI']?.split('\n') ?? [process.execPath, join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'bin/vivim.ts' : 'vivim.js')]
+  env['VIVIM_APP_CLI']?.split('\n') ?? [
+    process.execPath,
+    join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'bin/vivim.ts' : 'vivim.js'),
+  ]

@@ -33,7 +33,8 @@ export function createLinks({
       return
     }
     // These screens ask for confirmation themselves.
-    if (link.kind === 'extension' || link.kind === 'share') return windows.tell(windows.show(), { type: 'go', path: pathOf(link) })
+    if (link.kind === 'extension' || link.kind === 'share')
+      return windows.tell(windows.show(), { type: 'go', path: pathOf(link) })
     const { response } = await ask({
       type: 'question',
       message: say('link.asks'),

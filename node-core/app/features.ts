@@ -250,7 +250,7 @@ export const features = featureList<Core>()
         jobs,
         web: outbound.createClient(() => {}),
         importedBy: async (account, run) =>
-          (await internalApi(dispatch(), account)('conversations.list', { import: run })).items[0]?.id,
+          (await internalApi(dispatch(), account)('conversations.list', { import: run, unchanged: true })).items[0]?.id,
       })
     },
   })

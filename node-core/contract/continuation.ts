@@ -3,7 +3,8 @@
 export const sourceLine = (conversation: string): string => `[Continued from VIVIM conversation ${conversation}]`
 
 /** The source's id, if `text` starts with the line. */
-export const sourceIn = (text: string): string | undefined => /^\[Continued from VIVIM conversation ([a-z0-9]{26})\]\n/.exec(text)?.[1]
+export const sourceIn = (text: string): string | undefined =>
+  /^\[Continued from VIVIM conversation ([a-z0-9]{26})\]\n/.exec(text)?.[1]
 
 /** Default budgets in characters. An agent's is about 50,000 tokens; a prompt's fits the message box of a web chat. */
 export const continuationBudgets = { session: 200_000, prompt: 30_000 } as const

@@ -22,7 +22,9 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
     queryFn: ({ signal }) => call(agents['continuations.prepare'], { id, leaf }, signal),
     gcTime: 0,
   })
-  const session = useMutation({ mutationFn: (program: ContinuingProgram) => call(agents['agents.continue'], { id, leaf, program }) })
+  const session = useMutation({
+    mutationFn: (program: ContinuingProgram) => call(agents['agents.continue'], { id, leaf, program }),
+  })
   // Hosted users and limited devices may not write to the node's computer.
   const canWrite = useAgentSetups().isSuccess
   return (

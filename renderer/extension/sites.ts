@@ -41,7 +41,8 @@ async function request(path: string, init?: RequestInit): Promise<string> {
   return body
 }
 
-const cookie = (name: string): string | undefined => new RegExp(`(?:^|; )${name}=([0-9a-f-]{36})(?:;|$)`).exec(document.cookie)?.[1]
+const cookie = (name: string): string | undefined =>
+  new RegExp(`(?:^|; )${name}=([0-9a-f-]{36})(?:;|$)`).exec(document.cookie)?.[1]
 /** Lets the caller try another route, but never after a challenge or a refusal. */
 const unlessRefused = (error: unknown): undefined => {
   if (error instanceof SiteError && (error.fault === 'challenge' || error.fault === 'signed-out')) throw error
@@ -117,7 +118,9 @@ async function gemini(id: string): Promise<Read> {
 async function deepseek(id: string): Promise<Read> {
   const token = textAt(parseOrUndefined(localStorage.getItem('userToken') ?? ''), 'value')
   if (!token) throw new SiteError('signed-out')
-  const reply = await request(`/api/v0/chat/history_messages?chat_session_id=${id}`, { headers: { authorization: `Bearer ${token}` } })
+  const reply = await request(`/api/v0/chat/history_messages?chat_session_id=${id}`, {
+    headers: { authorization: `Bearer ${token}` },
+  })
   // A missing or invalid token comes with status 200.
   if ([40_002, 40_003].includes(Number(valueAt(parseOrUndefined(reply), 'code')))) throw new SiteError('signed-out')
   return { replies: [reply], links: [] }

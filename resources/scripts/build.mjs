@@ -16,9 +16,13 @@ const sources = [
   'package.json',
   'package-lock.json',
 ]
-const tools = ['scripts/build.mjs', 'scripts/bundle.mjs', 'scripts/bundle-worker.mjs', 'scripts/bundle-extension.mjs', 'package/product.mjs'].map(
-  (name) => `resources/${name}`,
-)
+const tools = [
+  'scripts/build.mjs',
+  'scripts/bundle.mjs',
+  'scripts/bundle-worker.mjs',
+  'scripts/bundle-extension.mjs',
+  'package/product.mjs',
+].map((name) => `resources/${name}`)
 
 /**
  * Builds unless out/ was made from exactly these sources.

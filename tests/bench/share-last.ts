@@ -10,7 +10,12 @@ import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 
 const { size, rounds } = readOptions({ size: 5000, seed: 1, rounds: 7 })
-const history = continuationOf('a'.repeat(26) as ConversationId, '', [{ role: 'user', parts: [{ type: 'text', text: 'word '.repeat(2000) }] }], 20_000)
+const history = continuationOf(
+  'a'.repeat(26) as ConversationId,
+  '',
+  [{ role: 'user', parts: [{ type: 'text', text: 'word '.repeat(2000) }] }],
+  20_000,
+)
 await using cleanup = new AsyncDisposableStack()
 
 async function withSessions(count: number) {
@@ -18,7 +23,12 @@ async function withSessions(count: number) {
   const host = readConfig({ data: machine.data }, machine.environment)
   for (let n = 0; n < count; n++) {
     const now = 1.7e12 + n * 3_600_000
-    const { path } = await writeSession('codex', history, { host, folder: n === 0 ? machine.folder : `/projects/${n % 50}`, now, random: systemRandom })
+    const { path } = await writeSession('codex', history, {
+      host,
+      folder: n === 0 ? machine.folder : `/projects/${n % 50}`,
+      now,
+      random: systemRandom,
+    })
     await utimes(path, now / 1000, now / 1000)
   }
   await machine.serve()
@@ -28,7 +38,8 @@ async function withSessions(count: number) {
 
 const [few, many] = [await withSessions(10), await withSessions(size)]
 for (let round = 0; round < rounds; round++)
-  for (const { machine, times } of [few, many]) times.push((await timed(() => machine.done(['share', '--last', '--preview']))).milliseconds)
+  for (const { machine, times } of [few, many])
+    times.push((await timed(() => machine.done(['share', '--last', '--preview']))).milliseconds)
 printFigures({
   name: 'share-last',
   size,

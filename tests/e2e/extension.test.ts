@@ -15,7 +15,9 @@ import { socialNode } from '../kit/social.ts'
 const signInLink = async ({ machine }: Awaited<ReturnType<typeof processNode>>) =>
   /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
-it('captures from five sites in Chromium, shares with a friend, and explains each failure', { timeout: 240_000 }, async (context) => {
+it('captures from five sites in Chromium, shares with a friend, and explains each failure', {
+  timeout: 240_000,
+}, async (context) => {
   requiresPrograms(context, 'chromium', 'openssl')
   await using sites = await chatSites()
   await using ada = await processNode(await newMachine(), 'ada')
@@ -37,7 +39,7 @@ it('captures from five sites in Chromium, shares with a friend, and explains eac
 
   expect((await capture(chatUrls.claude)).text).toContain('Connect the extension')
   const confirmation = await browser.connect()
-  const code = /\d{3} \d{3}/.exec(await browser.options.getByRole('status').innerText())?.[0] ?? 'no code'
+  const code = /\d{3} \d{3}/.exec((await browser.options.getByRole('status').textContent()) ?? '')?.[0] ?? 'no code'
   await confirmation.getByText(code).waitFor()
   await confirmation.getByRole('button', { name: 'Allow' }).click()
   await confirmation.getByText('Connected.').waitFor()
@@ -98,7 +100,11 @@ it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
   await mkdir(home)
   const { send, tabAt } = await firefoxSession(home, cleanup, sites.proxyPort)
   const contextAt = (part: string): Promise<string> =>
-    vi.waitFor(async () => (await send('browsingContext.getTree', {})).contexts.find(({ url }: { url: string }) => url.includes(part)).context, patient)
+    vi.waitFor(
+      async () =>
+        (await send('browsingContext.getTree', {})).contexts.find(({ url }: { url: string }) => url.includes(part)).context,
+      patient,
+    )
   const { context: first } = await send('browsingContext.create', { type: 'tab' })
   const tab = tabAt(first)
   await tab.goto(await signInLink(ada))
@@ -109,7 +115,10 @@ it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
   await vi.waitUntil(() => options.evaluate(`document.querySelector('#address')?.value`), patient)
   await options.evaluate(`document.querySelector('#address').value = '${ada.origin}'; document.querySelector('button').click()`)
   const confirmation = tabAt(await contextAt('/import/extension/'))
-  await vi.waitFor(() => confirmation.evaluate(`[...document.querySelectorAll('button')].find((one) => one.textContent === 'Allow').click()`), patient)
+  await vi.waitFor(
+    () => confirmation.evaluate(`[...document.querySelectorAll('button')].find((one) => one.textContent === 'Allow').click()`),
+    patient,
+  )
   await vi.waitUntil(async () => (await ada.call('tokens.list', {})).items.length === 1, patient)
 
   await send('browsingContext.activate', { context: first })

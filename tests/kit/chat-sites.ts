@@ -15,7 +15,10 @@ export const chatUrls = {
   grok: 'https://grok.com/c/chat01',
 }
 const START = 1_790_000_000
-const PIXEL = Buffer.from('iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==', 'base64')
+const PIXEL = Buffer.from(
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
+  'base64',
+)
 
 /** `count` alternating messages, then a second version of the first answer. The first message has a picture. */
 const messagesOf = (site: string, count: number) =>
@@ -36,7 +39,12 @@ const geminiTurns = (count: number) =>
       ['c_chat01', `r_${n}`],
       null,
       [[text, null, null, null, n === 0 ? [['https://lh3.googleusercontent.com/gg/picture']] : []]],
-      [[[`rc_${n}`, [`gemini message ${n + 1}`]], ...(n === 0 ? [['rc_other', ['gemini other answer']]] : [])], null, null, `rc_${n}`],
+      [
+        [[`rc_${n}`, [`gemini message ${n + 1}`]], ...(n === 0 ? [['rc_other', ['gemini other answer']]] : [])],
+        null,
+        null,
+        `rc_${n}`,
+      ],
       [seconds, 0],
     ])
 
@@ -49,7 +57,8 @@ export const siteReplies = {
     mapping: Object.fromEntries(
       messagesOf('chatgpt', count).map(({ n, id, parent, user, text, seconds }) => {
         const picture = { content_type: 'image_asset_pointer', asset_pointer: 'sediment://file_01' }
-        const content = n === 0 ? { content_type: 'multimodal_text', parts: [picture, text] } : { content_type: 'text', parts: [text] }
+        const content =
+          n === 0 ? { content_type: 'multimodal_text', parts: [picture, text] } : { content_type: 'text', parts: [text] }
         const message = { id, author: { role: user ? 'user' : 'assistant' }, create_time: seconds, content }
         return [id, { id, parent: parent < 0 ? null : `m${parent}`, message }]
       }),
@@ -86,7 +95,8 @@ export const siteReplies = {
       sender: user ? 'human' : 'assistant',
       message: text,
       createTime: iso,
-      fileAttachmentsMetadata: n === 0 ? [{ fileMetadataId: 'f1', fileName: 'a.png', fileMimeType: 'image/png', fileUri: 'picture' }] : [],
+      fileAttachmentsMetadata:
+        n === 0 ? [{ fileMetadataId: 'f1', fileName: 'a.png', fileMimeType: 'image/png', fileUri: 'picture' }] : [],
     })),
   }),
 }
@@ -97,7 +107,9 @@ export const repliesOf = (site: ChatSite, count: number): string[] =>
     ? [geminiReply([geminiTurns(count).reverse(), null])]
     : site === 'deepseek'
       ? [JSON.stringify({ code: 0, data: { biz_data: siteReplies.deepseek(count) } })]
-      : [...(site === 'grok' ? [{ conversationId: 'chat01', title: 'grok title' }] : []), siteReplies[site](count)].map((one) => JSON.stringify(one))
+      : [...(site === 'grok' ? [{ conversationId: 'chat01', title: 'grok title' }] : []), siteReplies[site](count)].map((one) =>
+          JSON.stringify(one),
+        )
 
 /** A page that embeds `data` as ChatGPT's share page does. */
 export function chatgptSharePage(data: unknown): string {
@@ -129,7 +141,8 @@ function publicReply({ host, pathname }: URL, count: number): unknown {
   if (pathname === '/_/BardChatUi/data/batchexecute') return geminiReply([[null, geminiTurns(count), [true, 'gemini title']]])
   if (pathname === '/api/v0/share/content')
     return { data: { biz_data: { title: 'deepseek title', messages: siteReplies.deepseek(count).chat_messages } } }
-  if (pathname === '/rest/app-chat/share_links/share01') return { conversation: { title: 'grok title' }, ...siteReplies.grok(count) }
+  if (pathname === '/rest/app-chat/share_links/share01')
+    return { conversation: { title: 'grok title' }, ...siteReplies.grok(count) }
   return undefined
 }
 
@@ -148,7 +161,9 @@ function privateReply({ pathname, searchParams }: URL, { headers }: IncomingMess
     const end = Number(searchParams.get('before') ?? count)
     if (mode === 'broken-page' && end < count) return 500
     const start = Math.max(0, end - 40)
-    const messages = Object.values(siteReplies.chatgpt(count).mapping).slice(start, end).map(({ message }) => message)
+    const messages = Object.values(siteReplies.chatgpt(count).mapping)
+      .slice(start, end)
+      .map(({ message }) => message)
     return { title: 'chatgpt title', messages, page_info: { has_previous_page: start > 0, start_cursor: String(start) } }
   }
   const routes: Record<string, string | undefined> = {
@@ -165,7 +180,9 @@ export async function chatSites() {
   const hosts = [...Object.values(chatUrls).map((url) => new URL(url).host), 'g.co']
   const pem = execFileSync(
     'openssl',
-    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=sites -keyout - -addext subjectAltName=DNS:${hosts.join(',DNS:')}`.split(' '),
+    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=sites -keyout - -addext subjectAltName=DNS:${hosts.join(',DNS:')}`.split(
+      ' ',
+    ),
     { encoding: 'utf8', stdio: 'pipe' },
   )
   const state = { count: 6, mode: 'usual' as Mode, requests: [] as string[] }
@@ -179,9 +196,12 @@ export async function chatSites() {
     if (state.mode === 'challenge') return response.writeHead(403, { 'cf-mitigated': 'challenge' }).end('<html>Just a moment')
     if (url.host === 'g.co') return response.writeHead(302, { location: 'https://gemini.google.com/share/share01' }).end()
     if (url.host === 'assets.grok.com')
-      return response.writeHead(200, { 'access-control-allow-origin': 'https://grok.com', 'access-control-allow-credentials': 'true' }).end(PIXEL)
+      return response
+        .writeHead(200, { 'access-control-allow-origin': 'https://grok.com', 'access-control-allow-credentials': 'true' })
+        .end(PIXEL)
     if (url.host === 'lh3.googleusercontent.com') return response.writeHead(200, { 'content-type': 'image/png' }).end(PIXEL)
-    const reply = publicReply(url, state.count) ?? (/share/.test(url.pathname) ? 404 : privateReply(url, request, state.count, state.mode))
+    const reply =
+      publicReply(url, state.count) ?? (/share/.test(url.pathname) ? 404 : privateReply(url, request, state.count, state.mode))
     if (typeof reply === 'number') return response.writeHead(reply).end('{}')
     return response.end(typeof reply === 'string' || reply === PIXEL ? reply : JSON.stringify(reply))
   })

@@ -62,7 +62,8 @@ export async function extensionBrowser(folder: string, origin: string, proxyPort
       await cdp?.send('Target.sendMessageToTarget', { sessionId, message: JSON.stringify({ id, method, params }) })
       return await promise.finally(() => cdp?.off('Target.receivedMessageFromTarget', receive))
     }
-    const evaluate = async (expression: string) => (await send('Runtime.evaluate', { expression, userGesture: true }))?.result?.value
+    const evaluate = async (expression: string) =>
+      (await send('Runtime.evaluate', { expression, userGesture: true }))?.result?.value
     const text = await until(() => evaluate(`document.querySelector('button') ? document.body.innerText : ''`))
     const milliseconds = performance.now() - started
     return { text, milliseconds, send, press: () => evaluate(`void setTimeout(() => document.querySelector('button').click())`) }

@@ -14,7 +14,10 @@ let called = false
 
 const responses = () => [
   { type: 'response.created', response: { id: 'r1' } },
-  { type: 'response.output_item.done', item: { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] } },
+  {
+    type: 'response.output_item.done',
+    item: { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] },
+  },
   { type: 'response.completed', response: { id: 'r1' } },
 ]
 function completions(body: string) {
@@ -23,7 +26,10 @@ function completions(body: string) {
   called ||= calls
   const tool = { index: 0, id: 'call1', type: 'function', function: { name, arguments: '{}' } }
   const delta = calls ? { role: 'assistant', tool_calls: [tool] } : { role: 'assistant', content: answer }
-  return [{ choices: [{ index: 0, delta }] }, { choices: [{ index: 0, delta: {}, finish_reason: calls ? 'tool_calls' : 'stop' }] }]
+  return [
+    { choices: [{ index: 0, delta }] },
+    { choices: [{ index: 0, delta: {}, finish_reason: calls ? 'tool_calls' : 'stop' }] },
+  ]
 }
 
 const server = createServer(async (request, response) => {

@@ -69,7 +69,16 @@ export async function firefoxSession(home: string, cleanup: AsyncDisposableStack
     Object.entries(offlinePreferences).map(([name, value]) => `user_pref("${name}", ${value});\n`),
   )
   const host = await startDriver(
-    (port) => ['firefox', '--headless', '--no-remote', '--profile', home, `--remote-debugging-port=${port}`, ...(proxy ? ['--remote-allow-system-access'] : []), 'about:blank'],
+    (port) => [
+      'firefox',
+      '--headless',
+      '--no-remote',
+      '--profile',
+      home,
+      `--remote-debugging-port=${port}`,
+      ...(proxy ? ['--remote-allow-system-access'] : []),
+      'about:blank',
+    ],
     home,
     cleanup,
   )

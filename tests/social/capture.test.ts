@@ -27,7 +27,8 @@ beforeEach(() => void Object.assign(sites.state, { mode: 'usual', requests: [] }
 const bytes = (text: string) => Readable.from([Buffer.from(text)])
 const capture = (captured: Capture) => node.client().upload('extension.capture', {}, bytes(JSON.stringify(captured)))
 const paste = (text: string) => node.client().upload('captures.paste', {}, bytes(text))
-const units = async (id: ConversationId | null) => (await node.call('conversations.units', { conversation: id ?? '' })).items
+const units = async (id: ConversationId | null) =>
+  (await node.call('conversations.units', { conversation: id as ConversationId })).items
 const texts = async (id: ConversationId | null) => (await units(id)).filter(({ file }) => !file).map(({ text }) => text.trim())
 const expected = (site: string, count: number) => Array.from({ length: count }, (_, n) => `${site} message ${n}`)
 async function importFile(name: string, content: string) {
@@ -41,9 +42,14 @@ describe('a capture', () => {
     const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
     expect(first).toMatchObject({ messages: 5, incomplete: false })
     const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
-    expect(second.id).toBe(first.id)
+    const unchanged = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+    expect([second.id, unchanged.id]).toEqual([first.id, first.id])
     expect(await texts(second.id)).toEqual(expected(site, 6))
-    expect(await node.call('conversations.get', { conversation: first.id ?? '' })).toMatchObject({ source: site, messages: 7, branches: 1 })
+    expect(await node.call('conversations.get', { conversation: first.id as ConversationId })).toMatchObject({
+      source: site,
+      messages: 7,
+      branches: 1,
+    })
   })
 
   it('keeps its files and gains no duplicate when the account export follows', async () => {
@@ -51,14 +57,39 @@ describe('a capture', () => {
     const files = [{ pointer: 'f1', mime: 'image/png', base64: 'AAAA' }]
     const { id, missingFiles } = await capture({ site: 'claude', replies: [JSON.stringify(entry)], files })
     expect(missingFiles).toBe(0)
-    expect(await importFile('conversations.json', JSON.stringify([entry]))).toMatchObject({ conversations: { imported: 0 }, messages: { added: 0 } })
+    expect(await importFile('conversations.json', JSON.stringify([entry]))).toMatchObject({
+      conversations: { imported: 0 },
+      messages: { added: 0 },
+    })
     expect((await units(id))[0]?.file?.blob).toBeDefined()
   })
 
   it('of Gemini merges with a later Takeout', async () => {
-    await capture({ site: 'gemini', id: 'takeout1', replies: repliesOf('gemini', 2).map((one) => one.replaceAll('gemini', 'own')) })
-    const record = { header: 'Gemini Apps', products: ['Gemini Apps'], title: 'Prompted own message 0', time: new Date(1_790_000_000_300).toISOString(), safeHtmlItem: [{ html: '<p>own message 1</p>' }] }
-    expect(await importFile('MyActivity.json', JSON.stringify([record]))).toMatchObject({ conversations: { imported: 0 }, messages: { added: 0 } })
+    await capture({
+      site: 'gemini',
+      id: 'takeout1',
+      replies: repliesOf('gemini', 2).map((one) => one.replaceAll('gemini', 'own')),
+    })
+    const record = {
+      header: 'Gemini Apps',
+      products: ['Gemini Apps'],
+      title: 'Prompted own message 0',
+      time: new Date(1_790_000_000_300).toISOString(),
+      safeHtmlItem: [{ html: '<p>own message 1</p>' }],
+    }
+    expect(await importFile('MyActivity.json', JSON.stringify([record]))).toMatchObject({
+      conversations: { imported: 0 },
+      messages: { added: 0 },
+    })
+  })
+
+  it('of Grok joins an answer with an unlisted parent to its prompt', async () => {
+    const responses = siteReplies
+      .grok(2)
+      .responses.slice(0, 2)
+      .map((one, n) => ({ ...one, parentResponseId: `unlisted${n}` }))
+    const { id, incomplete } = await capture({ site: 'grok', id: 'unlisted', replies: [JSON.stringify({ responses })] })
+    expect([await texts(id), incomplete]).toEqual([expected('grok', 2), false])
   })
 
   it('with a renamed field is refused', async () => {
@@ -71,10 +102,13 @@ describe('a capture', () => {
     const whole = siteReplies.claude(6)
     const gap = { ...whole, uuid: 'gap', chat_messages: whole.chat_messages.slice(2, 6) }
     const messages = Object.values(siteReplies.chatgpt(4).mapping).map(({ message }) => message)
-    for (const [site, reply] of [['claude', gap], ['chatgpt', { messages, page_info: { has_previous_page: true } }]] as const) {
+    for (const [site, reply] of [
+      ['claude', gap],
+      ['chatgpt', { messages, page_info: { has_previous_page: true } }],
+    ] as const) {
       const { id, incomplete } = await capture({ site, id: 'partial', replies: [JSON.stringify(reply)] })
       expect(incomplete).toBe(true)
-      expect((await node.call('conversations.get', { conversation: id ?? '' })).tags).toEqual(['possibly incomplete'])
+      expect((await node.call('conversations.get', { conversation: id as ConversationId })).tags).toEqual(['possibly incomplete'])
     }
   })
 })
@@ -89,7 +123,10 @@ describe('pasting', () => {
   ])('a share link of %s saves its conversation', async (site, link) => {
     const { id, incomplete } = await paste(link)
     expect([await texts(id), incomplete]).toEqual([expected(site, 6), false])
-    expect(await node.call('conversations.get', { conversation: id ?? '' })).toMatchObject({ key: 'share:share01', title: `${site} title` })
+    expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({
+      key: 'share:share01',
+      title: `${site} title`,
+    })
   })
 
   it('reports a challenge after one request, and a deleted link', async () => {
@@ -117,15 +154,20 @@ describe('pasting', () => {
     expect(await importFile('page.html', saved)).toMatchObject({ messages: { added: 5 }, warnings: [] })
     const shell = '<!-- saved from url=(0031)https://claude.ai/share/share01 --><html><body>'
     const turns = '<div data-testid="user-message"><p>Why?</p></div><div class="a font-claude-response"><div>Because.</div></div>'
-    expect(await importFile('page.html', shell + turns)).toMatchObject({ messages: { added: 2 }, warnings: [{ code: 'capture-incomplete' }] })
+    expect(await importFile('page.html', shell + turns)).toMatchObject({
+      messages: { added: 2 },
+      warnings: [{ code: 'capture-incomplete' }],
+    })
     await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
   })
 
   it('decodes any value from a share page, and gives up on a cycle', () => {
-    fc.assert(fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
-      const data = JSON.parse(JSON.stringify(value))
-      expect(JSON.stringify(chatgptShareIn(chatgptSharePage(data)))).toBe(JSON.stringify(data))
-    }))
+    fc.assert(
+      fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
+        const data = JSON.parse(JSON.stringify(value))
+        expect(JSON.stringify(chatgptShareIn(chatgptSharePage(data)))).toBe(JSON.stringify(data))
+      }),
+    )
     expect(chatgptShareIn('streamController.enqueue("[[0,0]]")')).toBeUndefined()
   })
 })
@@ -133,12 +175,16 @@ describe('pasting', () => {
 describe('an add-only token', () => {
   const extension = 'chrome-extension://abcdefgh'
   const send = (token: string, path: string, init: RequestInit & { origin?: string } = {}) =>
-    fetch(node.url + path, { ...init, headers: { authorization: `Bearer ${token}`, ...(init.origin && { origin: init.origin }) } })
+    fetch(node.url + path, {
+      ...init,
+      headers: { authorization: `Bearer ${token}`, ...(init.origin && { origin: init.origin }) },
+    })
 
   it('works only between its confirmation and its revocation, and never from a web page', async () => {
     const token = 'vivim_generated-by-the-extension'
     const body = JSON.stringify({ site: 'text', replies: ['Hello'] })
-    const status = async (origin: string) => (await send(token, '/api/v1/extension/captures', { method: 'POST', body, origin })).status
+    const status = async (origin: string) =>
+      (await send(token, '/api/v1/extension/captures', { method: 'POST', body, origin })).status
     expect(await status(extension)).toBe(401)
     const { id } = await node.call('tokens.pair', { name: 'Extension', key: hash('sha256', token) })
     expect(await status(extension)).toBe(200)
@@ -157,7 +203,9 @@ describe('an add-only token', () => {
     }
     expect(allowed).toEqual(['extension.check', 'extension.capture'])
     expect((await send(token, '/mcp', { method: 'POST' })).status).toBe(403)
-    await expect(node.call('tokens.create', { name: 'Both', scopes: ['add', 'read'] })).rejects.toMatchObject({ code: 'bad-request' })
+    await expect(node.call('tokens.create', { name: 'Both', scopes: ['add', 'read'] })).rejects.toMatchObject({
+      code: 'bad-request',
+    })
   })
 
   it('cannot import another format', async () => {

@@ -7,6 +7,7 @@ import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { agentFolders } from '../../node-core/agent-folders.ts'
 import { continuingPrograms } from '../../node-core/contract/api/agents.ts'
 import type { PolicyInput } from '../../node-core/contract/api/shares.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { writeSession } from '../../node-core/features/agents/new-session.ts'
 import { settled, socialNode } from '../kit/social.ts'
 
@@ -29,8 +30,11 @@ async function continued(post: string, program: (typeof continuingPrograms)[numb
   const { path } = await writeSession(program, history, { host, folder: home, now: Date.now(), random: systemRandom })
   const run = { import: (await bo.call('imports.open', { paths: [path] })).id }
   for await (const _ of bo.client().events('imports.events', run));
-  const conversation = (await bo.call('conversations.list', run)).items[0]?.id ?? ''
-  expect(await bo.call('conversations.get', { conversation })).toMatchObject({ source: program, extra: { continuedFrom: history.id } })
+  const conversation = (await bo.call('conversations.list', run)).items[0]?.id as ConversationId
+  expect(await bo.call('conversations.get', { conversation })).toMatchObject({
+    source: program,
+    extra: { continuedFrom: history.id },
+  })
   return conversation
 }
 

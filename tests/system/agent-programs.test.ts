@@ -59,7 +59,13 @@ async function agent({ machine: { folder } }: ProcessNode, answer: string, progr
   return JSON.parse(await readFile(log, 'utf8'))
 }
 const ask = (node: ProcessNode, program: Program, answer: string, ...args: string[]) =>
-  agent(node, answer, program, ...(program === 'codex' ? ['exec', '--skip-git-repo-check'] : ['run', '--model', 'mock/mock']), ...args)
+  agent(
+    node,
+    answer,
+    program,
+    ...(program === 'codex' ? ['exec', '--skip-git-repo-check'] : ['run', '--model', 'mock/mock']),
+    ...args,
+  )
 
 it.for([
   ['codex', 'opencode'],
@@ -71,7 +77,7 @@ it.for([
   await using ada = await person('ada')
   await using bo = await person('bo')
   await bo.call('people.follow', { who: await ada.invite() })
-  await vi.waitUntil(async () => (await ada.call('people.list', { list: 'followers' })).items.length > 0, patient)
+  await vi.waitUntil(async () => (await ada.call('people.list', { relation: 'followers' })).items.length > 0, patient)
 
   await ask(ada, first, 'Walnuts ripen in October.', 'When do walnuts ripen?')
   await ada.machine.done(['share', '--last', '--public', '--yes'])
@@ -83,9 +89,16 @@ it.for([
   const resume = [second === 'codex' ? 'resume' : '--session', session.id, 'And hazelnuts?']
   const request = (await ask(bo, second, 'Hazelnuts ripen in September.', ...resume)).at(-1)
   const rolesOf = (text: string) =>
-    (request.input ?? request.messages).filter((one: object) => JSON.stringify(one).includes(text)).map(({ role }: { role: string }) => role)
-  expect(['When do walnuts ripen?', 'Walnuts ripen in October.', 'And hazelnuts?'].map(rolesOf)).toEqual([['user'], ['assistant'], ['user']])
-  for (const added of ['draft_session_share', ...(second === 'codex' ? ['vivim-share'] : [])]) expect(JSON.stringify(request)).toContain(added)
+    (request.input ?? request.messages)
+      .filter((one: object) => JSON.stringify(one).includes(text))
+      .map(({ role }: { role: string }) => role)
+  expect(['When do walnuts ripen?', 'Walnuts ripen in October.', 'And hazelnuts?'].map(rolesOf)).toEqual([
+    ['user'],
+    ['assistant'],
+    ['user'],
+  ])
+  for (const added of ['draft_session_share', ...(second === 'codex' ? ['vivim-share'] : [])])
+    expect(JSON.stringify(request)).toContain(added)
 
   const { content } = (await bo.machine.done(['share', '--last', '--preview', '--json'])).json()
   expect(content.quote).toMatchObject({ id: post.id, author: ada.did })

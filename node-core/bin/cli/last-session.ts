@@ -49,7 +49,9 @@ async function opencodeSession({ agentFolders }: AgentHost, folder: string): Pro
   function start(node: NodeClient, signal: AbortSignal) {
     const messages = read((database) => {
       const parts = database.prepare<[string], Row>('SELECT id, data FROM part WHERE message_id = ? ORDER BY id')
-      const rows = database.prepare<[string], Row>('SELECT id, data FROM message WHERE session_id = ? ORDER BY time_created, id').all(id)
+      const rows = database
+        .prepare<[string], Row>('SELECT id, data FROM message WHERE session_id = ? ORDER BY time_created, id')
+        .all(id)
       return rows.map((row) => ({ info: withId(row), parts: parts.all(row.id).map(withId) }))
     })
     const json = JSON.stringify({ info: { id, title, directory: folder, time: { created, updated } }, messages })
@@ -59,7 +61,8 @@ async function opencodeSession({ agentFolders }: AgentHost, folder: string): Pro
 }
 
 /** The clients whose sessions can be found. */
-export const hasSessions = (client: string | undefined): client is AgentClient => client === 'opencode' || (client ?? '') in sessionFinders
+export const hasSessions = (client: string | undefined): client is AgentClient =>
+  client === 'opencode' || (client ?? '') in sessionFinders
 
 /** Errors: `not-found`, and `import-damaged` unless the whole session could be read. */
 export async function importLastSession(
@@ -71,15 +74,18 @@ export async function importLastSession(
   const folder = process.cwd()
   const candidates = Object.entries(sessionFinders).flatMap(([program, find]): Candidate[] => {
     const file = (only ?? program) === program && find(host, folder)
-    return file ? [{ program, updated: file.updated, start: () => node.call('imports.open', { paths: [file.path] }, signal) }] : []
+    return file
+      ? [{ program, updated: file.updated, start: () => node.call('imports.open', { paths: [file.path] }, signal) }]
+      : []
   })
   const opencode = (only ?? 'opencode') === 'opencode' && (await opencodeSession(host, folder))
   const [newest] = [...candidates, ...(opencode ? [opencode] : [])].sort((a, b) => b.updated - a.updated)
-  if (!newest) throw new VivimError('not-found', `No session of Codex, Claude Code, Gemini CLI or opencode was started in ${folder}.`)
+  if (!newest)
+    throw new VivimError('not-found', `No session of Codex, Claude Code, Gemini CLI or opencode was started in ${folder}.`)
   const run = { import: (await newest.start(node, signal)).id }
   for await (const { event } of node.events('imports.events', run, signal)) if (event === 'done') break
   const { state, error, conversations } = await node.call('imports.report', run, signal)
-  const [imported] = (await node.call('conversations.list', run, signal)).items
+  const [imported] = (await node.call('conversations.list', { ...run, unchanged: true }, signal)).items
   const [damage] = conversations.unreadable
   if (state !== 'done' || !imported || damage) {
     const reason = error?.detail ?? (damage ? `${damage.ref}: ${damage.reason}.` : 'It has no messages.')

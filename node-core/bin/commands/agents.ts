@@ -38,7 +38,8 @@ const setup = command({
     }
     if (!values.yes && !values.undo) {
       if (!terminal.interactive) throw new VivimError('bad-request', 'Nothing was changed. Confirm with --yes.')
-      const warning = target === 'command' ? '' : 'The program can then read your library, and send what it reads to its provider. '
+      const warning =
+        target === 'command' ? '' : 'The program can then read your library, and send what it reads to its provider. '
       const answer = await terminal.ask(`${warning}Make these changes? [y/N] `, signal)
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was changed.')
     }
@@ -55,8 +56,18 @@ const continueCommand = command({
   words: 'ID',
   least: 1,
   options: {
-    in: { type: 'string', value: 'PROGRAM', takes: oneOf([...continuingPrograms, 'prompt']), summary: 'codex, opencode, claude-code, or prompt' },
-    budget: { type: 'string', value: 'N', takes: validators.amount, summary: 'the most characters of history (default: 200,000; prompt: 30,000)' },
+    in: {
+      type: 'string',
+      value: 'PROGRAM',
+      takes: oneOf([...continuingPrograms, 'prompt']),
+      summary: 'codex, opencode, claude-code, or prompt',
+    },
+    budget: {
+      type: 'string',
+      value: 'N',
+      takes: validators.amount,
+      summary: 'the most characters of history (default: 200,000; prompt: 30,000)',
+    },
   },
   examples: [
     ['continue ID --in codex', 'prints the command that resumes it in this folder'],
@@ -69,12 +80,15 @@ const continueCommand = command({
     await using node = await connect()
     const history = await node.call('continuations.prepare', { id, budget }, signal)
     const { writeSession } = await import('../../features/agents/new-session.ts')
-    const session = program && (await writeSession(program, history, { host: config(), folder: process.cwd(), now: Date.now(), random: systemRandom }))
+    const session =
+      program &&
+      (await writeSession(program, history, { host: config(), folder: process.cwd(), now: Date.now(), random: systemRandom }))
     if (terminal.json) {
       terminal.printJson(session ?? history)
       return 0
     }
-    if (history.omitted > 0) terminal.say(`To fit ${number(budget)} characters, ${number(history.omitted)} of its messages were left out or shortened.`)
+    if (history.omitted > 0)
+      terminal.say(`To fit ${number(budget)} characters, ${number(history.omitted)} of its messages were left out or shortened.`)
     if (program === 'claude-code') terminal.say('This session format has not been tested with Claude Code itself.')
     if (program === 'opencode') terminal.say('In opencode, choose a model before you send a message.')
     terminal.print(session?.command ?? history.prompt)

@@ -39,9 +39,12 @@ export const importCommand = command({
     if (!piped && !isLink) await Promise.all(paths.map(assertExists))
     const input = isLink
       ? { pasted: true, bytes: Readable.from([Buffer.from(words[0] ?? '')]) }
-      : piped && (await readInput(terminal.streams.input, values.name))
+      : piped
+        ? await readInput(terminal.streams.input, values.name)
+        : undefined
     await using node = await context.connect()
-    if (input && input.pasted) return await trackImport(context, node, (await node.upload('captures.paste', {}, input.bytes, signal)).import)
+    if (input?.pasted)
+      return await trackImport(context, node, (await node.upload('captures.paste', {}, input.bytes, signal)).import)
     const run = input
       ? await node.upload('imports.upload', { name: values.name ?? 'export' }, input.bytes, signal)
       : await node.call('imports.open', { paths }, signal)

@@ -14,9 +14,16 @@ import { accessOptions } from './tokens.ts'
 export const mcpCommand = command({
   name: 'mcp',
   summary: 'lets an AI assistant search and read your library (Model Context Protocol)',
-  options: { write: { type: 'boolean', summary: 'also lets it save snippets and draft shares' },
-    client: { type: 'string', value: 'PROGRAM', takes: oneOf(agentClients), summary: 'with --write, lets it draft a share of its own session' },
-    ...accessOptions },
+  options: {
+    write: { type: 'boolean', summary: 'also lets it save snippets and draft shares' },
+    client: {
+      type: 'string',
+      value: 'PROGRAM',
+      takes: oneOf(agentClients),
+      summary: 'with --write, lets it draft a share of its own session',
+    },
+    ...accessOptions,
+  },
   examples: [['mcp --tag work', 'read-only, and only conversations tagged “work”']],
   async run({ values, context: { signal, connect, config } }) {
     const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
@@ -33,7 +40,11 @@ export const mcpCommand = command({
       })
     function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
       const name = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
-      return node.call('assistant.call', { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input }, signal)
+      return node.call(
+        'assistant.call',
+        { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input },
+        signal,
+      )
     }
     const server = createMcpServer(config().version, scopes, (tool, input) => withNode((node) => run(node, tool, input)))
     const { client } = values
@@ -41,12 +52,15 @@ export const mcpCommand = command({
       server.registerTool(
         'draft_session_share',
         {
-          description: 'Saves this session to the user’s library and drafts a share of it. Nothing is sent until the user confirms it.',
+          description:
+            'Saves this session to the user’s library and drafts a share of it. Nothing is sent until the user confirms it.',
           annotations: { readOnlyHint: false, destructiveHint: false, openWorldHint: false },
         },
         () =>
           toolReply(() =>
-            withNode(async (node) => run(node, 'draft_share', { items: [(await importLastSession(node, config(), signal, client)).id] })),
+            withNode(async (node) =>
+              run(node, 'draft_share', { items: [(await importLastSession(node, config(), signal, client)).id] }),
+            ),
           ),
       )
     await server.connect(new StdioServerTransport())

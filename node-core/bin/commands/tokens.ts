@@ -31,7 +31,13 @@ const create = command({
   least: 1,
   most: 1,
   options: {
-    scope: { type: 'string', multiple: true, value: 'SCOPE', takes: scope, summary: 'read (default), write, share, or add alone' },
+    scope: {
+      type: 'string',
+      multiple: true,
+      value: 'SCOPE',
+      takes: scope,
+      summary: 'read (default), write, share, or add alone',
+    },
     expires: {
       type: 'string',
       value: 'DURATION',

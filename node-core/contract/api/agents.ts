@@ -14,7 +14,10 @@ export const setupTargets = [...agentClients, 'command'] as const
 export type SetupTarget = (typeof setupTargets)[number]
 
 const source = (budget: number) => ({
-  id: z.string().regex(entityPattern).describe('A conversation, or a post that allows saving. A post is saved to the library first.'),
+  id: z
+    .string()
+    .regex(entityPattern)
+    .describe('A conversation, or a post that allows saving. A post is saved to the library first.'),
   leaf: messageId.optional().describe('Selects a branch; absent: the active one.'),
   budget: z.int().min(2000).max(2_000_000).default(budget).describe('Maximum characters of history.'),
 })

@@ -207,6 +207,7 @@ export const conversations = defineMethods({
       starred: z.boolean().optional(),
       inferred: z.boolean().optional(),
       import: importId.optional(),
+      unchanged: z.boolean().optional().describe('With `import`: also lists the conversations that it held but did not change.'),
       order: z.enum(['updated', 'created']).default('updated'),
       cursor: cursor.optional(),
       limit: limitOf(50),

@@ -60,7 +60,10 @@ export function createAgents(context: FeatureContext, apiOf: (account: Did) => A
       },
       async 'agents.list'(_, { account }) {
         const { describeSetup } = await setup()
-        return { items: await Promise.all(setupTargets.map((target) => describeSetup(config, target, named(account)))), next: null }
+        return {
+          items: await Promise.all(setupTargets.map((target) => describeSetup(config, target, named(account)))),
+          next: null,
+        }
       },
       async 'agents.set-up'({ target, on }, { account }) {
         ownComputer()

@@ -54,7 +54,10 @@ function startedIn({ path }: SessionFile, folder: string): boolean {
 /** Gemini CLI names a project's folder by a short name in `projects.json`, or by the path's hash. */
 function geminiChats({ agentFolders: { gemini } }: AgentHost, folder: string): SessionFile | undefined {
   const projects = parseOrUndefined(unlessFailed(() => readFileSync(join(gemini, 'projects.json'), 'utf8')))
-  return newestFirst(join(gemini, 'tmp', textAt(projects, 'projects', folder) ?? hash('sha256', folder), 'chats'), /^session-.*\.jsonl?$/)[0]
+  return newestFirst(
+    join(gemini, 'tmp', textAt(projects, 'projects', folder) ?? hash('sha256', folder), 'chats'),
+    /^session-.*\.jsonl?$/,
+  )[0]
 }
 
 export const sessionFinders = {

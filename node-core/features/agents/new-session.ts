@@ -32,7 +32,11 @@ const codex: Writer = ({ turns }, { host, folder, now, random }) => {
   const meta = { id, timestamp, cwd: folder, originator: 'vivim', cli_version: host.version, source: 'cli' }
   // The model reads the items, and Codex's screen shows the events.
   const lines = turns.flatMap(({ role, text }) => [
-    { timestamp, type: 'response_item', payload: { type: 'message', role, content: [{ type: role === 'user' ? 'input_text' : 'output_text', text }] } },
+    {
+      timestamp,
+      type: 'response_item',
+      payload: { type: 'message', role, content: [{ type: role === 'user' ? 'input_text' : 'output_text', text }] },
+    },
     { timestamp, type: 'event_msg', payload: { type: role === 'user' ? 'user_message' : 'agent_message', message: text } },
   ])
   const name = `rollout-${timestamp.slice(0, 19).replaceAll(':', '-')}-${id}.jsonl`
@@ -59,16 +63,30 @@ const claudeCode: Writer = ({ turns }, { host, folder, now, random }) => {
     message:
       role === 'user'
         ? { role, content: text }
-        : { id: `msg_${hex(random, 12)}`, type: 'message', role, content: [{ type: 'text', text }], stop_reason: 'end_turn', usage: { input_tokens: 0, output_tokens: 0 } },
+        : {
+            id: `msg_${hex(random, 12)}`,
+            type: 'message',
+            role,
+            content: [{ type: 'text', text }],
+            stop_reason: 'end_turn',
+            usage: { input_tokens: 0, output_tokens: 0 },
+          },
   }))
-  return { id, path: join(claudeProjectOf(host, folder), `${id}.jsonl`), content: jsonLines(lines), resume: `claude --resume ${id}` }
+  return {
+    id,
+    path: join(claudeProjectOf(host, folder), `${id}.jsonl`),
+    content: jsonLines(lines),
+    resume: `claude --resume ${id}`,
+  }
 }
 
 /** opencode keeps sessions in its own database, so it gets a file to import. */
 const opencode: Writer = ({ turns, title }, { host, folder, now, random }) => {
   /** opencode orders by id, which starts with the low 48 bits of the time × 4096 plus a counter. */
   const idAt = (prefix: string, time: number): string =>
-    `${prefix}_${BigInt.asUintN(48, BigInt(time) * 4096n).toString(16).padStart(12, '0')}${hex(random, 7)}`
+    `${prefix}_${BigInt.asUintN(48, BigInt(time) * 4096n)
+      .toString(16)
+      .padStart(12, '0')}${hex(random, 7)}`
   const sessionID = idAt('ses', now)
   const model = { providerID: 'vivim', modelID: 'earlier' }
   const tokens = { input: 0, output: 0, reasoning: 0, cache: { read: 0, write: 0 } }
@@ -80,10 +98,30 @@ const opencode: Writer = ({ turns, title }, { host, folder, now, random }) => {
     const own =
       role === 'user'
         ? { time: { created }, model }
-        : { time: { created, completed: created }, ...model, parentID, mode: 'build', path: { cwd: folder, root: folder }, cost: 0, tokens, finish: 'stop' }
-    return { info: { id, sessionID, role, agent: 'build', ...own }, parts: [{ id: idAt('prt', created), sessionID, messageID: id, type: 'text', text }] }
+        : {
+            time: { created, completed: created },
+            ...model,
+            parentID,
+            mode: 'build',
+            path: { cwd: folder, root: folder },
+            cost: 0,
+            tokens,
+            finish: 'stop',
+          }
+    return {
+      info: { id, sessionID, role, agent: 'build', ...own },
+      parts: [{ id: idAt('prt', created), sessionID, messageID: id, type: 'text', text }],
+    }
   })
-  const info = { id: sessionID, slug: 'vivim', projectID: 'global', directory: folder, title: title || 'Continued conversation', version: host.version, time: { created: now, updated: now } }
+  const info = {
+    id: sessionID,
+    slug: 'vivim',
+    projectID: 'global',
+    directory: folder,
+    title: title || 'Continued conversation',
+    version: host.version,
+    time: { created: now, updated: now },
+  }
   const path = join(host.agentFolders.opencodeData, 'vivim', `${sessionID}.json`)
   const resume = `opencode import ${shellWord(path, host.platform)} && opencode --session ${sessionID}`
   return { id: sessionID, path, content: JSON.stringify({ info, messages }), resume }

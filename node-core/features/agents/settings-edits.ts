@@ -43,7 +43,10 @@ export function jsonEdit(path: string, section: string, entry: object): Edit {
       const indent = /^[ \t]+(?=")/m.exec(before)?.[0] ?? '  '
       const formattingOptions = { insertSpaces: !indent.includes('\t'), tabSize: indent.length }
       const alone = !on && Object.keys(valueAt(parse(before), section) ?? {}).length === 1
-      const after = applyEdits(before, modify(before, alone ? [section] : [section, 'vivim'], on ? entry : undefined, { formattingOptions }))
+      const after = applyEdits(
+        before,
+        modify(before, alone ? [section] : [section, 'vivim'], on ? entry : undefined, { formattingOptions }),
+      )
       if (has(after) !== on) throw new Error('could not be edited')
       return after
     },

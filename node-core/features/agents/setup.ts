@@ -18,7 +18,16 @@ const SNIPPET_PROMPT = `Save this conversation with the save_snippet tool of the
 
 function clientEdits(host: AgentHost, client: AgentClient, account: Did | undefined): Edit[] {
   const { agentFolders: folders, cliCommand, dataDirectory } = host
-  const line = [...cliCommand, 'mcp', '--write', '--client', client, '--data', dataDirectory, ...(account ? ['--account', account] : [])]
+  const line = [
+    ...cliCommand,
+    'mcp',
+    '--write',
+    '--client',
+    client,
+    '--data',
+    dataDirectory,
+    ...(account ? ['--account', account] : []),
+  ]
   const [command, ...args] = line
   const server = (path: string): Edit => jsonEdit(path, 'mcpServers', { command, args })
   const markdown = (path: string, fields = ''): Edit =>
@@ -34,7 +43,10 @@ function clientEdits(host: AgentHost, client: AgentClient, account: Did | undefi
     case 'gemini-cli':
       return [
         server(join(folders.gemini, 'settings.json')),
-        fileEdit(join(folders.gemini, 'commands', 'vivim-share.toml'), `# ${OWN_FILE_MARK}\ndescription = "${DESCRIPTION}"\nprompt = "${SESSION_PROMPT}"\n`),
+        fileEdit(
+          join(folders.gemini, 'commands', 'vivim-share.toml'),
+          `# ${OWN_FILE_MARK}\ndescription = "${DESCRIPTION}"\nprompt = "${SESSION_PROMPT}"\n`,
+        ),
       ]
     case 'opencode': {
       const [plain, commented] = [join(folders.opencode, 'opencode.json'), join(folders.opencode, 'opencode.jsonc')]
@@ -56,7 +68,12 @@ function clientEdits(host: AgentHost, client: AgentClient, account: Did | undefi
 function commandEdit({ agentFolders: { commands }, cliCommand, dataDirectory, platform }: AgentHost): Edit {
   const line = cliCommand.map((word) => shellWord(word, platform)).join(' ')
   if (platform === 'win32') {
-    const lines = [`@rem ${OWN_FILE_MARK}`, '@setlocal', `@if not defined VIVIM_DATA set "VIVIM_DATA=${dataDirectory}"`, `@${line}`]
+    const lines = [
+      `@rem ${OWN_FILE_MARK}`,
+      '@setlocal',
+      `@if not defined VIVIM_DATA set "VIVIM_DATA=${dataDirectory}"`,
+      `@${line}`,
+    ]
     return fileEdit(join(commands, 'vivim.cmd'), `${lines.join('\r\n').replaceAll('%', '%%')} %*\r\n`)
   }
   const data = `[ -n "$VIVIM_DATA" ] || export VIVIM_DATA=${shellWord(dataDirectory, platform)}`

@@ -28,7 +28,9 @@ export function createMcpServer(
     const { scope, description, input: inputSchema } = toolDefinitions[name]
     if (!scopes.includes(scope)) continue
     const annotations = { readOnlyHint: scope === 'read', destructiveHint: false, openWorldHint: false }
-    server.registerTool(name, { description, inputSchema, annotations }, (input: Record<string, unknown>) => toolReply(() => run(name, input)))
+    server.registerTool(name, { description, inputSchema, annotations }, (input: Record<string, unknown>) =>
+      toolReply(() => run(name, input)),
+    )
   }
   return server
 }

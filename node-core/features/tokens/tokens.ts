@@ -83,7 +83,10 @@ export function createTokens(
     const account = accountOf(did).id
     const sealed = sealCell(keysOf(account), `api_token/${did}/${created.id}`, created)
     await writer.execute([
-      { sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)', parameters: [account, created.id, digest, sealed] },
+      {
+        sql: 'INSERT INTO api_token (account, id, hash, sealed) VALUES (?, ?, ?, ?)',
+        parameters: [account, created.id, digest, sealed],
+      },
     ])
     return created
   }
@@ -138,7 +141,12 @@ export function createTokens(
       async 'tokens.pair'({ name, key }, { account, capabilities }) {
         const digest = Buffer.from(key, 'hex')
         if (await reader.get(`${select} WHERE t.hash = ?`, [digest])) throw new VivimError('already-there')
-        const { id } = await insert(account, capabilities, { name, scopes: ['add'], tags: [], projects: [], expires: null }, digest)
+        const { id } = await insert(
+          account,
+          capabilities,
+          { name, scopes: ['add'], tags: [], projects: [], expires: null },
+          digest,
+        )
         return { id }
       },
       'tokens.list': async (_, { account }) => ({ items: await list(account), next: null }),

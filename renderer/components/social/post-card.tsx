@@ -6,6 +6,7 @@ import { shares } from '../../../node-core/contract/api/shares.ts'
 import type { Person } from '../../../node-core/contract/person.ts'
 import { useText } from '../../app/language.tsx'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
+import { ContinueButton } from '../continue-button.tsx'
 import { errorText } from '../notice.tsx'
 import { TimeAgo } from '../time-ago.tsx'
 import { useToast } from '../toasts.tsx'
@@ -126,6 +127,7 @@ function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
           <Bookmark size={18} strokeWidth={1.75} aria-hidden />
         </Toggle>
       )}
+      {permissions.save && !own && post.content.units.length > 0 && <ContinueButton id={id} />}
       <span className={css.end}>
         {onTag &&
           post.tags.slice(0, own ? 1 : 2).map((tag) => (

@@ -10,9 +10,9 @@ import computer from './computer.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
+import extension from './extension.json' with { type: 'json' }
 import file from './file.json' with { type: 'json' }
 import friends from './friends.json' with { type: 'json' }
-import extension from './extension.json' with { type: 'json' }
 import help from './help.json' with { type: 'json' }
 import hosting from './hosting.json' with { type: 'json' }
 import imports from './imports.json' with { type: 'json' }

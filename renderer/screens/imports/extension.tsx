@@ -26,7 +26,9 @@ export default function Extension({ pairing }: { pairing: string | undefined }) 
 function Confirmation({ pairing }: { pairing: string }) {
   const text = useText()
   const { call } = useClient()
-  const pair = useMutation({ mutationFn: () => call(extensionPairing['tokens.pair'], { name: text('extension.title'), key: pairing }) })
+  const pair = useMutation({
+    mutationFn: () => call(extensionPairing['tokens.pair'], { name: text('extension.title'), key: pairing }),
+  })
   return (
     <PageSection title={text('extension.confirm')}>
       {pair.isSuccess ? (

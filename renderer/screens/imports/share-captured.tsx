@@ -7,6 +7,10 @@ export default function ShareCaptured({ id }: { id: string }) {
   const [, navigate] = useLocation()
   if (!entityPattern.test(id)) return <Redirect to="/" replace />
   return (
-    <ShareDialog initial={{ items: [id as ConversationId] }} share={undefined} close={() => navigate(`/c/${id}`, { replace: true })} />
+    <ShareDialog
+      initial={{ items: [id as ConversationId] }}
+      share={undefined}
+      close={() => navigate(`/c/${id}`, { replace: true })}
+    />
   )
 }

@@ -6,5 +6,11 @@ import type { Conversation } from '../../queries/conversation.ts'
 export function ContinuedFrom({ conversation }: { conversation: Conversation }) {
   const text = useText()
   const source = conversation.extra?.['continuedFrom']
-  return typeof source === 'string' && <li><Link href={`/c/${encodeURIComponent(source)}`}>{text('continue.source')}</Link></li>
+  return (
+    typeof source === 'string' && (
+      <li>
+        <Link href={`/c/${encodeURIComponent(source)}`}>{text('continue.source')}</Link>
+      </li>
+    )
+  )
 }

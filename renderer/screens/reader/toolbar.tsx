@@ -53,7 +53,7 @@ export function Toolbar(props: {
       <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
         <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
       </IconButton>
-      <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} iconOnly />
+      <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} />
       <ShareButton
         kind="icon"
         label={text('social.share')}

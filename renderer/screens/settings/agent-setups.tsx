@@ -28,7 +28,13 @@ export function AgentSetups() {
   )
 }
 
-function SetupEntry({ setup: { target, installed, files, problem }, changed }: { setup: Setup; changed: () => Promise<unknown> }) {
+function SetupEntry({
+  setup: { target, installed, files, problem },
+  changed,
+}: {
+  setup: Setup
+  changed: () => Promise<unknown>
+}) {
   const text = useText()
   const { call } = useClient()
   const [asking, setAsking] = useState(false)
@@ -52,7 +58,13 @@ function SetupEntry({ setup: { target, installed, files, problem }, changed }: {
       )}
       {change.error && !asking && <ErrorNotice error={change.error} />}
       {asking && (
-        <Confirm title={name} action={text('setup.add')} busy={change.isPending} confirm={() => change.mutate(true)} close={() => setAsking(false)}>
+        <Confirm
+          title={name}
+          action={text('setup.add')}
+          busy={change.isPending}
+          confirm={() => change.mutate(true)}
+          close={() => setAsking(false)}
+        >
           <p>{text(target === 'command' ? 'setup.confirm.command' : 'setup.confirm')}</p>
           {files.map(({ path, content }) => (
             <pre key={path} className={css.file} dir="ltr">

@@ -20,6 +20,7 @@ export interface Filters {
   starred?: boolean | undefined
   inferred?: boolean | undefined
   import?: Uint8Array | undefined
+  unchanged?: boolean | undefined
 }
 
 /** Builds the FROM and WHERE clauses. `chosen` holds JSON arrays of local ids; a match must be in all of them. */
@@ -41,7 +42,12 @@ function filtered(account: number, filters: Filters, chosen: readonly string[]):
   }
   for (const locals of chosen) and('c.id IN (SELECT value FROM json_each(?))', locals)
   if (importId)
-    and('c.id IN (SELECT conversation FROM import_item WHERE account = ? AND import = ? AND outcome < 2)', account, importId)
+    and(
+      'c.id IN (SELECT conversation FROM import_item WHERE account = ? AND import = ? AND outcome < ?)',
+      account,
+      importId,
+      filters.unchanged ? 3 : 2,
+    )
   return { sql: `FROM conversation c WHERE ${conditions.join(' AND ')}`, parameters }
 }
 

@@ -8,7 +8,11 @@ import { type AccountCall, decoded } from './select.ts'
 const MAX_STEPS = 8
 
 /** Naming a post that may not be quoted would reveal it to people outside its audience, so that gets no credit. */
-export async function creditedPost({ library, posts }: SharingDeps, call: AccountCall, item: string | undefined): Promise<string | undefined> {
+export async function creditedPost(
+  { library, posts }: SharingDeps,
+  call: AccountCall,
+  item: string | undefined,
+): Promise<string | undefined> {
   let id = item?.slice(0, 26)
   for (let step = 0; id && step < MAX_STEPS; step++) {
     const found = await library['conversations.get']({ conversation: id as ConversationId }, call).catch((error: unknown) => {

@@ -23,7 +23,12 @@ export type Reader = (capture: Capture, context: FormatContext) => Promise<Parse
 const objectOf = (value: unknown): object => (typeof value === 'object' && value !== null ? value : {})
 
 /** Reads the first conversation of a file. A message whose parent is absent shows that the reply was partial. */
-export async function importFile(format: Format, name: string, text: string, context: FormatContext): Promise<Parsed | undefined> {
+export async function importFile(
+  format: Format,
+  name: string,
+  text: string,
+  context: FormatContext,
+): Promise<Parsed | undefined> {
   for await (const item of format.read({ name, files: [memoryFile(name, Buffer.from(text))] }, context))
     if (item.type === 'conversation') return { conversation: item.conversation, incomplete: Boolean(item.repaired?.length) }
   return undefined
@@ -74,21 +79,41 @@ export const readDeepseek: Reader = ({ replies, id, shared }, context) => {
 /** The page's fields are the export's, in camel case. */
 const snakeCased = (value: unknown): object =>
   Object.fromEntries(
-    Object.entries(objectOf(value)).map(([name, field]) => [name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`), field]),
+    Object.entries(objectOf(value)).map(([name, field]) => [
+      name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+      field,
+    ]),
   )
 
 /** A share is one reply. The page gets the title and the messages separately. */
 export const readGrok: Reader = async ({ replies, id, shared }, context) => {
   const [first, last] = [parseOrUndefined(replies[0]), parseOrUndefined(replies.at(-1))]
   const head = valueAt(first, 'conversation') ?? first
-  const responses = listAt(last, 'responses').map((one) => {
+  const listed = listAt(last, 'responses')
+  const ids = new Set(listed.map((one) => textAt(one, 'responseId')))
+  const responses = listed.map((one, at) => {
+    // A parent may be unlisted. An answer then belongs to the prompt before it.
+    const follows =
+      !ids.has(textAt(one, 'parentResponseId')) &&
+      textAt(one, 'sender') !== 'human' &&
+      textAt(listed, at - 1, 'sender') === 'human'
+    const parent = follows ? { parentResponseId: textAt(listed, at - 1, 'responseId') } : {}
     const described = listAt(one, 'fileAttachmentsMetadata').map(snakeCased)
     const files = described.length > 0 ? { fileAttachments: described, fileAttachmentsMetadata: undefined } : {}
-    return { response: snakeCased({ ...objectOf(one), ...files }) }
+    return { response: snakeCased({ ...objectOf(one), ...parent, ...files }) }
   })
   const conversation = { ...snakeCased(head), id: shared ? shareKey(id) : (textAt(head, 'conversationId') ?? id) }
   const parsed = await importEntry(grok, { conversation, responses }, undefined, context)
-  // Grok's first message has a parent that is not listed, so an orphan is a sign of a gap only if it is an answer.
-  const answerFirst = parsed?.conversation.messages.some(({ parent, role }) => parent === null && role !== 'user')
-  return parsed && { ...parsed, incomplete: Boolean(answerFirst || valueAt(last, 'nextPageToken')) }
+  // The first prompt's parent is never listed, so only other roots are signs of a gap.
+  const roots = parsed?.conversation.messages.filter(({ parent }) => parent === null) ?? []
+  const rootParents = new Set(
+    roots.map(({ id }) =>
+      textAt(
+        listed.find((one) => textAt(one, 'responseId') === id),
+        'parentResponseId',
+      ),
+    ),
+  )
+  const hasGap = rootParents.size > 1 || roots.some(({ role }) => role !== 'user')
+  return parsed && { ...parsed, incomplete: hasGap || Boolean(valueAt(last, 'nextPageToken')) }
 }

@@ -1,6 +1,5 @@
 /** Reads the conversation that ChatGPT embeds in a share page, in React Router's turbo-stream encoding. */
-import { listAt, parseOrUndefined, valueAt } from '../../../../contract/capture.ts'
-import { captureLimits } from '../../../../contract/capture.ts'
+import { captureLimits, listAt, parseOrUndefined, valueAt } from '../../../../contract/capture.ts'
 
 const MAX_DEPTH = 100
 const CALL = 'streamController.enqueue("'
@@ -31,7 +30,9 @@ function expand(table: readonly unknown[]): unknown {
     if (typeof value !== 'object' || value === null) return value
     // A list that starts with a string is a promise, a date or the like.
     if (Array.isArray(value)) return typeof value[0] === 'string' ? null : value.map((one) => at(one, depth + 1))
-    return Object.fromEntries(Object.entries(value).map(([key, one]) => [at(Number(key.slice(1)), depth + 1), at(one, depth + 1)]))
+    return Object.fromEntries(
+      Object.entries(value).map(([key, one]) => [at(Number(key.slice(1)), depth + 1), at(one, depth + 1)]),
+    )
   }
   try {
     return at(0, 0)

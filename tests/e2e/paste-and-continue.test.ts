@@ -1,0 +1,48 @@
+/** The share target, the Continue dialog and the setup buttons. The node runs with a throwaway home. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { axeFindings } from '../kit/axe.ts'
+import { launchChromium } from '../kit/chromium.ts'
+import { newMachine } from '../kit/product.ts'
+import { requires } from '../kit/requires.ts'
+
+it('saves shared text, continues it in Codex, and sets Codex up', { timeout: 180_000 }, async (context) => {
+  await requires(context, 'chromium')
+  await using machine = await newMachine()
+  const { link, origin } = await machine.serve()
+  await using browser = await launchChromium()
+  const page = await (await browser.newContext({ viewport: { width: 1280, height: 800 } })).newPage()
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
+  const checkAccessibility = async () => expect(await axeFindings(page)).toEqual([])
+  await page.goto(link)
+  await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
+
+  const { action, params } = (await (await fetch(`${origin}/manifest.webmanifest`)).json()).share_target
+  await page.goto(
+    `${origin}${action}?${new URLSearchParams({ [params.text]: 'You said:\nHow far?\nChatGPT said:\nTen miles.' })}`,
+  )
+  await press('Add to library')
+  await page.getByText('Saved. Messages: 2.').waitFor()
+  expect(page.url()).toBe(origin + action)
+  await checkAccessibility()
+  await page.getByRole('link', { name: 'Open the conversation' }).click()
+  await press('Continue')
+  await press('Codex')
+  await page.getByText('codex resume').waitFor()
+  await checkAccessibility()
+
+  await page.goto(`${origin}/settings/api`)
+  await press('Add Codex')
+  await page.getByText('[mcp_servers.vivim]').waitFor()
+  await checkAccessibility()
+  await press('Add')
+  await page.getByRole('button', { name: 'Remove Codex' }).waitFor()
+  expect(await readFile(join(machine.folder, 'home/.codex/config.toml'), 'utf8')).toContain(machine.data)
+
+  await page.goto(`${origin}/import/extension`)
+  const download = page.waitForEvent('download')
+  await page.getByRole('link', { name: 'Download the extension' }).click()
+  expect((await download).suggestedFilename()).toBe('vivim-extension.zip')
+  await checkAccessibility()
+})
