@@ -8,7 +8,7 @@ const ContinueDialog = lazy(() => import('./continue-dialog.tsx'))
 
 /** `id` is a conversation, or a post that may be saved. */
 export function ContinueButton({ id, leaf }: { id: string; leaf?: MessageId | undefined }) {
-  const label = useText()('continue.action')
+  const label = useText()('agents.continue.action')
   const [open, setOpen] = useState(false)
   return (
     <>

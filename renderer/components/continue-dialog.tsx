@@ -28,12 +28,12 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
   // Hosted users and limited devices may not write to the node's computer.
   const canWrite = useAgentSetups().isSuccess
   return (
-    <Modal title={text('continue.title')} close={close}>
-      <p>{text('continue.lead')}</p>
+    <Modal title={text('agents.continue.title')} close={close}>
+      <p>{text('agents.continue.lead')}</p>
       {prompt.data ? (
         <>
           <Actions>
-            <CopyButton content={prompt.data.prompt} what={text('continue.prompt')} wide />
+            <CopyButton content={prompt.data.prompt} what={text('agents.continue.prompt')} wide />
           </Actions>
           <Cut {...prompt.data} />
         </>
@@ -42,7 +42,7 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
       )}
       {canWrite && prompt.data && (
         <>
-          <p>{text('continue.agents')}</p>
+          <p>{text('agents.continue.agents')}</p>
           <Actions>
             {continuingPrograms.map((program) => (
               <Button key={program} disabled={session.isPending} onClick={() => session.mutate(program)}>
@@ -55,10 +55,10 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
       {session.error && <ErrorNotice error={session.error} />}
       {session.data && (
         <>
-          <p role="status">{text('continue.command')}</p>
+          <p role="status">{text('agents.continue.command')}</p>
           <CodeLine line={session.data.command} />
           <Cut {...session.data} />
-          {session.variables !== 'codex' && <HelpText>{text(`continue.note.${session.variables}`)}</HelpText>}
+          {session.variables !== 'codex' && <HelpText>{text(`agents.continue.note.${session.variables}`)}</HelpText>}
         </>
       )}
       <div className={dialog.actions}>
@@ -71,5 +71,5 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
 
 function Cut({ omitted, budget }: { omitted: number; budget: number }) {
   const text = useText()
-  return omitted > 0 && <Notice kind="warning">{text('continue.cut', { omitted, budget })}</Notice>
+  return omitted > 0 && <Notice kind="warning">{text('agents.continue.cut', { omitted, budget })}</Notice>
 }

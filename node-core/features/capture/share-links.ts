@@ -25,7 +25,7 @@ function parseLink(text: string): { site: ChatSite; id: string; url: string } | 
 
 /** The link in pasted text, if that is all it holds. Phones put a title or a short sentence beside a share link. */
 export function linkIn(text: string): string | undefined {
-  if (text.length > 500) return undefined
+  if (text.length > 500 || text.trimStart().startsWith('<')) return undefined
   const [link, other] = text.match(/https?:\/\/\S+/g) ?? []
   return link && !other && (link === text.trim() || parseLink(link)) ? link : undefined
 }

@@ -8,7 +8,7 @@ export function OneConversation() {
   const text = useText()
   return (
     <section className={css.how}>
-      <h2>{text('paste.title')}</h2>
+      <h2>{text('extension.paste.title')}</h2>
       <PasteForm />
       <p>
         <Link href="/import/extension">{text('extension.offer')}</Link>

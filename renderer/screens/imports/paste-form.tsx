@@ -23,10 +23,15 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   })
   return (
     <div className={css.form}>
-      <TextArea label={text('paste.label')} rows={3} value={pasted} onChange={(event) => setPasted(event.target.value)} />
+      <TextArea
+        label={text('extension.paste.label')}
+        rows={3}
+        value={pasted}
+        onChange={(event) => setPasted(event.target.value)}
+      />
       <Actions>
         <Button disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
-          {text('paste.save')}
+          {text('extension.paste.save')}
         </Button>
       </Actions>
       {save.error && <ErrorNotice error={save.error} />}
@@ -40,12 +45,13 @@ function Saved({ id, messages, incomplete, missingFiles }: Captured) {
   return (
     <Notice kind={incomplete ? 'warning' : 'note'}>
       <p role="status">
-        {id ? text('paste.saved', { count: messages }) : text('paste.queued')} {incomplete && text('paste.incomplete')}{' '}
-        {missingFiles > 0 && text('paste.files', { count: missingFiles })}
+        {id ? text('extension.paste.saved', { count: messages }) : text('extension.paste.queued')}{' '}
+        {incomplete && text('extension.paste.incomplete')}{' '}
+        {missingFiles > 0 && text('extension.paste.files', { count: missingFiles })}
       </p>
       {id && (
         <div className={css.next}>
-          <Link href={`/c/${id}`}>{text('paste.open')}</Link>
+          <Link href={`/c/${id}`}>{text('extension.paste.open')}</Link>
           <ShareButton label={text('social.share')} source={{ items: [id] }} />
         </div>
       )}

@@ -19,7 +19,7 @@ export default function Paste() {
   }, [search, navigate])
   return (
     <Page>
-      <PageHead title={text('paste.title')} />
+      <PageHead title={text('extension.paste.title')} />
       <PasteForm initial={shared} />
     </Page>
   )

@@ -9,7 +9,7 @@ export function ContinuedFrom({ conversation }: { conversation: Conversation }) 
   return (
     typeof source === 'string' && (
       <li>
-        <Link href={`/c/${encodeURIComponent(source)}`}>{text('continue.source')}</Link>
+        <Link href={`/c/${encodeURIComponent(source)}`}>{text('agents.continue.source')}</Link>
       </li>
     )
   )

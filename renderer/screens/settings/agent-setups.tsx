@@ -17,8 +17,8 @@ export function AgentSetups() {
   const { data, refetch } = useAgentSetups()
   if (!data) return null
   return (
-    <PageSection title={text('setup.title')}>
-      <HelpText>{text('setup.lead')}</HelpText>
+    <PageSection title={text('agents.setup.title')}>
+      <HelpText>{text('agents.setup.lead')}</HelpText>
       <Entries>
         {data.items.map((setup) => (
           <SetupEntry key={setup.target} setup={setup} changed={refetch} />
@@ -42,30 +42,30 @@ function SetupEntry({
     mutationFn: (on: boolean) => call(agents['agents.set-up'], { target, on }),
     onSuccess: () => changed().then(() => setAsking(false)),
   })
-  const name = target === 'command' ? text('setup.command') : agentNames[target]
+  const name = target === 'command' ? text('agents.setup.command') : agentNames[target]
   const action = (
     <Button disabled={!installed && problem !== undefined} onClick={() => (installed ? change.mutate(false) : setAsking(true))}>
-      {text(installed ? 'setup.remove' : 'setup.add')}
+      {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
       <span className="visually-hidden"> {name}</span>
     </Button>
   )
   return (
-    <Entry name={name} own={installed && text('setup.added')} actions={action}>
+    <Entry name={name} own={installed && text('agents.setup.added')} actions={action}>
       {problem && (
         <EntryFact>
-          {text('setup.problem')} <bdi lang="en">{problem}</bdi>
+          {text('agents.setup.problem')} <bdi lang="en">{problem}</bdi>
         </EntryFact>
       )}
       {change.error && !asking && <ErrorNotice error={change.error} />}
       {asking && (
         <Confirm
           title={name}
-          action={text('setup.add')}
+          action={text('agents.setup.add')}
           busy={change.isPending}
           confirm={() => change.mutate(true)}
           close={() => setAsking(false)}
         >
-          <p>{text(target === 'command' ? 'setup.confirm.command' : 'setup.confirm')}</p>
+          <p>{text(target === 'command' ? 'agents.setup.confirm.command' : 'agents.setup.confirm')}</p>
           {files.map(({ path, content }) => (
             <pre key={path} className={css.file} dir="ltr">
               <strong>{path}</strong>
