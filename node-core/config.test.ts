@@ -39,11 +39,11 @@ describe('settings', () => {
       else expect(said).toContain(`, not “${typeof value === 'string' ? value : JSON.stringify(value)}`.slice(0, 40))
     }
   })
-  it('are all described', () => {
+  it('all have a description', () => {
     expect(Object.keys(settingExpectations).sort()).toEqual(Object.keys(settings.shape).sort())
     expect(validateSetting('prot', 1)).toMatch(/no setting “prot”; there are: host, port/)
   })
-  it('come from options, then the file, then what is usual; a bad one says from where', () => {
+  it('come from options, then the file, then defaults, and an invalid one names its source', () => {
     expect(read()).toMatchObject({ host: '127.0.0.1', port: 4747 })
     write({ port: 4800, host: '::1' })
     expect(read({ port: '0' })).toMatchObject({ host: '::1', port: 0 })

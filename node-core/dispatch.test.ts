@@ -43,7 +43,7 @@ const codeOf = async (work: Promise<unknown>): Promise<string> =>
   )
 
 describe('dispatch', () => {
-  it('lets through who may call, with an input that is right', async () => {
+  it('passes only authorized calls with valid input to the handler', async () => {
     const dispatch = dispatchTo({ n: 1 }, false)
     const session = (capability: 'read' | 'write'): Caller => ({
       kind: 'session',
@@ -64,7 +64,7 @@ describe('dispatch', () => {
     expect(await code('a.get', { wrong: 1 }, { kind: 'open' })).toBe('unauthenticated')
   })
 
-  it('holds handlers to the contract where it is told to', async () => {
+  it('validates handler responses against the contract when enabled', async () => {
     const first = async (answer: unknown, check: boolean) => {
       const events = (await dispatchTo(answer, check).call('a.stream', { n: 1 }, local, requestContext)) as AsyncIterable<unknown>
       for await (const event of events) return event

@@ -13,7 +13,7 @@ afterAll(async () => {
 })
 
 describe('durable files', () => {
-  it('are replaced whole, and nothing is left beside them', async () => {
+  it('are replaced atomically and leave no temporary file', async () => {
     const folder = join(root, 'a', 'b')
     await makeFolder(folder)
     await makeFolder(folder)
@@ -23,7 +23,7 @@ describe('durable files', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('keep the old content where the new cannot take its place', async () => {
+  it('keep the old content when the replacement fails', async () => {
     const folder = join(root, 'c')
     await makeFolder(join(folder, 'f', 'not empty'))
     await expect(replaceFile(join(folder, 'f'), Buffer.from('x'))).rejects.toThrow()
@@ -31,7 +31,7 @@ describe('durable files', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('name a full disk as such, and no other error', () => {
+  it('report a full disk only for disk-full errors', () => {
     for (const code of ['ENOSPC', 'EDQUOT'])
       expect(diskError(Object.assign(new Error(code), { code }))).toMatchObject({ code: 'storage-full' })
     const other = Object.assign(new Error('EIO'), { code: 'EIO' })

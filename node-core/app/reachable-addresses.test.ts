@@ -12,7 +12,7 @@ const at = (
   url: string | null = own,
 ) => reachableAddresses({ publicUrl: undefined, ...config }, url, tls)
 
-it('says where phones reach the node, and where they get its root', () => {
+it('lists the addresses where phones reach the node and download its root certificate', () => {
   const lan = ['https://10.0.0.5:4747', 'https://192.168.1.5:4747', 'https://shelf.local:4747']
   const certificate = { page: 'http://10.0.0.5:4747', fingerprint: 'AA' }
   expect(at({ host: '0.0.0.0' }, local)).toEqual({ addresses: lan, certificate })
@@ -21,7 +21,7 @@ it('says where phones reach the node, and where they get its root', () => {
   expect(at({ host: '127.0.0.1', publicUrl })).toEqual({ addresses: [publicUrl], certificate: null })
 })
 
-it('takes the names out of a certificate that somebody gave it', () => {
+it('uses the host names of a user-supplied certificate', () => {
   const given = { names: ['192.168.1.5', 'vivim.example.org', '*.example.org'] }
   const addresses = ['https://vivim.example.org:4747', 'https://192.168.1.5:4747']
   expect(at({ host: '0.0.0.0' }, given)).toEqual({ addresses, certificate: null })
@@ -30,7 +30,7 @@ it('takes the names out of a certificate that somebody gave it', () => {
   expect(at({ host: '0.0.0.0', publicUrl }, given).addresses).toEqual([publicUrl, 'https://192.168.1.5:4747'])
 })
 
-it('offers no address that a phone could not be paired at', () => {
+it('omits addresses that a phone cannot pair with', () => {
   const alone = { addresses: [own], certificate: null }
   expect(at({ host: '127.0.0.1' })).toEqual(alone)
   expect(at({ host: '0.0.0.0' })).toEqual(alone)

@@ -55,8 +55,8 @@ beforeEach(async () => {
 })
 const own = (): Did => keyring.get(store.account.did).device
 
-describe('a node that is told that its key is in use twice', () => {
-  it('believes it without the proof once of each node, so that nobody makes it take key after key', async () => {
+describe('a node that is told its device key has forked', () => {
+  it('replaces its key only once per reporting node when no proof is given', async () => {
     const before = own()
     await told(one)
     const first = own()
@@ -80,7 +80,7 @@ describe('a node that is told that its key is in use twice', () => {
     expect(rows.find(({ did }) => did === second)?.seq).toBe(2)
   })
 
-  it('takes another each time where both tails are shown, whoever says so', async () => {
+  it('replaces its key every time both branches of the fork are shown as proof', async () => {
     await told(one)
     const key = keyring.get(store.account.did)
     const forger = await otherDevice(store, 1)
@@ -105,14 +105,14 @@ describe('a node that is told that its key is in use twice', () => {
   })
 })
 
-describe('a node whose device may let nobody in', () => {
+describe('a node whose device lacks the grant capability', () => {
   const grantsOf = async () =>
     (await readAuthorityEvents(store.reader, 1, store.keys.sealer)).flatMap(
       ({ value }) => grantSchema.safeParse(value).data ?? [],
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('takes a key that may, once the root’s is here', async () => {
+  it('switches to a key with that capability once the root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

@@ -39,7 +39,7 @@ beforeEach(() => {
 const namesIn = ({ cert }: TlsPair) => new X509Certificate(cert).subjectAltName
 
 describe('the node’s own certificate', () => {
-  it('is by one root for ever, which the keychain keeps', async () => {
+  it('is always signed by the same root, stored in the keychain', async () => {
     const first = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
     const again = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
     expect(again.root).toEqual(first.root)
@@ -48,7 +48,7 @@ describe('the node’s own certificate', () => {
     expect(other.root?.fingerprint).not.toBe(first.root?.fingerprint)
   })
 
-  it('follows the machine to other networks, and is renewed before it ends', async () => {
+  it('is reissued when the machine’s addresses change and before it expires', async () => {
     let names = ['10.0.0.1']
     const tls = await tlsFromLocalCa({ ...at, names: () => names })
     tls.onChange((pair) => at.heard.push(pair))
@@ -72,7 +72,7 @@ describe('the node’s own certificate', () => {
     expect(at.heard).toHaveLength(2)
   })
 
-  it('is for what a root may vouch for', () => {
+  it('covers only local names that the root may sign', () => {
     expect(machineNames()).toEqual(expect.arrayContaining(['localhost', '127.0.0.1']))
     expect(['Shelf', 'shelf.lan', 'Ärger', '', '-a'].map(localName)).toEqual([
       'shelf.local',
@@ -84,7 +84,7 @@ describe('the node’s own certificate', () => {
   })
 })
 
-describe('a certificate in files', () => {
+describe('a certificate loaded from files', () => {
   let folder: string
   let paths: { cert: string; key: string }
   beforeEach(() => {
@@ -99,7 +99,7 @@ describe('a certificate in files', () => {
   }
   const made = (n: number) => makeLeaf(root, [`n${n}.local`], at.clock.now(), seededRandom(n))
 
-  it('is read anew when it changes, and kept where what stands there cannot be used', async () => {
+  it('is reloaded when the files change, and kept when the new files are invalid', async () => {
     const [one, two] = [made(1), made(2)]
     put(one)
     const tls = await tlsFromFiles(paths, at)
@@ -123,7 +123,7 @@ describe('a certificate in files', () => {
     tls.close()
   })
 
-  it('must be there, and be the key’s, when the node starts', async () => {
+  it('must exist and match its key when the node starts', async () => {
     const codeOf = () =>
       tlsFromFiles(paths, at).then(
         () => 'none',

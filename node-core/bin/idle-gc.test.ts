@@ -3,7 +3,7 @@ import { collect, createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 
-it('collects at rest alone, and again only once the heap has grown', () => {
+it('collects garbage only when idle, and again only after the heap has grown', () => {
   const resting = createIdleGcPolicy()
   expect(resting.next({ busy: 0.2, held: mebibytes(60) })).toBe(false)
   expect(resting.next({ busy: 0.001, held: mebibytes(60) })).toBe(true)
@@ -12,7 +12,7 @@ it('collects at rest alone, and again only once the heap has grown', () => {
   expect(resting.next({ busy: 0.001, held: mebibytes(40) })).toBe(true)
 })
 
-it('makes the heap small again', () => {
+it('shrinks the heap', () => {
   let garbage: unknown[] | undefined = Array.from({ length: 1_000_000 }, (_, n) => ({ n }))
   const before = process.memoryUsage().heapTotal
   expect(garbage).toHaveLength(1_000_000)

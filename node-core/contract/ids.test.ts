@@ -17,7 +17,7 @@ const entity = fc.uint8Array({ minLength: 16, maxLength: 16 })
 const inside = fc.uint8Array({ minLength: 8, maxLength: 8 })
 
 describe('ids', () => {
-  it('are told by their pattern and come back as the same bytes', () => {
+  it('match their pattern and decode to the original bytes', () => {
     fc.assert(
       fc.property(entity, inside, fc.nat(9_999_999), (conversation, message, index) => {
         const id = toBase32(conversation) as ConversationId
@@ -33,7 +33,7 @@ describe('ids', () => {
     )
   })
 
-  it('have one spelling: what passes the pattern can be decoded', () => {
+  it('have one canonical form, so every match of the pattern can be decoded', () => {
     const letters = fc.string({ unit: fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz234567'), minLength: 26, maxLength: 26 })
     fc.assert(
       fc.property(letters, (text) => {

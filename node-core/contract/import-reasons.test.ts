@@ -5,8 +5,8 @@ import { type ImportReasonCode, importReason, importReasons, knownReason, wordsO
 
 const root = join(import.meta.dirname, '..')
 
-describe('reasons of an import', () => {
-  it('are clauses, each with the names that it takes', () => {
+describe('import reason messages', () => {
+  it('are clauses with the parameters that they declare', () => {
     for (const [code, sentence] of Object.entries(importReasons)) {
       expect(sentence, code).toMatch(/^[a-z].*[^.\s]$/)
       expect(sentence.replace(/\{[a-z]+(, number)?\}/g, ''), code).not.toMatch(/[{}]/)
@@ -15,7 +15,7 @@ describe('reasons of an import', () => {
     expect(wordsOf(importReason('no-id', { field: 'uuid' }))).toBe('it has no id (no “uuid”)')
   })
 
-  it('are all given somewhere', () => {
+  it('are all used in the source', () => {
     const sources = globSync('{features,app}/**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.test.ts'))
       .map((path) => readFileSync(join(root, path), 'utf8'))
@@ -24,13 +24,13 @@ describe('reasons of an import', () => {
     expect(unused).toEqual([])
   })
 
-  it('hold little of an export, whatever it says', () => {
+  it('quote only a bounded amount of text from an export', () => {
     const { params } = importReason('cycle', { message: 'x'.repeat(5000) })
     expect(String(params['message']).length).toBeLessThan(300)
     expect(wordsOf(importReason('cycle', { message: '{field} $&' }))).toBe('its messages form a cycle (at {field} $&)')
   })
 
-  it('are known by code and all their names; otherwise there are only words', () => {
+  it('are recognized only with a known code and all its parameters', () => {
     const codes = Object.keys(importReasons) as ImportReasonCode[]
     for (const code of codes) {
       const names = [...importReasons[code].matchAll(/\{(\w+)(, number)?\}/g)]

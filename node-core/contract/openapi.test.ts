@@ -26,7 +26,7 @@ describe('the OpenAPI document', () => {
     for (const code of errorsOf(method)) expect(operation.responses[catalogue[code].status].description).toContain(`${code}:`)
   })
 
-  it('says what any address may answer, and what bodies may', () => {
+  it('lists the error statuses common to all routes and to routes with a body', () => {
     const statuses = (path: string, verb: string) => Object.keys(document.paths[path][verb].responses)
     expect(statuses('/api/v1/conversations', 'get')).toEqual(['200', '400', '401', '403', '405', '421', '429', '500', '503'])
     for (const [path, verb] of [
@@ -38,7 +38,7 @@ describe('the OpenAPI document', () => {
       expect(statuses(path, verb), path).toEqual(expect.arrayContaining(['405', '413', '415', '421']))
   })
 
-  it('says who may read what is no method', () => {
+  it('documents access to the health, metrics and documentation routes', () => {
     for (const path of ['/healthz', '/readyz', '/api/v1/openapi.json', '/api/v1/docs'])
       expect(document.paths[path].get.security, path).toEqual([])
     const { security, description, responses } = document.paths['/metrics'].get
@@ -48,14 +48,14 @@ describe('the OpenAPI document', () => {
     expect(Object.keys(document.paths['/readyz'].get.responses)).toContain('503')
   })
 
-  it('holds every schema that it refers to, and no other', () => {
+  it('defines exactly the schemas that it references', () => {
     const text = JSON.stringify(document)
     const used = new Set([...text.matchAll(/"#\/components\/schemas\/(\w+)"/g)].map((match) => match[1]))
     expect([...used].sort()).toEqual(Object.keys(document.components.schemas).sort())
     expect(text).not.toMatch(/"\$(defs|schema)"/)
   })
 
-  it('has a page for people, without scripts', () => {
+  it('has a human-readable page without scripts', () => {
     const page = openApiPage(api, '1.2.3')
     for (const name of Object.keys(api)) expect(page).toContain(`id="${name}"`)
     expect(page).not.toMatch(/<script|\son\w+=/)

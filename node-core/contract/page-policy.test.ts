@@ -13,14 +13,14 @@ const scriptIn = (name: string): string => {
     .digest('base64')}`
 }
 
-it('lets the frames’ own scripts run, and no other', () => {
+it('allows only the frames’ own scripts to run', () => {
   expect(scriptIn('artifact-still.html')).toBe(artifactScript)
   expect(scriptIn('artifact-live.html')).toBe(artifactScript)
   expect(scriptIn('artifact-check.html')).toBe(checkScript)
   expect(pageHeadersOf('/artifact-still.html')['content-security-policy']).toContain(`script-src '${artifactScript}';`)
 })
 
-it('is the page’s own for every other file, whatever its name', () => {
+it('applies the main page’s policy to every other path', () => {
   for (const path of ['/index.html', '/assets/a.js', '/artifact-live.html/', '/__proto__', '/constructor', '/toString'])
     expect(pageHeadersOf(path)['content-security-policy']).toBe(pagePolicy)
 })

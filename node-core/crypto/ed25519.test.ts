@@ -11,7 +11,7 @@ const didWith = (bytes: Uint8Array): Did => `did:key:z${base58.encode(bytes)}` a
 const message = new TextEncoder().encode('message')
 
 describe('Ed25519', () => {
-  it('signs the same bytes as another implementation, and verifies what that signed', () => {
+  it('produces the same signatures as another implementation, and verifies its signatures', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array({ maxLength: 200 }), (seed, data) => {
         const key = privateKeyOf(seed)

@@ -30,8 +30,8 @@ const openAll = async (sealed: Uint8Array, place = 'p'): Promise<Uint8Array> => 
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 const broken = { code: 'seal-broken' }
 
-describe('sealed frames', () => {
-  it('come back for every size around the frame’s borders', async () => {
+describe('encrypted frames', () => {
+  it('round-trip for every size near a frame boundary', async () => {
     for (const size of [0, 1, FRAME - 1, FRAME, FRAME + 1, 2 * FRAME, 5 * FRAME + 77]) {
       const bytes = Uint8Array.from(randomBytes(size))
       const sealed = await seal(bytes)
@@ -79,7 +79,7 @@ describe('sealed frames', () => {
     }
   })
 
-  it('refuse a cut file already when it is opened, wherever it is cut', async () => {
+  it('reject a file truncated at any position on opening', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(2 * FRAME + 100)))
     const lengths = [
       0,
@@ -98,7 +98,7 @@ describe('sealed frames', () => {
     for (const bytes of longer) await expect(FrameReader.open(inMemory(bytes), keys, 'p')).rejects.toMatchObject(broken)
   })
 
-  it('refuse frames in another order, of another file, and a file in another place', async () => {
+  it('reject reordered frames, frames from another file, and a moved file', async () => {
     const bytes = Uint8Array.from(randomBytes(3 * FRAME))
     const [one, two] = [await seal(bytes), await seal(bytes)]
     const frame = (file: Uint8Array, number: number) => file.subarray(HEADER + number * SEALED, HEADER + (number + 1) * SEALED)
@@ -109,7 +109,7 @@ describe('sealed frames', () => {
     await expect(FrameReader.open(inMemory(one), keys, 'q')).rejects.toMatchObject(broken)
   })
 
-  it('never hand on bytes of a frame that fails', async () => {
+  it('never return bytes from a frame that fails authentication', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(6 * FRAME)))
     sealed[HEADER + 2 * SEALED] = (sealed[HEADER + 2 * SEALED] ?? 0) ^ 1
     const reader = await FrameReader.open(inMemory(sealed), keys, 'p')
@@ -117,7 +117,7 @@ describe('sealed frames', () => {
     expect(await reader.read(0, FRAME)).toHaveLength(FRAME)
   })
 
-  it('need their key, and keep to the range and the signal', async () => {
+  it('require their key, and respect the byte range and the abort signal', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(100)))
     const foreign: SealerKeys = { current: 3, keys: new Map([[3, createSecretKey(randomBytes(32))]]) }
     await expect(FrameReader.open(inMemory(sealed), foreign, 'p')).rejects.toMatchObject(broken)

@@ -10,7 +10,7 @@ const recipient = x25519Of(randomBytes(32))
 
 describe('HPKE', () => {
   // Our suite with AES-256 is compared with another implementation's output in vectors.test.ts; the RFC prints AES-128.
-  it('rests on a KEM and key schedule that give RFC 9180, A.1.1', async () => {
+  it('matches the KEM and key schedule vectors of RFC 9180, A.1.1', async () => {
     const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes128Gcm() })
     const skRm = '4612c550263fc8ad58375df3f557aac531d26850903e55a9f23f21d8534e8ac8'
     const context = await suite.createRecipientContext({
@@ -42,7 +42,7 @@ describe('HPKE', () => {
     }
   })
 
-  it('opens what was sealed to the key, at its place, and nothing else', async () => {
+  it('decrypts only with the matching key and context', async () => {
     const sealed = await hpkeSeal('data-key', 'store/1', key, recipient.publicKey)
     expect(sealed).toHaveLength(key.length + 48)
     expect(await hpkeOpen('data-key', 'store/1', sealed, recipient.privateKey)).toEqual(key)
@@ -57,7 +57,7 @@ describe('HPKE', () => {
     for (const attempt of attempts) await expect(attempt()).rejects.toMatchObject({ code: 'seal-broken' })
   })
 
-  it('refuses to seal to what is no key', async () => {
+  it('refuses to encrypt to an invalid public key', async () => {
     await expect(hpkeSeal('data-key', '', key, new Uint8Array(31))).rejects.toMatchObject({ code: 'bad-request' })
     await expect(hpkeSeal('data-key', '', key, new Uint8Array(32))).rejects.toMatchObject({ code: 'bad-request' })
   })

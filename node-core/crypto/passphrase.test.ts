@@ -16,7 +16,7 @@ const plain = new TextEncoder().encode('secret')
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 describe('Argon2id', () => {
-  it('is the same in both implementations', async () => {
+  it('gives the same result in both implementations', async () => {
     for (const cost of [cheap, { memory: 256, passes: 3, lanes: 4 }]) {
       const salt = randomBytes(16)
       expect(hex(await argon2id(plain, salt, cost))).toBe(hex(await portableArgon2id(plain, salt, cost)))
@@ -24,17 +24,17 @@ describe('Argon2id', () => {
   })
 })
 
-describe('a file sealed with a passphrase', async () => {
+describe('a file encrypted with a passphrase', async () => {
   const kdf = newKdf(randomBytes, cheap)
   const key = await passphraseKey(passphraseBytes('open sesame'), kdf)
   const text = sealFile(plain, key, kdf, randomBytes)
 
-  it('opens with the passphrase, however its letters are composed', async () => {
+  it('opens with the passphrase in any Unicode normalization form', async () => {
     expect(openFile(parseSealedFile(text), key)).toEqual(plain)
     expect(passphraseBytes('cafe\u0301\n')).toEqual(passphraseBytes('caf\u00e9'))
   })
 
-  it('tells a wrong passphrase from damage', async () => {
+  it('distinguishes a wrong passphrase from a damaged file', async () => {
     const file = parseSealedFile(text)
     const other = await passphraseKey(passphraseBytes('open barley'), file.kdf)
     expect(() => openFile(file, other)).toThrow(expect.objectContaining({ code: 'keychain-wrong-passphrase' }))

@@ -14,7 +14,7 @@ const refused = (text: string) => {
 }
 const phrase = newPhrase(randomBytes)
 
-describe('a phrase', () => {
+describe('a recovery phrase', () => {
   it('has 24 words and is read back however it is typed', () => {
     expect(phrase.split(' ')).toHaveLength(24)
     expect(parsePhrase(`  ${phrase.toUpperCase().replaceAll(' ', '\n\t')} `)).toBe(phrase)
@@ -28,7 +28,7 @@ describe('a phrase', () => {
     ).toBe(phrase)
   })
 
-  it('is refused with a word missing, unknown or exchanged, without repeating it', () => {
+  it('is rejected with a missing, unknown or swapped word, and the error does not quote it', () => {
     const words = phrase.split(' ')
     expect(refused(words.slice(1).join(' ')).detail).toContain('23 words')
     const unknown = refused([...words.slice(0, 4), 'zzyzx', ...words.slice(5)].join(' '))
@@ -47,7 +47,7 @@ describe('a phrase', () => {
     )
   })
 
-  it('derives another seed for every purpose and number', () => {
+  it('derives a different seed for each purpose and index', () => {
     const seed = seedOf(phrase)
     const seeds = [
       deriveSeed(seed, 'root'),

@@ -18,7 +18,7 @@ const rotated: SealerKeys = {
 const broken = expect.objectContaining({ code: 'seal-broken' })
 
 describe('AesSealer', () => {
-  it('opens what it sealed, in its place only', () => {
+  it('decrypts its own output only in the same context', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     fc.assert(
       fc.property(fc.string(), fc.string(), fc.uint8Array({ maxLength: 3000 }), (place, other, plain) => {
@@ -31,7 +31,7 @@ describe('AesSealer', () => {
     )
   })
 
-  it('fails closed for every changed bit and every cut', () => {
+  it('rejects every bit flip and every truncation', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     const sealed = sealer.seal('t/1/c', Uint8Array.of(1, 2, 3))
     for (let bit = 0; bit < sealed.length * 8; bit++) {
@@ -43,7 +43,7 @@ describe('AesSealer', () => {
       expect(() => sealer.open('t/1/c', sealed.subarray(0, length))).toThrow(broken)
   })
 
-  it('opens the old key’s work after a rotation, seals with the new one and counts', () => {
+  it('decrypts old data after a key rotation, encrypts with the new key and counts its uses', () => {
     const old = AesSealer.from(keys, randomBytes).seal('p', Uint8Array.of(9))
     const sealer = AesSealer.from(rotated, randomBytes)
     expect(sealer.open('p', old)).toEqual(Uint8Array.of(9))
@@ -53,7 +53,7 @@ describe('AesSealer', () => {
     expect(sealer.used).toBe(1)
   })
 
-  it('never seals twice with one nonce, over many refills of its pool', () => {
+  it('never reuses a nonce across many refills of its pool', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     const seen = new Set<string>()
     for (let i = 0; i < 2000; i++) seen.add(Buffer.from(sealer.seal('p', new Uint8Array(0)).subarray(4, 16)).toString('hex'))
@@ -87,7 +87,7 @@ describe('keyedHash', () => {
 })
 
 describe('a wrapped key', () => {
-  it('opens with its key at its place only', () => {
+  it('unwraps only with the same key and context', () => {
     const key = Uint8Array.from(randomBytes(32))
     const wrapped = wrapKey(first, 'store/1', key, randomBytes)
     expect(wrapped).toHaveLength(60)

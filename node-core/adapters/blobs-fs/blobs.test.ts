@@ -50,7 +50,7 @@ const corrupt = { code: 'storage-corrupt' }
 blobsAcceptance('FsBlobs', () => openIn(fresh()))
 
 describe('FsBlobs', () => {
-  it('takes a file that is put again for put now', async () => {
+  it('resets a file’s age when it is stored again, so a sweep keeps it', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const bytes = Buffer.from('asked for again')
@@ -63,7 +63,7 @@ describe('FsBlobs', () => {
     expect(await blobs.sweep(alice, new Set(), hourAgo)).toBe(1)
   })
 
-  it('shows neither bytes nor digest nor account on the disk, and opens its files to their owner alone', async (context) => {
+  it('reveals no content, digest or account on disk, and makes files readable only by their owner', async (context) => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const { id } = await blobs.put(alice, inPieces(new TextEncoder().encode('a planted sentence '.repeat(9000))))
@@ -87,7 +87,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, id))).toEqual(Uint8Array.of(1, 2, 3))
   })
 
-  it('leaves nothing in incoming, whether a stream ends well or fails', async () => {
+  it('leaves no file in the incoming folder after a stream succeeds or fails', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     await blobs.put(alice, inPieces(randomBytes(1_500_000)))
@@ -99,7 +99,7 @@ describe('FsBlobs', () => {
     expect(await filesIn(join(directory, 'incoming'))).toEqual([])
   })
 
-  it('reports damage anywhere in a file, and a cut one, and heals when the bytes are put again', async () => {
+  it('detects a corrupted or truncated file, and repairs it when the content is stored again', async () => {
     for (const size of [100, 150_000, 1_100_000]) {
       const directory = fresh()
       const blobs = await openIn(directory)
@@ -120,7 +120,7 @@ describe('FsBlobs', () => {
     }
   })
 
-  it('reports a file that was put in the place of another', async () => {
+  it('detects a file that was swapped with another', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const one = await blobs.put(alice, inPieces(Uint8Array.of(1)))
@@ -132,7 +132,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, one.id))).toEqual(Uint8Array.of(1))
   })
 
-  it('reads what an earlier key sealed, and does nothing for an account without keys', async () => {
+  it('reads files encrypted with an earlier key, and refuses an account without keys', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1)))
     const before = keys(alice)

@@ -28,7 +28,7 @@ keychainAcceptance('FileKeychain', async () => {
 })
 
 describe('FileKeychain', () => {
-  it('writes its file at the first entry, for its owner alone, with nothing readable in it', async (context) => {
+  it('creates an encrypted, owner-only file when the first entry is stored', async (context) => {
     const directory = fresh()
     const keychain = await openIn(directory)
     expect(await hasFileKeychain(directory)).toBe(false)
@@ -45,7 +45,7 @@ describe('FileKeychain', () => {
     expect((await stat(join(directory, 'keychain.json'))).mode & 0o777).toBe(0o600)
   })
 
-  it('opens with its passphrase only, and wipes what it was given', async () => {
+  it('opens only with the right passphrase, and zeroes the passphrase buffer', async () => {
     const directory = fresh()
     await (await openIn(directory)).set('a', secret)
     await expect(openIn(directory, 'open barley')).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -56,7 +56,7 @@ describe('FileKeychain', () => {
     await expect(openIn(fresh(), '')).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('says that a damaged file is damaged and leaves it as it is', async () => {
+  it('reports a damaged file and does not modify it', async () => {
     const directory = fresh()
     const path = join(directory, 'keychain.json')
     await (await openIn(directory)).set('a', secret)
@@ -68,7 +68,7 @@ describe('FileKeychain', () => {
     }
   })
 
-  it('survives a write that was cut off', async () => {
+  it('survives an interrupted write', async () => {
     const directory = fresh()
     await (await openIn(directory)).set('a', secret)
     await writeFile(join(directory, 'keychain.json.new'), '{"version":1,')

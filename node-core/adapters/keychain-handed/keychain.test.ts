@@ -38,15 +38,15 @@ keychainAcceptance('HandedKeychain', async () => {
   }
 })
 
-describe('HandedKeychain', () => {
-  it('has the name of the app’s keychain, and none where that cannot be opened', async () => {
+describe('the keychain delegated to the desktop app', () => {
+  it('takes the name of the app’s keychain, and fails to open when that is unavailable', async () => {
     const { holder, refuse } = app()
     expect((await openDelegatedKeychain({ holder, held: none })).name).toBe('memory')
     refuse(new VivimError('keychain-unavailable'))
     await expect(openDelegatedKeychain({ holder, held: none })).rejects.toMatchObject({ code: 'keychain-unavailable' })
   })
 
-  it('answers what it was handed without asking, and asks for the rest instead of calling it absent', async () => {
+  it('returns preloaded secrets directly, and asks the app for any other secret', async () => {
     const { holder, keychain, asked } = app()
     await keychain.set('b', Uint8Array.of(2))
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', Uint8Array.of(1)]]) })
@@ -57,7 +57,7 @@ describe('HandedKeychain', () => {
     expect(asked).toEqual(['open', 'get b', 'get c'])
   })
 
-  it('takes nothing for kept, deleted or absent that the app did not confirm', async () => {
+  it('reports a secret as stored, deleted or absent only after the app confirms it', async () => {
     const { holder, refuse } = app()
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', Uint8Array.of(1)]]) })
     refuse(new VivimError('keychain-unavailable'))
@@ -70,7 +70,7 @@ describe('HandedKeychain', () => {
     expect(await handed.get('b')).toBeUndefined()
   })
 
-  it('zeroes what it held when it forgets, and finds it again by asking', async () => {
+  it('zeroes cached secrets when it forgets them, and fetches them again on demand', async () => {
     const { holder } = app()
     const secret = Uint8Array.of(1, 2, 3)
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', secret]]) })

@@ -10,7 +10,7 @@ describe('the address of the session bus', () => {
     expect(socketOf('tcp:host=localhost,port=1;unix:path=/second')).toBe('/second')
   })
 
-  it('is absent where there is none', () => {
+  it('is undefined when no Unix socket is listed', () => {
     for (const addresses of [undefined, '', 'autolaunch:', 'tcp:host=localhost', 'unix:tmpdir=/tmp', 'nonsense']) {
       expect(socketOf(addresses)).toBeUndefined()
     }

@@ -36,8 +36,8 @@ const secureNode = (by: Root = root, names = ['127.0.0.1'], shows: Root | undefi
   return listening(createServer({ key, cert: `${cert}\n${shows?.certificate.toString() ?? ''}` }, answers), 'https')
 }
 
-describe('an authority that this machine does not know', () => {
-  it('is told before anything is said, and is enough once it is named', async () => {
+describe('an unknown certificate authority', () => {
+  it('blocks requests before any data is sent, until its certificate is supplied', async () => {
     const url = await secureNode()
     heard.length = 0
     const shown = await httpPeers.authorityAt(url, signal)
@@ -48,7 +48,7 @@ describe('an authority that this machine does not know', () => {
     expect(heard).toEqual([{ method: 'POST', url: '/x', body: '{"secret":1}' }])
   })
 
-  it('vouches for the node that it was named for, and for no other', async () => {
+  it('is trusted only for the node that it was supplied for', async () => {
     const [url, foreign] = [await secureNode(), await secureNode(other)]
     heard.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -60,7 +60,7 @@ describe('an authority that this machine does not know', () => {
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
   })
 
-  it('does not vouch for another address than its certificate names', async () => {
+  it('is not trusted for an address missing from the certificate', async () => {
     const url = await secureNode(root, ['10.0.0.1'])
     heard.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -71,7 +71,7 @@ describe('an authority that this machine does not know', () => {
     expect(heard).toEqual([])
   })
 
-  it('is not made up from a chain that ends before it', async () => {
+  it('is not inferred from a chain that omits the root', async () => {
     const { key, cert } = makeLeaf(root, ['127.0.0.1'], Date.now(), random)
     const url = await listening(createServer({ key, cert }, answers), 'https')
     await expect(httpPeers.authorityAt(url, signal)).rejects.toMatchObject({
@@ -87,7 +87,7 @@ describe('an authority that this machine does not know', () => {
       })
   })
 
-  it('is not asked for over plain HTTP, and not found where nobody answers', async () => {
+  it('is not looked up over plain HTTP, and the lookup fails when the node is unreachable', async () => {
     const url = await listening(createPlainServer(answers), 'http')
     heard.length = 0
     expect(await httpPeers.authorityAt(url, signal)).toBeUndefined()
@@ -97,8 +97,8 @@ describe('an authority that this machine does not know', () => {
   })
 })
 
-describe('another node', () => {
-  it('cannot send this one elsewhere', async () => {
+describe('the HTTP peer transport', () => {
+  it('does not follow redirects', async () => {
     let visits = 0
     const elsewhere = await listening(
       createPlainServer((_, response) => {
@@ -129,7 +129,7 @@ describe('another node', () => {
     expect(visits).toBe(0)
   })
 
-  it('that breaks off, and a question that is called off, are said', async () => {
+  it('reports a truncated response as unavailable and an aborted request as cancelled', async () => {
     const url = await listening(
       createPlainServer((_, response) => {
         response.writeHead(200, { 'content-length': '100' }).write('half')

@@ -37,7 +37,7 @@ it.each<[string, () => Promise<unknown>, RegExp | undefined]>([
   ['another mark', () => overwrite(68, Buffer.from([1, 2, 3, 4])), /another program/],
   ['a broken first page', () => overwrite(100, Buffer.alloc(4000, 0xa5)), /schema cannot be read/],
   ['a broken page behind', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
-])('tells %s', async (_what, damage, said) => {
+])('detects %s', async (_what, damage, said) => {
   await damage()
   const { file: named, damages } = await examineStore(folder.path)
   expect(named).toBe(file)

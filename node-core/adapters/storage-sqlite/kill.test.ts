@@ -54,7 +54,7 @@ describe('a killed writer', () => {
     expect(await storage.check()).toEqual([])
   })
 
-  it('lets nobody in while it lives, and says who it is', async () => {
+  it('locks out other processes while it is alive, and is named in their error', async () => {
     const child = spawn(process.execPath, [fixture, directory], { stdio: ['ignore', 'pipe', 'inherit'] })
     const exited = once(child, 'exit')
     await once(child.stdout, 'data')

@@ -48,8 +48,8 @@ async function endUncleanly(): Promise<void> {
   await writeFile(join(directory, 'running'), '1\n')
 }
 
-describe('the files', () => {
-  it('are for their owner alone, and marked as ours', async () => {
+describe('the database files', () => {
+  it('are owner-only and carry the application id', async () => {
     const storage = await open()
     await fill(storage, 1)
     expect((await stat(directory)).mode & 0o777).toBe(0o700)
@@ -63,7 +63,7 @@ describe('the files', () => {
     expect(await pragma('journal_mode')).toBe('wal')
   })
 
-  it('hold nothing of what was deleted', async () => {
+  it('contain no trace of deleted data', async () => {
     const holds = async () => {
       const contents = await Promise.all((await readdir(directory)).map((name) => readFile(join(directory, name))))
       return contents.some((bytes) => bytes.includes('planted'))
@@ -81,7 +81,7 @@ describe('the files', () => {
 })
 
 describe('opening', () => {
-  it('refuses a second time in the same process, and allows it after closing', async () => {
+  it('refuses a second open in the same process, and allows it after closing', async () => {
     const storage = await open()
     await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is locked by process ${process.pid}.` })
     await storage[Symbol.asyncDispose]()
@@ -99,7 +99,7 @@ describe('opening', () => {
     expect(await readdir(directory)).not.toContain('running')
   })
 
-  it('refuses what is no database', async () => {
+  it('refuses a file that is not a database', async () => {
     await mkdir(directory)
     await writeFile(join(directory, 'store.db'), 'These are notes, and by no means a database.'.repeat(100))
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
@@ -110,7 +110,7 @@ describe('opening', () => {
     await expect(open()).rejects.toMatchObject({ code: 'store-too-new', detail: expect.stringContaining('2') })
   })
 
-  it('refuses a store from before the first step, and leaves it as it is', async () => {
+  it('refuses a store older than the first migration, and leaves it unchanged', async () => {
     await (await open([...rowMigrations, addColumn(2)]))[Symbol.asyncDispose]()
     const before = await readFile(join(directory, 'store.db'))
     const later = [{ version: 3, name: 'rows', sql: 'CREATE TABLE row (n INTEGER) STRICT' }, addColumn(4)]
@@ -122,7 +122,7 @@ describe('opening', () => {
     expect((await fresh.facts()).schemaVersion).toBe(4)
   })
 
-  it('makes a directory that others could read its owner’s', async () => {
+  it('restricts a directory that others can read to its owner', async () => {
     await mkdir(directory)
     await chmod(directory, 0o755)
     await (await open())[Symbol.asyncDispose]()
@@ -130,10 +130,10 @@ describe('opening', () => {
   })
 })
 
-describe('migrating a store that holds something', () => {
+describe('migrating a store that has data', () => {
   const backups = () => readdir(join(directory, 'backups')).then((names) => names.sort())
 
-  it('copies it first, and keeps the last two copies', async () => {
+  it('backs up the store first, and keeps the last two backups', async () => {
     const first = await open()
     await fill(first, 20)
     await first[Symbol.asyncDispose]()
@@ -150,7 +150,7 @@ describe('migrating a store that holds something', () => {
     expect((await stat(join(directory, 'backups', 'store-before-v4.db'))).mode & 0o777).toBe(0o600)
   })
 
-  it('leaves the version before a step that fails, and goes on from there', async () => {
+  it('stays at the last good version when a migration fails, and resumes from it', async () => {
     const first = await open()
     await fill(first, 3)
     await first[Symbol.asyncDispose]()
@@ -169,7 +169,7 @@ describe('migrating a store that holds something', () => {
   })
 })
 
-describe('after an unclean end', () => {
+describe('after an unclean shutdown', () => {
   /** Opens the store and waits for both stages of the check in the background. */
   async function found(): Promise<CheckStage[]> {
     const { promise, resolve } = Promise.withResolvers<CheckStage[]>()
@@ -184,7 +184,7 @@ describe('after an unclean end', () => {
     return all
   }
 
-  it('finds a sound store sound, in the background', async () => {
+  it('passes an intact store in a background check', async () => {
     const storage = await open()
     await fill(storage, 20)
     await storage[Symbol.asyncDispose]()
@@ -197,7 +197,7 @@ describe('after an unclean end', () => {
     expect((await again.facts()).unclean).toBe(false)
   })
 
-  it('finds damage', async () => {
+  it('detects corruption', async () => {
     const storage = await open()
     await fill(storage, 200)
     await storage[Symbol.asyncDispose]()
@@ -214,7 +214,7 @@ describe('after an unclean end', () => {
     await expect(again.all('SELECT bytes FROM row')).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('refuses a file cut short', async () => {
+  it('refuses a truncated file', async () => {
     const storage = await open()
     await fill(storage, 200)
     await storage[Symbol.asyncDispose]()
@@ -222,7 +222,7 @@ describe('after an unclean end', () => {
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('may be closed while it still checks', async () => {
+  it('can be closed while the check is running', async () => {
     const storage = await open()
     await fill(storage, 500)
     await storage[Symbol.asyncDispose]()
@@ -244,11 +244,11 @@ describe('a reader beside the writer', () => {
     expect(await reader.get(count)).toEqual({ n: 3 })
   })
 
-  it('needs a store', async () => {
+  it('fails to open when the store does not exist', async () => {
     await expect(openSqliteReader({ directory })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('fails a long result that its end cuts short, rather than ending it', async () => {
+  it('throws when it is closed during an iteration, instead of truncating the result', async () => {
     await using storage = await open()
     await fill(storage, 3)
     const reader = await openSqliteReader({ directory })
@@ -269,14 +269,14 @@ describe('the write-ahead log', () => {
   }
   const sizeOfFile = async (name: string) => (await stat(join(directory, name))).size
 
-  it('stays within bounds however long is written', async () => {
+  it('stays bounded in size during continuous writes', async () => {
     await using storage = await open()
     await write(storage, 2, 80)
     expect(await sizeOfFile('store.db')).toBeGreaterThan(40e6)
     expect(await sizeOfFile('store.db-wal')).toBeLessThan(20e6)
   })
 
-  it('is carried into the store when nobody writes, and begins again', async () => {
+  it('is checkpointed when the writer is idle, and then reused', async () => {
     await using storage = await open()
     await write(storage, 2, 12)
     expect(await sizeOfFile('store.db')).toBeLessThan(1e6)
@@ -287,8 +287,8 @@ describe('the write-ahead log', () => {
   })
 })
 
-describe('free disk', () => {
-  it('is enough for little and not for everything', async () => {
+describe('the free space check', () => {
+  it('accepts a small size and rejects one larger than the disk', async () => {
     const free = await freeBytes(parent)
     await ensureFree(parent, 1)
     await expect(ensureFree(parent, free * 2)).rejects.toMatchObject({

@@ -39,7 +39,7 @@ async function verdict(names: string[], asked: string, trusted: Root = root, mad
   }
 }
 
-describe('the authority', () => {
+describe('the root certificate authority', () => {
   it.each([
     '192.168.1.5',
     '10.0.0.1',
@@ -51,29 +51,29 @@ describe('the authority', () => {
     '::1',
     'shelf.local',
     'localhost',
-  ])('vouches for %s', async (name) => {
+  ])('issues a valid certificate for %s', async (name) => {
     expect(await verdict([name, 'other.local'], name)).toBe('ok')
   })
   it.each(['8.8.8.8', '172.32.0.1', '100.64.0.1', '2001:db8::1', 'example.org', 'local.example.org', 'notlocal'])(
-    'cannot vouch for %s, whatever it signs',
+    'cannot issue a valid certificate for %s',
     async (name) => {
       expect(await verdict([name], name)).toBe('permitted subtree violation')
       expect(await verdict(['shelf.local', name], 'shelf.local')).toBe('permitted subtree violation')
     },
   )
-  it('is another’s nowhere, and its certificates are for what they name and for a month', async () => {
+  it('issues certificates that fail for another name, under another root or after expiry', async () => {
     expect(await verdict(['shelf.local'], 'other.local')).toBe('another name')
     expect(await verdict(['shelf.local'], 'shelf.local', makeRoot('VIVIM', now, random))).not.toBe('ok')
     expect(await verdict(['shelf.local'], 'shelf.local', root, now - leafLifetime - 1000)).toBe('certificate has expired')
   })
-  it('signs no further authority, and lasts ten years', () => {
+  it('cannot sign an intermediate authority, and is valid for ten years', () => {
     const leaf = new X509Certificate(makeLeaf(root, ['shelf.local'], now, random).cert)
     expect([root.certificate.ca, leaf.ca]).toEqual([true, false])
     expect(leaf.verify(root.certificate.publicKey)).toBe(true)
     expect(Math.abs(root.certificate.validToDate.getTime() - now - rootLifetime)).toBeLessThan(1000)
     expect(root.certificate.subject).toBe('CN=VIVIM “shelf”\\, =1')
   })
-  it('is kept whole, small enough for any keychain, or not at all', () => {
+  it('serializes small enough for any keychain, and loads completely or not at all', () => {
     const packed = packRoot(root)
     expect(packed.length).toBeLessThan(2048)
     const kept = unpackRoot(packed)

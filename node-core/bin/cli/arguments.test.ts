@@ -24,11 +24,11 @@ describe('a command line', () => {
     ['--json --data /d account list', 'account list', []],
     ['doctor --rebuild search', 'doctor', ['search']],
     ['config set port 1', 'config set', ['port', '1']],
-  ])('%s is %s', (line, name, words) => {
+  ])('parses %s as %s', (line, name, words) => {
     expect(run(line)).toMatchObject({ name, words })
   })
 
-  it('takes the options of every command before and behind its name', () => {
+  it('accepts global options before and after the command name', () => {
     const { globals } = run(
       '--data /d status --json --passphrase-file p --account did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK',
     )
@@ -48,7 +48,7 @@ describe('a command line', () => {
     })
   })
 
-  it('gathers what may be given several times', () => {
+  it('collects repeated options', () => {
     expect(run('list --source chatgpt --source claude --limit 5').values).toMatchObject({
       source: ['chatgpt', 'claude'],
       limit: '5',
@@ -70,11 +70,11 @@ describe('a command line', () => {
     'help nonsense',
     'search',
     'search python -django',
-  ])('%s is wrong use, in words', (line) => {
+  ])('rejects %s with a usage message', (line) => {
     expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'bad-request', detail: expect.stringMatching(/./) }))
   })
 
-  it('asks for help in several ways', () => {
+  it('recognizes each way of asking for help', () => {
     expect(parse('')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('--help')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('help')).toEqual({ kind: 'help', topic: undefined })

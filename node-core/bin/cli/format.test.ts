@@ -3,8 +3,8 @@ import { dateOf, edgeOf } from './dates.ts'
 import { bytes, day, duration, escapeControls, oneLine, truncate } from './format.ts'
 import { sizeOf } from './sizes.ts'
 
-describe('figures', () => {
-  it('are as people read them', () => {
+describe('number formatting', () => {
+  it('produces human-readable figures', () => {
     expect([0, 999, 1000, 1_250_000, 999_950, 84_000_000_000].map(bytes)).toEqual([
       '0 bytes',
       '999 bytes',
@@ -19,20 +19,20 @@ describe('figures', () => {
   })
 })
 
-describe('text from outside', () => {
-  it('cannot move the cursor, colour, ring or answer', () => {
+describe('untrusted text', () => {
+  it('cannot inject terminal control sequences', () => {
     expect(escapeControls('a\x1b[2Jb\x07\x00\x9b31m\r\nc\td\x7f')).toBe('a␛[2Jb␇␀\ufffd31m\nc\td\ufffd')
     expect(escapeControls('over\rwritten')).toBe('over␍written')
     expect(oneLine('  a\n\n b\u2028c ')).toBe('a b c')
   })
-  it('is shortened by characters', () => {
+  it('is truncated at character boundaries', () => {
     expect(truncate('👩‍🚀abc', 10)).toBe('👩‍🚀abc')
     expect(truncate('abcdef', 4)).toBe('abc…')
   })
 })
 
 describe('dates', () => {
-  it('are days, months and years of this time zone, the last one whole', () => {
+  it('are parsed as local days, months or years, with the end inclusive', () => {
     const edges = (text: string) => {
       const date = dateOf(text)
       return date && [day(edgeOf(date, 'start')), day(edgeOf(date, 'end'))]
@@ -42,7 +42,7 @@ describe('dates', () => {
     expect(edges('2024')).toEqual(['2024-01-01', '2025-01-01'])
   })
   it.each(['', '24', '2024-13', '2024-02-30', '2024-00', '1960', '2024-1-1', 'yesterday', '2024-01-01T00:00'])(
-    'are not “%s”',
+    'reject “%s”',
     (text) => {
       expect(dateOf(text)).toBeUndefined()
     },

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { VivimError } from '../../contract/errors.ts'
 import { fail } from './outcome.ts'
 
-it('says what went wrong, the detail of it, and which command tells more', () => {
+it('prints the error, its detail and the command that gives more information', () => {
   const said: string[] = []
   const terminal = { json: false, say: (line: string) => void said.push(line) }
   expect(fail(new VivimError('storage-corrupt', 'A stored file is damaged.'), terminal)).toBe(1)

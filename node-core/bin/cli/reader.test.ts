@@ -19,8 +19,8 @@ const read = (units: UnitView[], options: Parameters<typeof createReader>[1] = {
   return units.map((one) => reader.add(one)).join('') + reader.end()
 }
 
-describe('a path as text', () => {
-  it('gives the Markdown of a part back as it was written', () => {
+describe('a conversation branch rendered as text', () => {
+  it('preserves the Markdown of a part', () => {
     const text = read([
       unit('b', 0, { role: 'user', text: 'Hello\n\n' }),
       unit('b', 1, { kind: 'code', text: '```py\nx\n```\n', code: 'x\n' }),
@@ -35,7 +35,7 @@ describe('a path as text', () => {
     expect(text).toContain(`‹ --branch ${message('p')}`)
     expect(text).toContain(`› --branch ${message('n')}`)
   })
-  it('folds what is not part of the talk, unless all of it is wanted', () => {
+  it('collapses non-dialogue content unless everything is requested', () => {
     const units = [
       unit('b', 0, { role: 'system', text: 'You are', folded: true }),
       unit('b', 1, { text: ' a system prompt' }),
@@ -50,19 +50,19 @@ describe('a path as text', () => {
     expect(read(units, { all: true })).toContain('system · folded\n')
     expect(read(units, { all: true })).toContain('You are a system prompt')
   })
-  it('says which texts are the person’s own, and keeps what follows apart', () => {
+  it('marks text that the user edited, and separates it from the following text', () => {
     const asEdited = (one: UnitView) =>
       one.text.startsWith('Hello') ? { unit: { ...one, text: 'Good day\n\n' }, edited: true } : { unit: one, edited: false }
     const text = read([unit('b', 0, { text: 'Hello\n\n' }), unit('b', 1, { text: 'end' })], { all: false, asEdited })
     expect(text).toContain('Good day\n(Your version; --original shows the original.)\n\nend\n')
     expect(text).not.toContain('Hello')
   })
-  it('points at the message that was asked for', () => {
+  it('marks the requested message', () => {
     expect(read([unit('b', 0, { text: 'x', hidden: true })], { all: false, mark: message('b') })).toContain(
       '▸ assistant · hidden',
     )
   })
-  it('lets no text act on the terminal', () => {
+  it('removes terminal control sequences from the text', () => {
     expect(read([unit('b', 0, { text: 'x\x1b]0;title\x07', author: 'a\x1b[31m' })])).not.toMatch(/[^\P{Cc}\n]/u)
   })
 })

@@ -33,14 +33,14 @@ function stage({
 }
 
 describe('a terminal', () => {
-  it('has bold words, and a pipe, NO_COLOR and a dumb one have none', () => {
+  it('uses bold text, except in a pipe, with NO_COLOR or on a dumb terminal', () => {
     expect(stage({ tty: true }).terminal.bold('x')).toBe('\x1b[1mx\x1b[22m')
     expect(stage().terminal.bold('x')).toBe('x')
     expect(stage({ tty: true, environment: { NO_COLOR: '1' } }).terminal.dim('x')).toBe('x')
     expect(stage({ tty: true, environment: { TERM: 'dumb' } }).terminal.dim('x')).toBe('x')
   })
 
-  it('keeps answers and words about them apart', () => {
+  it('writes results to stdout and messages to stderr', () => {
     const { terminal, out, err } = stage({ json: true })
     terminal.printJson({ a: 1 })
     terminal.say('hello')
@@ -67,7 +67,7 @@ describe('progress', () => {
       '',
     ])
   })
-  it('is a plain line now and then in a pipe', () => {
+  it('is an occasional plain line in a pipe', () => {
     const { terminal, err, advance } = stage()
     const progress = terminal.progress()
     for (let done = 0; done < 100; done++) {
@@ -83,15 +83,15 @@ describe('progress', () => {
       '',
     ])
   })
-  it('is silent where a program reads', () => {
+  it('is silent when the output is for a program', () => {
     const { terminal, err } = stage({ json: true })
     terminal.progress().show(step(1))
     expect(err()).toBe('')
   })
 })
 
-describe('questions', () => {
-  it('hide what is typed, obey the keys, and leave the terminal as it was', async () => {
+describe('prompts', () => {
+  it('hide secret input, handle editing keys and restore the terminal mode', async () => {
     const { terminal, input, raw, err } = stage({ tty: true })
     const asked = terminal.askHidden('Passphrase: ')
     input.write('wrong\x15cor\x1b[Drekt\x7f\x7fct')
@@ -100,7 +100,7 @@ describe('questions', () => {
     expect(err()).toBe('Passphrase: \n')
     expect(raw).toEqual([true, false])
   })
-  it('show what is typed where it is no secret, and leave what was pasted behind for the next', async () => {
+  it('echo non-secret input, and keep extra pasted lines for the next prompt', async () => {
     const { terminal, input, err } = stage({ tty: true })
     const first = terminal.ask('Sure? ')
     input.write('yes\nsecond\n')
@@ -125,7 +125,7 @@ describe('questions', () => {
 })
 
 describe('failures', () => {
-  it('are a line or two for people, and the problem document for programs', () => {
+  it('are printed as short text, or as a problem document in JSON mode', () => {
     const plain = stage()
     expect(fail(new VivimError('store-locked', 'It is process 7.'), plain.terminal)).toBe(1)
     expect(plain.err()).toBe('vivim: Another process has this data directory open.\nIt is process 7.\n')

@@ -82,12 +82,12 @@ describe('options with values', () => {
     }
   })
 
-  it('that take none say so', () => {
+  it('reject a value given to a boolean flag', () => {
     expect(fault(['list', '--json=yes'])).toBe('--json takes no value.')
     expect(fault(['list', '--starred=yes'])).toBe('--starred takes no value.')
   })
 
-  it('are known, or named', () => {
+  it('name the unknown option or missing value in the error', () => {
     expect(fault(['list', '--bogus'])).toMatch(/^There is no option “--bogus”; “vivim list --help” lists/)
     expect(fault(['search', 'a', '-x'])).toMatch(/^There is no option “-x”.*after “--”\.$/)
     expect(fault(['list', '--limit', '--json'])).toMatch(/^--limit takes a whole number from 1/)

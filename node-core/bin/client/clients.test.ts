@@ -93,7 +93,7 @@ async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { 
 }
 
 describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
-  it('calls, and gives typed answers', async () => {
+  it('calls a method and returns a typed response', async () => {
     await open(kind)
     expect(await client.call('notes.get', { note })).toEqual({
       id: note,
@@ -106,7 +106,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     expect(client.remote).toBe(kind === 'socket')
   })
 
-  it('throws the error that the node answered', async () => {
+  it('throws the error that the node returned', async () => {
     await open(kind)
     await expect(client.call('notes.delete', { note })).rejects.toMatchObject({
       code: 'not-found',
@@ -119,7 +119,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     })
   })
 
-  it('refuses answers that are out of contract', async () => {
+  it('rejects responses that violate the contract', async () => {
     await open(kind)
     await expect(client.call('facets.get', {})).rejects.toMatchObject({
       code: 'internal',
@@ -147,7 +147,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     expect((await asText(bytes)).length).toBe(64 * 65_536)
   })
 
-  it('follows events to their end, and to their failure', async () => {
+  it('reads an event stream until it ends or fails', async () => {
     await open(kind)
     expect((await all(client.events('doctor.verify', {}))).map(({ event }) => event)).toEqual(['progress', 'problem', 'done'])
     const seen: string[] = []
@@ -158,7 +158,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     expect(seen).toEqual(['progress'])
   })
 
-  it('lets go of a stream that nobody reads on', async () => {
+  it('allows the caller to stop reading an event stream early', async () => {
     await open(kind)
     for await (const event of client.events('events.stream', {})) {
       expect(event).toMatchObject({ id: '7' })
@@ -166,7 +166,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     }
   })
 
-  it('asks which of several accounts is meant', async () => {
+  it('requires an account to be chosen when there are several', async () => {
     await open(kind, { accounts: [one, two] })
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'bad-request' })
     await open(kind, { accounts: [one, two], account: two })
@@ -178,7 +178,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
 })
 
 describe('a socket', () => {
-  it('answers while a node is behind it', async () => {
+  it('responds while a node is listening on it', async () => {
     await open('socket')
     const address = door?.socketPath ?? ''
     expect(await isResponding(address)).toBe(true)
@@ -190,7 +190,7 @@ describe('a socket', () => {
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('ends what waits when the command is stopped', async () => {
+  it('aborts pending requests when the command is stopped', async () => {
     await open('socket')
     const stopped = new AbortController()
     const waiting = (async () => {

@@ -40,7 +40,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   return { backup, phrase: await phraseOf(node.accountDeps, node.account.device) }
 }
 
-it('says how far it is, and leaves nothing behind when it is called off', async () => {
+it('reports restore progress, and leaves no files when cancelled', async () => {
   const { backup, phrase } = await lost()
   const dataDirectory = join(folder, 'data')
   const config = { dataDirectory, deviceName: 'new', deviceKind: 'desktop' } as Config
@@ -69,7 +69,7 @@ it('says how far it is, and leaves nothing behind when it is called off', async 
   expect(left).toEqual(['arrived'])
 })
 
-it('names the devices that the account had before this one, and none that was let in afterwards', () => {
+it('lists the devices added before this one, but not those added later', () => {
   const [lost, own, stranger] = [1, 2, 3].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did, Did]
   const items = [lost, own, stranger].map((did) => ({ did, current: did === own }))
   expect(devicesBefore(items)).toEqual([lost])

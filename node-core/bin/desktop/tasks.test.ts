@@ -50,7 +50,7 @@ async function store() {
   return { directory, open, os, parts, made, typedBack }
 }
 
-it('takes the passphrase that was made for the person, and removes it once it opens nothing', async () => {
+it('uses the generated passphrase, and deletes it once no key file needs it', async () => {
   const { directory, open, os, parts, made } = await store()
   await doKeysTask({ do: 'change-passphrase', next: bytes('my own words') }, parts)
   expect(await made.read()).toBeUndefined()
@@ -63,7 +63,7 @@ it('takes the passphrase that was made for the person, and removes it once it op
   expect(await os.get('device:a')).toEqual(Uint8Array.of(1))
 })
 
-it('keeps the passphrase that was made while the key file still needs it', async () => {
+it('keeps the generated passphrase while the key file still needs it', async () => {
   const { os, parts, made } = await store()
   os.set = async () => undefined
   await expect(doKeysTask({ do: 'move-to-keychain' }, parts)).rejects.toMatchObject({ code: 'keychain-unavailable' })
@@ -74,7 +74,7 @@ it('keeps the passphrase that was made while the key file still needs it', async
   await doKeysTask({ do: 'check', passphrase: bytes('made at random') }, parts)
 })
 
-it('hands the words over as bytes, and wipes those that were typed back', async () => {
+it('returns the recovery phrase as bytes, and zeroes the phrase typed for confirmation', async () => {
   const { parts, typedBack } = await store()
   expect(await doKeysTask({ do: 'phrase' }, parts)).toEqual({ phrase: new TextEncoder().encode('all my words') })
   const given = bytes('all my words')
@@ -85,7 +85,7 @@ it('hands the words over as bytes, and wipes those that were typed back', async 
   expect([...given, ...again].every((byte) => byte === 0)).toBe(true)
 })
 
-it('knows words that bring nothing back, and wipes them', async () => {
+it('rejects a recovery phrase that would restore nothing, and zeroes it', async () => {
   const { parts } = await store()
   const check = (text: string, alone: boolean) => doKeysTask({ do: 'check-phrase', phrase: bytes(text), alone }, parts)
   await expect(check('abandon abandon', false)).rejects.toMatchObject({ code: 'phrase-invalid' })

@@ -3,7 +3,7 @@ import { createWindowLock } from './window-lock.ts'
 
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
-it('keeps a session while the windows are open, and says once that it has ended', async () => {
+it('keeps a session while the windows are unlocked, and reports its end once', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   const seen: string[] = []
@@ -36,7 +36,7 @@ it('keeps a session while the windows are open, and says once that it has ended'
   expect(seen.slice(7)).toEqual(['over'])
 })
 
-it('begins none where the windows were locked before the node was ready', async () => {
+it('starts no session when the windows were locked before the node was ready', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   lock.set(true)

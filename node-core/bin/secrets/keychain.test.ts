@@ -67,8 +67,8 @@ const passphraseFile = async (text = 'correct horse battery staple\n'): Promise<
   return path
 }
 
-describe('a passphrase that was typed already', () => {
-  it('opens the key file without a question, or is wrong', async () => {
+describe('a passphrase that was already entered', () => {
+  it('opens the key file without a prompt, or fails if it is wrong', async () => {
     await use(start([], { passphraseFile: await passphraseFile() }))
     const again = start([], { typed: passphraseBytes('correct horse battery staple') })
     expect(await (await use(again)).get('account:a')).toEqual(secret)
@@ -82,13 +82,13 @@ describe('a passphrase that was typed already', () => {
 })
 
 describe('a new store', () => {
-  it('keeps its keys in the system’s keychain where there is one, and says so', async () => {
+  it('stores its keys in the system keychain when available, and reports that', async () => {
     const os = new MemoryKeychain()
     expect(await use(start([], { openOs: async () => os }))).toBe(os)
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
-  it('keeps them in a file where a passphrase was given, by option or by systemd', async () => {
+  it('stores its keys in a file when a passphrase is given by option or by systemd', async () => {
     const path = await passphraseFile()
     expect((await use(start(undefined, { passphraseFile: path, openOs: async () => new MemoryKeychain() }))).name).toBe(
       'passphrase file',
@@ -129,7 +129,7 @@ describe('a new store', () => {
     expect(await (await use(start())).get('account:a')).toEqual(secret)
   })
 
-  it('is not begun where there is no keychain and nobody to ask', async () => {
+  it('is not created when there is no keychain and no terminal to prompt on', async () => {
     await expect(openKeychain(start().needs)).rejects.toMatchObject({
       code: 'keychain-absent',
       detail: expect.stringContaining('--passphrase-file'),
@@ -139,7 +139,7 @@ describe('a new store', () => {
 })
 
 describe('a store with keys', () => {
-  it('stays with the system’s keychain when that is gone: no other is tried', async () => {
+  it('does not fall back to another keychain when the system keychain is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const path = await passphraseFile()
     for (const needs of [{}, { passphraseFile: path }, { generate: true }]) {
@@ -151,7 +151,7 @@ describe('a store with keys', () => {
     expect(await readdir(directory)).toEqual(['keychain.txt'])
   })
 
-  it('stays with its file although a keychain has come', async () => {
+  it('keeps using its key file after a system keychain becomes available', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     await rm(join(directory, 'keychain.txt'))
@@ -159,7 +159,7 @@ describe('a store with keys', () => {
     expect(opened.name).toBe('passphrase file')
   })
 
-  it('whose key file is gone gets no new one', async () => {
+  it('does not create a new key file when the old one is missing', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     await rm(join(directory, 'keychain.json'))
@@ -195,7 +195,7 @@ describe('a store with keys', () => {
 })
 
 describe('recovering', () => {
-  it('goes on with the file where its passphrase is known', async () => {
+  it('keeps using the key file when its passphrase is known', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainForRecovery)).get('account:a')).toEqual(
@@ -203,7 +203,7 @@ describe('recovering', () => {
     )
   })
 
-  it('sets a file aside that nobody can open, and chooses anew', async () => {
+  it('moves aside a key file that cannot be opened, and chooses the key storage again', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const os = new MemoryKeychain()
     expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainForRecovery)).toBe(os)
@@ -211,7 +211,7 @@ describe('recovering', () => {
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
-  it('moves from a keychain that is gone to a file', async () => {
+  it('switches to a key file when the keychain is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const opened = await use(start(undefined, { passphraseFile: await passphraseFile() }), openKeychainForRecovery)
     expect(opened.name).toBe('passphrase file')

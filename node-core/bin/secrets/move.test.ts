@@ -68,7 +68,7 @@ const left = async (os: Keychain): Promise<string[]> => {
 }
 
 describe('moving the keys', () => {
-  it('into a key file: read back, then used, then gone from the keychain', async () => {
+  it('to a key file verifies the copy, switches to it, then deletes them from the keychain', async () => {
     const { directory, os, open, moved, steps } = await store('os')
     const keychain = open()
     const typed = passphrase()
@@ -84,7 +84,7 @@ describe('moving the keys', () => {
     expect(await (await openFile(directory)).get('tls:a')).toEqual(Uint8Array.of(7))
   })
 
-  it('into the keychain: the passphrase is asked for, and the file is gone after it', async () => {
+  it('to the keychain asks for the passphrase, then deletes the key file', async () => {
     const { directory, os, open, moved } = await store('file')
     const keychain = open()
     await expect(keychain.moveTo('os', [], passphrase('wrong one'))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -97,7 +97,7 @@ describe('moving the keys', () => {
     await found(directory, os)
   })
 
-  it('changes nothing where the new place does not keep what it is given, or there is nothing to move', async () => {
+  it('changes nothing when the destination loses writes or the keys are missing', async () => {
     const { directory, os, open } = await store('file')
     os.set = async () => undefined
     await expect(open().moveTo('os', [], passphrase())).rejects.toMatchObject({ code: 'keychain-unavailable' })
@@ -142,7 +142,7 @@ describe('moving the keys', () => {
     }
   })
 
-  it('leaves a key file alone that no move has put there', async () => {
+  it('does not touch a key file that no move created', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

@@ -24,7 +24,7 @@ async function verified(store: TestStore, signal = new AbortController().signal)
 }
 
 describe('the doctor', () => {
-  it('tells how far it is, and what it has checked in the end', async () => {
+  it('reports progress, and finally what it checked', async () => {
     await using store = await testStore()
     const blob = (
       await store.blobs.put(
@@ -75,7 +75,7 @@ describe('the doctor', () => {
     await expect(verified(store, AbortSignal.abort())).rejects.toThrow()
   })
 
-  it('listens to a session only where the node holds its account alone', async () => {
+  it('accepts a session’s request only when the node has a single account', async () => {
     await using store = await testStore()
     const asked = { caller: 'session', capabilities: ['admin'], signal: new AbortController().signal } as const
     const alone = handlersOf(store)
@@ -88,7 +88,7 @@ describe('the doctor', () => {
     }
   })
 
-  it('dates anew what a clock had dated ahead, and nothing else', async () => {
+  it('re-dates only events that were dated in the future', async () => {
     await using store = await testStore()
     const newest = async () =>
       (await store.reader.get<{ newest: number }>('SELECT max(milliseconds) AS newest FROM event'))?.newest

@@ -68,8 +68,8 @@ async function opened() {
   return { store, clock, begin, kept, counted }
 }
 
-describe('the sweep of files', () => {
-  it('removes what nothing uses after a day, and counts what is left', async () => {
+describe('the sweep of unused files', () => {
+  it('removes files unused for a day, and counts the remaining ones', async () => {
     const { clock, begin, kept, counted } = await opened()
     clock.advance(DAY - 1)
     await begin()
@@ -88,7 +88,7 @@ describe('the sweep of files', () => {
     expect(await kept()).toEqual([true, true])
   })
 
-  it('waits for power, and is caught up with', async () => {
+  it('is deferred on battery and runs when power returns', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     const workPolicy = createWorkPolicy()
@@ -102,7 +102,7 @@ describe('the sweep of files', () => {
     expect(await kept()).toEqual([true, false])
   })
 
-  it('removes nothing while the library is being made anew and does not know its files', async () => {
+  it('removes nothing while the library is being rebuilt', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     await store.storage.transaction(async (tx) => {
@@ -122,7 +122,7 @@ it('plans a merge again if a rebuild cleared the index meanwhile', async () => {
 })
 
 describe('notes', () => {
-  it('become one part once nobody writes on them', async () => {
+  it('are compacted once nobody is editing them', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })
@@ -134,7 +134,7 @@ describe('notes', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('39')
   })
 
-  it('that were held back are caught up with, however long ago they were written', async () => {
+  it('are compacted later when compaction was deferred, however old they are', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })

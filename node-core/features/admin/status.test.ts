@@ -3,7 +3,7 @@ import { testStore } from '../../../tests/kit/store.ts'
 import { accounts } from '../../contract/api/account.ts'
 import { statusHandlers } from './status.ts'
 
-it('the status says how long the node has been running, though its clock was set back', async () => {
+it('the status reports the right uptime after the clock is set back', async () => {
   await using store = await testStore()
   const { account, clock } = store
   const handlers = statusHandlers({

@@ -5,7 +5,7 @@ const works = ['sync', 'files', 'maintenance'] as const
 const allowedOf = (workPolicy: ReturnType<typeof createWorkPolicy>) => works.filter((work) => workPolicy.allows(work))
 const never = new AbortController().signal
 
-it('allows everything at first, and holds back by level and by the person’s pause', () => {
+it('allows all work by default, and restricts it by power level and by the user’s pause', () => {
   const workPolicy = createWorkPolicy()
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
   workPolicy.set({ level: 'saving', sync: true })
@@ -20,7 +20,7 @@ it('allows everything at first, and holds back by level and by the person’s pa
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('ends what may not go on, lets go what waited, and asks for a look only then', async () => {
+it('aborts disallowed work, and requests a poll only when waiting work is released', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)
@@ -41,7 +41,7 @@ it('ends what may not go on, lets go what waited, and asks for a look only then'
   expect(workPolicy.during('files').aborted).toBe(false)
 })
 
-it('lets go who waits when the signal aborts', async () => {
+it('releases a waiter when its signal aborts', async () => {
   const workPolicy = createWorkPolicy()
   workPolicy.set({ level: 'paused', sync: true })
   const stop = new AbortController()

@@ -133,7 +133,7 @@ async function contentOf(node: SmallNode, blob: BlobId) {
 }
 
 describe('a backup', () => {
-  it('brings everything back as a new device of the account', async () => {
+  it('restores everything, as a new device of the account', async () => {
     const { node, blob, phrase } = await filled()
     const before = await contentOf(node, blob)
     const done = await backupOf(node, at('a.backup'))
@@ -171,7 +171,7 @@ describe('a backup', () => {
     await expect(nodeIn(at('restored'), node.accountDeps.keychain)).rejects.toMatchObject({ code: 'keys-missing' })
   })
 
-  it('says nothing of what is in it, and leaves nothing beside it', async () => {
+  it('reveals nothing about its content, and leaves no temporary files', async () => {
     const { node, phrase } = await filled()
     const names = await namesIn(at('data'))
     await backupOf(node, at('a.backup'))
@@ -213,7 +213,7 @@ describe('a backup', () => {
     expect(other.keyring.accounts.map((account) => account.did)).toEqual([node.account.did, did])
   })
 
-  it('goes to a new file only, one after the other', async () => {
+  it('is written only to a new file, one backup at a time', async () => {
     const { node } = await filled()
     await writeFile(at('taken'), 'mine')
     await expect(backupOf(node, at('taken'))).rejects.toMatchObject({ code: 'already-there' })
@@ -236,7 +236,7 @@ describe('a backup that is downloaded', () => {
   const callOf = (node: SmallNode, caller: 'session' | 'local' = 'session') =>
     ({ caller, capabilities: ['admin'], signal: never, account: node.account.did }) as const
 
-  it('is the same as one that is written, and leaves nothing beside it', async () => {
+  it('matches a backup written to disk, and leaves no temporary files', async () => {
     const { node, blob, phrase } = await filled()
     const names = await namesIn(at('data'))
     const download = await (await handlersOf(node))['backups.get']({}, callOf(node))
@@ -248,7 +248,7 @@ describe('a backup that is downloaded', () => {
     expect(await contentOf(await nodeIn(at('restored'), keychain), blob)).toEqual(await contentOf(node, blob))
   })
 
-  it('is one at a time, and given up when its reader goes', async () => {
+  it('runs one at a time, and is aborted when the client disconnects', async () => {
     const { node } = await filled()
     const names = await namesIn(at('data'))
     const handlers = await handlersOf(node)
@@ -286,7 +286,7 @@ describe('a backup that is downloaded', () => {
   })
 })
 
-describe('what is no whole backup', () => {
+describe('an invalid backup', () => {
   it('is refused wherever it is damaged, and nothing of it is restored', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
@@ -327,7 +327,7 @@ describe('what is no whole backup', () => {
     expect((await verifyBackup(at('good'), phrase)).manifest.accounts).toEqual([node.account.did])
   })
 
-  it('holds what it says, and files of a store only, whoever made it', async () => {
+  it('is rejected when its manifest is wrong or names files outside a store', async () => {
     const { phrase } = await filled()
     const recovery = x25519Of(deriveSeed(seedOf(phrase), 'recovery')).publicKey
     const content = Buffer.from('content')
@@ -362,7 +362,7 @@ describe('what is no whole backup', () => {
     expect(await readdir(at('restored'))).toEqual(['lock.db'])
   })
 
-  it('or not one of the phrase, is refused', async () => {
+  it('is rejected when it is not a backup or belongs to another phrase', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
     await expect(restoreBackup(at('good'), partsFor(newPhrase(random)))).rejects.toMatchObject({ code: 'phrase-mismatch' })
@@ -373,7 +373,7 @@ describe('what is no whole backup', () => {
 })
 
 describe('restoring', () => {
-  it('touches no store that is there', async () => {
+  it('does not overwrite an existing store', async () => {
     const { node, blob, phrase } = await filled()
     await backupOf(node, at('a.backup'))
     await expect(restoreBackup(at('a.backup'), partsFor(phrase, new MemoryKeychain(), at('data')))).rejects.toMatchObject({
@@ -389,7 +389,7 @@ describe('restoring', () => {
     expect(await contentOf(again, blob)).toMatchObject({ title: 'Planted title' })
   })
 
-  it('leaves nothing where the keychain fails or the person stops it', async () => {
+  it('leaves no files when the keychain fails or the user cancels', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('a.backup'))
     const locked = new MemoryKeychain()
@@ -402,7 +402,7 @@ describe('restoring', () => {
     await restoreBackup(at('a.backup'), partsFor(phrase))
   })
 
-  it('goes on after one that was cut off as it moved things into place', async () => {
+  it('succeeds after an earlier restore was interrupted while moving files into place', async () => {
     const { node, blob, phrase } = await filled()
     await backupOf(node, at('a.backup'))
     await mkdir(at('restored/restoring'), { recursive: true })

@@ -105,7 +105,7 @@ const blobsIn = async (directory: string) =>
     .sort()
 
 describe('backups into a folder', () => {
-  it('hold what is new, and bring everything back together', async () => {
+  it('contain only new data, and together restore everything', async () => {
     const whole = await backUp()
     await add('second', 'little')
     const second = await backUp()
@@ -133,7 +133,7 @@ describe('backups into a folder', () => {
     expect(nothing.bytes).toBeLessThan(5 * BLOCK)
   })
 
-  it('bring back the newest from a folder though an older one is dated after it', async () => {
+  it('restore the newest backup even when an older one has a later date', async () => {
     const year = 365 * 24 * 3_600_000
     node.clock.advance(year)
     await backUp()
@@ -145,7 +145,7 @@ describe('backups into a folder', () => {
     expect(chain.newest.path).toBe(path)
   })
 
-  it('leave out again what was deleted', async () => {
+  it('do not restore deleted data', async () => {
     const picture = await blobsIn(at('data'))
     await add('second', 'little')
     await backUp()
@@ -158,7 +158,7 @@ describe('backups into a folder', () => {
     expect((await blobsIn(at('restored'))).length).toBe(2)
   })
 
-  it('begin anew where the last one is gone or another, and where nobody remembers', async () => {
+  it('start with a full backup when the last backup or the chain record is missing or damaged', async () => {
     const first = await backUp()
     await rename(first.path, at('elsewhere'))
     expect((await backUp()).kind).toBe('whole')
@@ -172,7 +172,7 @@ describe('backups into a folder', () => {
     expect((await backUp()).kind).toBe('increment')
   })
 
-  it('go chain by chain, and nothing that is not theirs goes', async () => {
+  it('are pruned in whole chains, without deleting unrelated files', async () => {
     await writeFile(at('to/vivim-mine.backup'), 'a person’s own')
     await writeFile(at('to/vivim-20200101T000000Z-00000000-000.backup'), 'another node’s')
     const kinds = []
@@ -195,7 +195,7 @@ describe('backups into a folder', () => {
     return last === undefined ? undefined : at(`to/${last}`)
   }
 
-  it('go to a folder outside the data only', async () => {
+  it('require a folder outside the data directory', async () => {
     const parts = {
       dataDirectory: at('data'),
       product: '1',
@@ -209,8 +209,8 @@ describe('backups into a folder', () => {
   })
 })
 
-describe('a disk that fills', () => {
-  it('is named, leaves nothing behind, and takes the next one when there is room', async ({ skip }) => {
+describe('a full disk during a backup', () => {
+  it('is reported, leaves no partial file, and does not block the next backup once there is room', async ({ skip }) => {
     const small = at('small')
     await mkdir(small)
     const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'vivim-test', small])
@@ -246,8 +246,8 @@ describe('a disk that fills', () => {
   })
 })
 
-describe('a chain', () => {
-  it('that lacks a link, or has a broken one, is named so and brings nothing back', async () => {
+describe('a chain of incremental backups', () => {
+  it('reports a missing or damaged backup and restores nothing', async () => {
     const paths = [await backUp()]
     for (const key of ['second', 'third']) {
       await add(key, 'little')
@@ -288,7 +288,7 @@ describe('a chain', () => {
     expect(await codeOf(verifyBackup(at('empty'), phrase))).toBe('not-found')
   })
 
-  it('holds no device’s key: what comes back is a new device, and words find what is in it', async () => {
+  it('contains no device key, and restores as a new, searchable device', async () => {
     await backUp()
     await add('second', 'sesquipedalian')
     const { path } = await backUp()
@@ -313,7 +313,7 @@ describe('a chain', () => {
   })
 })
 
-it('the blocks of a store are those that differ, whatever changes, grows or shrinks', () => {
+it('an increment holds exactly the blocks that differ when a store changes, grows or shrinks', () => {
   const block = fc.uint8Array({ minLength: 1, maxLength: 3 }).map((seed) => Buffer.alloc(BLOCK, Buffer.from(seed)))
   const store = fc
     .tuple(fc.array(block, { maxLength: 8 }), fc.uint8Array({ maxLength: 20 }))

@@ -64,8 +64,8 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
   }
 }
 
-describe('the node’s own backups', () => {
-  it('wait for power, soon catch up with it, and wait no longer than to the next one', async () => {
+describe('scheduled backups', () => {
+  it('are deferred on battery until power returns, but no longer than one interval', async () => {
     const at = setUp(daily)
     at.power.saving = true
     await at.pass(20)
@@ -80,7 +80,7 @@ describe('the node’s own backups', () => {
     expect(at.made).toHaveLength(2)
   })
 
-  it('are none until a folder is named, then one at once and one each so many hours', async () => {
+  it('start as soon as a folder is set, then repeat at the configured interval', async () => {
     const at = setUp({ ...daily, folder: null })
     await at.pass(100)
     expect(at.made).toEqual([])
@@ -100,7 +100,7 @@ describe('the node’s own backups', () => {
     expect(at.made.length).toBe(12)
   })
 
-  it('go on after a start where they were', async () => {
+  it('keep their schedule after a restart', async () => {
     const { clock } = setUp(daily)
     const at = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: clock.now() - 20 * HOUR })
     await at.pass(3)
@@ -112,7 +112,7 @@ describe('the node’s own backups', () => {
     expect(late.schedule.status().next).toBe(late.clock.now() + 60_000)
   })
 
-  it('go on though the clock was far ahead for a while, and is put back', async () => {
+  it('continue after the clock was far ahead and is set back', async () => {
     const year = 365 * 24 * HOUR
     const started = setUp(daily)
     started.clock.advance(-year)
@@ -135,7 +135,7 @@ describe('the node’s own backups', () => {
     expect(little.made).toEqual([])
   })
 
-  it('are tried again each hour after one that failed, and it is said why', async () => {
+  it('are retried hourly after a failure, and report its cause', async () => {
     const at = setUp(daily)
     at.state.fails = new VivimError('storage-full')
     await at.pass(5)

@@ -49,7 +49,7 @@ const settled = {
   ...{ [join(aside, 'keychain.txt')]: 'file', [join(aside, 'keychain.json')]: 'keys' },
 }
 
-it('makes an account beside a store that nobody uses, and puts it into its place at the next start', async () => {
+it('stages an account beside an unused store, and swaps it in at the next start', async () => {
   const before = newPhrase(random)
   await stageRestore(partsFor(before), undefined)
   await applyStagedRestore(data, keepKeys)
@@ -72,7 +72,7 @@ it('makes an account beside a store that nobody uses, and puts it into its place
   expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
 })
 
-it('leaves nothing behind where it fails, or was cut off before all was there', async () => {
+it('leaves no files when staging fails or is interrupted', async () => {
   await put({ ...old, ...stays })
   await expect(stageRestore(partsFor('no words at all'), undefined)).rejects.toMatchObject({ code: 'phrase-invalid' })
   await expect(stageRestore(partsFor(newPhrase(random)), join(data, 'config.json'))).rejects.toMatchObject({
@@ -84,7 +84,7 @@ it('leaves nothing behind where it fails, or was cut off before all was there', 
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
 })
 
-it('goes on where it was cut off, wherever that was', async () => {
+it('resumes after an interruption at any step', async () => {
   const start = join(data, 'start')
   await put({ ...old, ...stays, ...arrived }, start)
   const outOfTheWay = ['store.db', 'store.db-wal', 'blobs', 'staging', 'backup-chains']
@@ -108,7 +108,7 @@ it('goes on where it was cut off, wherever that was', async () => {
   }
 })
 
-it('waits for who has the store open', async () => {
+it('waits for the process that has the store open', async () => {
   await put({ ...arrived, ...old })
   const lock = await lockDirectory(data)
   await expect(applyStagedRestore(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })
@@ -116,7 +116,7 @@ it('waits for who has the store open', async () => {
   expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
-it('has the keys of before kept first, and names the folder until a person knows of it', async () => {
+it('saves the old keys first, and reports the old data’s folder until the user acknowledges it', async () => {
   await put({ ...arrived, ...old })
   expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)
@@ -132,7 +132,7 @@ it('has the keys of before kept first, and names the folder until a person knows
   expect(await readRestoreNotice(data)).toBeUndefined()
 })
 
-it('is called off also after the last byte', async () => {
+it('can be cancelled even after the last byte is read', async () => {
   const calledOff = new AbortController()
   const keychain = new MemoryKeychain()
   const parts = { ...partsFor(newPhrase(random)), keychain, signal: calledOff.signal }

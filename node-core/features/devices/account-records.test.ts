@@ -56,7 +56,7 @@ const read = (bytes: Uint8Array, now = store.clock.now(), account: Did = store.a
 const publish = (name?: string) => records.handlers['account.publish']({ on: true, name }, call())
 
 describe('an account’s record', () => {
-  it('is there for those whom its owner lets see it, after a restart too', async () => {
+  it('is served to those its owner allows, also after a restart', async () => {
     await expect(records.recordOf(store.account.did)).rejects.toMatchObject({ code: 'not-found' })
     await publish('Hanna')
     records = await openAgain()
@@ -73,7 +73,7 @@ describe('an account’s record', () => {
     await expect(records.recordOf(store.account.did)).rejects.toMatchObject({ code: 'not-found' })
   })
 
-  it('is the same until half of its time is over, or something of it changed', async () => {
+  it('is reissued only when half its lifetime has passed or its content changes', async () => {
     await publish()
     const first = await recordOf()
     store.clock.advance(recordLifetime / 2 - 1)
@@ -96,7 +96,7 @@ describe('an account’s record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('proves the root that holds now, and outranks what a thief signs with the old one', async () => {
+  it('proves the current root, and outranks a record signed with a stolen old root', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...said } = decode(await recordOf()) as AccountRecord
@@ -131,7 +131,7 @@ describe('an account’s record', () => {
     expect(read(signRecord({ ...said, roots }, store.account.deviceKey))).toBe('record-invalid')
   })
 
-  it('is nobody’s who was not let in to publish, and of nobody else', async () => {
+  it('is rejected when signed without the publish capability or read for another account', async () => {
     await publish()
     const { sig: _, ...said } = decode(await recordOf()) as AccountRecord
     const { account, deviceKey } = { account: store.account, deviceKey: store.account.deviceKey }
@@ -162,7 +162,7 @@ describe('an account’s record', () => {
     expect(read(new Uint8Array(300_000))).toBe('record-invalid')
   })
 
-  it('opens in no other form', async () => {
+  it('is rejected when any byte is changed', async () => {
     await publish('Hanna')
     const good = await recordOf()
     fc.assert(

@@ -113,13 +113,13 @@ beforeEach(async () => {
 const states = async () => (await at.call('devices.list', {})).items.map(({ did, name, state }) => [did, name, state])
 
 describe('devices', () => {
-  it('are this node’s own at first', async () => {
+  it('initially include only this node', async () => {
     const { items } = await at.call('devices.list', {})
     expect(items).toMatchObject([{ did: at.account.device, state: 'active', current: true, granter: at.account.did }])
     expect(at.may(at.account.device)).toEqual(['read', 'write', 'share'])
   })
 
-  it('are let in by a grant that this node’s device signs', async () => {
+  it('are authorized by a grant that this node’s device signs', async () => {
     const { device, grant } = await at.call('devices.grant', asked)
     expect(device).toMatchObject({ did: phone, name: 'Phone', state: 'invited', granter: at.account.device, lastSeen: null })
     const signed = grantSchema.parse(decode(Buffer.from(grant, 'base64url')))
@@ -131,7 +131,7 @@ describe('devices', () => {
     expect(await at.code('devices.grant', { ...asked, device: at.account.did })).toBe('already-there')
   })
 
-  it('come again as what they are, with the same keys, unless they were thrown out', async () => {
+  it('keep their grant when authorized again with the same keys, unless revoked', async () => {
     const first = await at.letIn(asked)
     expect(await at.letIn({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
@@ -149,12 +149,12 @@ describe('devices', () => {
     await expect(at.letIn(asked)).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
-  it('may ask the node for nothing by what they may sign', async () => {
+  it('gain no API access from signing capabilities', async () => {
     await at.call('devices.grant', { ...asked, capabilities: ['grant', 'publish', 'read'] })
     expect(at.may(phone)).toEqual(['read'])
   })
 
-  it('are revoked for good, and what they have open ends', async () => {
+  it('are revoked permanently, and their open connections end', async () => {
     const { grant } = await at.call('devices.grant', asked)
     await at.begins(7, grantSchema.parse(decode(Buffer.from(grant, 'base64url'))))
     expect((await states())[1]).toEqual([phone, 'Phone', 'active'])
@@ -175,7 +175,7 @@ describe('devices', () => {
     expect(await at.code('devices.revoke', { device: at.account.device })).toBe('conflict')
   })
 
-  it('that the root let in are revoked by its key, or with the phrase', async () => {
+  it('authorized by the root are revoked with the root key or the phrase', async () => {
     const root = await rootKeyOf(at, at.account)
     if (!root) throw new Error('no root')
     const { did: issuer, key } = root
@@ -205,7 +205,7 @@ describe('devices', () => {
     expect((await states())[1]).toEqual([elder, 'Lost laptop', 'revoked'])
   })
 
-  it('have the newest name that was given', async () => {
+  it('show the most recently assigned name', async () => {
     await at.call('devices.grant', asked)
     await at.call('devices.rename', { device: phone, name: 'First' })
     await at.call('devices.rename', { device: phone, name: 'Second' })
@@ -213,7 +213,7 @@ describe('devices', () => {
     expect(await at.code('devices.rename', { device: newDevice(9), name: 'x' })).toBe('not-found')
   })
 
-  it('end by themselves when their grant does', async () => {
+  it('lose access when their grant expires', async () => {
     await at.call('devices.grant', { ...asked, expires: at.clock.now() + 1000 })
     expect(at.may(phone)).toEqual(['read', 'write'])
     const [[run, wait] = []] = [...at.timers]
@@ -226,7 +226,7 @@ describe('devices', () => {
     await expect.poll(() => at.gone).toEqual([phone])
   })
 
-  it('are looked at again only where something was said of them', async () => {
+  it('are reloaded only after an event that concerns them', async () => {
     expect(at.changes()).toBe(0)
     await at.import([{ source: 'chatgpt', key: 'a', title: 'A', messages: [] }])
     await at.authorization.refresh(at.account)

@@ -29,7 +29,7 @@ const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
   return (await store.reader.get('SELECT id FROM device WHERE did = ?', [device])) !== undefined
 }
 
-it('lets a device in by its grant of the root', async () => {
+it('admits a device that presents a grant signed by the root', async () => {
   const other = await otherDevice(store, 1)
   expect(await introduce(other.did, other.grant)).toBe(true)
   // one that is known is not looked at again
@@ -37,7 +37,7 @@ it('lets a device in by its grant of the root', async () => {
   expect(given).toBe(1)
 })
 
-it('bothers the writer with nothing else', async () => {
+it('passes no other event to the writer', async () => {
   const [other, stranger] = [await otherDevice(store, 1), await otherDevice(store, 2)]
   const beginning = { seq: 1, prev: null }
   const [part] = other.grantPart

@@ -68,21 +68,24 @@ const codeOf = async (work: () => unknown): Promise<string> => {
 }
 
 describe('a pairing', () => {
-  it.each(['link', 'code'] as const)('is claimed by %s, shown, confirmed, and heard of by who claimed it', async (way) => {
-    const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
-    expect(account).toBe(alice)
-    expect(at.pairings.progress(ticket)).toMatchObject({ state: 'waiting' })
-    expect(at.pairings.list(alice)).toMatchObject([
-      { id: open.id, secret: undefined, code: undefined, claim: { name: 'Phone', fingerprint: numberOf(claimOf(key)) } },
-    ])
-    expect(at.granted).toEqual([])
-    expect(await at.confirm(alice, open.id, numberOf(claimOf(key)))).toEqual({ grant: 'signed' })
-    expect(at.granted).toEqual([claimOf(key)])
-    expect(at.pairings.progress(ticket)).toMatchObject({ state: 'confirmed', grant: 'signed' })
-    expect(at.pairings.list(alice)).toEqual([])
-  })
+  it.each(['link', 'code'] as const)(
+    'is claimed by %s, displayed, confirmed, and reported to the claiming device',
+    async (way) => {
+      const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
+      expect(account).toBe(alice)
+      expect(at.pairings.progress(ticket)).toMatchObject({ state: 'waiting' })
+      expect(at.pairings.list(alice)).toMatchObject([
+        { id: open.id, secret: undefined, code: undefined, claim: { name: 'Phone', fingerprint: numberOf(claimOf(key)) } },
+      ])
+      expect(at.granted).toEqual([])
+      expect(await at.confirm(alice, open.id, numberOf(claimOf(key)))).toEqual({ grant: 'signed' })
+      expect(at.granted).toEqual([claimOf(key)])
+      expect(at.pairings.progress(ticket)).toMatchObject({ state: 'confirmed', grant: 'signed' })
+      expect(at.pairings.list(alice)).toEqual([])
+    },
+  )
 
-  it('is claimed once: by the same device again, by no other, by link or by code', async () => {
+  it('accepts a repeated claim from the same device, but no claim from another, by link or code', async () => {
     const first = at.claim(secret, key)
     expect(at.claim(secret, key)).toEqual(first)
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
@@ -92,7 +95,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.claim(code, key))).toBe('pairing-invalid')
   })
 
-  it('is left to a new key by a device whose own was in use twice', async () => {
+  it('rejects a forked device key and stays open for a new key', async () => {
     at.forked.add(claimOf(key).device)
     expect(await codeOf(() => at.claim(secret, key))).toBe('device-forked')
     const fresh = newKey()
@@ -100,7 +103,7 @@ describe('a pairing', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('is left to a new key by a node that shows a grant which is void here, by its own grant alone', async () => {
+  it('rejects a node that presents its own revoked grant and stays open for a new key', async () => {
     const { device } = claimOf(key)
     at.revoked.add(device)
     const grant: Grant = {
@@ -113,7 +116,7 @@ describe('a pairing', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('takes no claim that the device did not sign for it', async () => {
+  it('rejects a claim that the device did not sign for this pairing', async () => {
     const claim = claimOf(key)
     const right = signFor('pairing', claimBytes(secret, claim), key)
     const other = at.pairings.create(alice).secret ?? ''
@@ -131,7 +134,7 @@ describe('a pairing', () => {
     expect(at.pairings.claim(secret, claim, right).account).toBe(alice)
   })
 
-  it('is confirmed only by its account, with the number that was seen, while something waits, and once', async () => {
+  it('is confirmed once, only by its account, with the displayed number and a pending claim', async () => {
     expect(await codeOf(() => at.confirm(alice, open.id, numberOf(claimOf(key))))).toBe('conflict')
     at.claim(secret, key)
     const number = numberOf(claimOf(key))
@@ -144,7 +147,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.confirm(alice, open.id, number))).toBe('not-found')
   })
 
-  it('can be confirmed again where the grant could not be stored, and not be refused meanwhile', async () => {
+  it('can be confirmed again if storing the grant failed, and cannot be refused during confirmation', async () => {
     const { ticket } = at.claim(secret, key)
     const number = numberOf(claimOf(key))
     const stuck = Promise.withResolvers<{ grant: string }>()
@@ -166,7 +169,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires, before it is claimed and after; one that was confirmed can be heard of for as long again', async () => {
+  it('expires whether claimed or not, and a confirmed one stays readable for one more lifetime', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -188,7 +191,7 @@ describe('a pairing', () => {
     expect(at.granted).toHaveLength(1)
   })
 
-  it('takes no code any more after so many wrong ones; its link works still, and another pairing has its own', async () => {
+  it('disables its code after too many wrong attempts, without affecting its link or other pairings', async () => {
     for (let n = 1; n < MAX_WRONG_CODES; n++) expect(await codeOf(() => at.claim('aaaaaaaa', newKey()))).toBe('pairing-invalid')
     expect(at.pairings.list(alice)[0]?.code).toBe(code)
     expect(await codeOf(() => at.claim('bbbbbbbb', newKey()))).toBe('pairing-invalid')
@@ -199,7 +202,7 @@ describe('a pairing', () => {
     expect(at.claim(next.code, newKey()).account).toBe(bob)
   })
 
-  it('keeps few open for an account: the oldest makes room, never another account’s', () => {
+  it('is limited per account, evicting only that account’s oldest pairing', () => {
     const theirs = at.pairings.create(bob)
     for (let n = 0; n < 20; n++) at.pairings.create(alice)
     expect(at.pairings.list(alice)).toHaveLength(8)
@@ -207,8 +210,8 @@ describe('a pairing', () => {
   })
 })
 
-describe('a code', () => {
-  it('is read however it was written', () => {
+describe('a pairing code', () => {
+  it('is parsed regardless of formatting', () => {
     const bytes = fc.stringMatching(/^[a-z2-7]{8}$/)
     const between = fc.constantFrom('', ' ', '-', ' – ', '\t')
     fc.assert(
@@ -224,8 +227,8 @@ describe('a code', () => {
   })
 })
 
-describe('a device’s number', () => {
-  it('is made from both of its keys', () => {
+describe('a device’s verification number', () => {
+  it('is derived from both of its keys', () => {
     const { device, encryption } = claimOf(key)
     expect(fingerprintOf(device, encryption)).toMatch(/^\d{4} \d{4} \d{4}$/)
     expect(fingerprintOf(device, `${'A'.repeat(42)}E`)).not.toBe(fingerprintOf(device, encryption))

@@ -78,8 +78,8 @@ const takes = async (events: readonly MadeEvent[], by: 'any' | 'none' = 'any') =
   (await store.writer.accept(store.account.id, events, by)).map(({ code }) => code)
 const rootIsHere = async () => (await rootKeyOf(store, store.account)) !== undefined
 
-describe('a root that is kept cold', () => {
-  it('is not in the keychain; the words do what needs it', async () => {
+describe('a root key kept offline', () => {
+  it('is absent from the keychain, and the recovery phrase authorizes root operations', async () => {
     const phone = await otherDevice(store, 1)
     expect(await takes([phone.grant])).toEqual([undefined])
     const strangers = newPhrase(store.random)
@@ -102,8 +102,8 @@ describe('a root that is kept cold', () => {
   })
 })
 
-describe('a succession', () => {
-  it('voids what a thief said with the old root, and leaves what the person names', async () => {
+describe('replacing the root key', () => {
+  it('invalidates a thief’s events under the old root, and keeps the devices that the user names', async () => {
     const phone = await otherDevice(store, 1, [...everything])
     const sold = await otherDevice(store, 2)
     const thief = await otherDevice(store, 3, [...everything])
@@ -175,7 +175,7 @@ describe('a succession', () => {
     })
   }
 
-  it('reaches the other nodes by sync, and can be followed by a next one', async () => {
+  it('syncs to other nodes, and can be repeated', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const carried = async () => {
@@ -219,7 +219,7 @@ describe('a succession', () => {
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
 
-  it('goes on where two nodes that were apart used it, and where both had replaced it', async () => {
+  it('still works after two disconnected nodes used the root, or both replaced it', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const both = [store, second] as const
@@ -258,7 +258,7 @@ describe('a succession', () => {
     })
   })
 
-  it('leaves to the person what a machine wrote after it was revoked, when the words make it a device again', async () => {
+  it('lets the user keep or drop a revoked machine’s later writes when it rejoins with the phrase', async () => {
     for (const vouches of [true, false]) {
       const second = await secondNode(store, `revoked ${vouches}`)
       const { device } = second.account
@@ -281,7 +281,7 @@ describe('a succession', () => {
     }
   })
 
-  it('costs nothing of what a machine wrote that could not know of it, once it is a device again by the words', async () => {
+  it('keeps the writes of a machine that missed the replacement, once it rejoins with the phrase', async () => {
     const second = await secondNode(store, 'second')
     const talk = (key: string, text: string) => ({
       ...{ source: 'chatgpt' as const, key, title: key },

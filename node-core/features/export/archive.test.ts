@@ -28,7 +28,7 @@ async function bytesOf(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {
 }
 
 describe('an archive', () => {
-  it('gives back what went in', async () => {
+  it('round-trips its entries', async () => {
     const content = fc.oneof(
       fc.uint8Array({ maxLength: 100 }),
       fc.integer({ min: 1, max: 200_000 }).map((n) => new Uint8Array(n).map((_, i) => (i * i) >> 7)),
@@ -51,7 +51,7 @@ describe('an archive', () => {
     )
   })
 
-  it('takes more files than 16 bits count', async () => {
+  it('holds more than 65,535 files', async () => {
     const bytes = await bytesOf(
       archiveOf(
         from(
@@ -66,7 +66,7 @@ describe('an archive', () => {
     expect(read.at(-1)?.path).toBe('f65539')
   })
 
-  it.skipIf(spawnSync('python3', ['--version']).status !== 0)('is one for other programs too', async () => {
+  it.skipIf(spawnSync('python3', ['--version']).status !== 0)('can be read by other programs', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'vivim-zip-'))
     try {
       const path = join(folder, 'a.zip')
@@ -96,7 +96,7 @@ describe('an archive', () => {
     }
   })
 
-  it('asks for a file when its bytes are wanted, and lets go of it when the reader does', async () => {
+  it('opens each file lazily, and closes it when the reader stops', async () => {
     const seen: string[] = []
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       try {
@@ -123,7 +123,7 @@ describe('an archive', () => {
     expect(seen).toEqual(['second', 'closed', 'ended'])
   })
 
-  it('fails as what it is made of does', async () => {
+  it('fails with the error of a failing entry, or when cancelled', async () => {
     const broken = async function* (): AsyncGenerator<Uint8Array> {
       yield new Uint8Array(400_000)
       throw new VivimError('storage-busy')

@@ -23,7 +23,7 @@ import { validateSource } from '../imports/reading/check.ts'
 afterEach(closeNodes)
 
 describe('an export', () => {
-  it('holds readable pages, exact JSON, files and what the person said', async () => {
+  it('contains readable pages, exact JSON, files and the user’s annotations', async () => {
     const node = await emptyNode(1)
     const blob = await node.put(Buffer.from('PNG bytes'))
     const intake = node.intake()
@@ -162,7 +162,7 @@ describe('an export', () => {
     `)
   })
 
-  it('gives the same content again when it is imported into an empty node, and nothing new into its own', async () => {
+  it('reproduces the content in an empty node, and adds nothing to the node that made it', async () => {
     const node = await emptyNode(2)
     const blob = await node.put(Buffer.from('bytes'))
     const intake = node.intake()
@@ -204,7 +204,7 @@ describe('an export', () => {
     expect((await importInto(node, bytes)).conversations).toMatchObject({ imported: 0, updated: 0, unchanged: 2 })
   })
 
-  it('gives back any conversation as it was', async () => {
+  it('round-trips any conversation', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
         const node = await emptyNode(4)

@@ -5,7 +5,7 @@ import { closeOpenFence, fenced, inline, partMarkdown } from './markdown-parts.t
 const file: Attachment = { type: 'attachment', kind: 'file', name: 'a [1].pdf', mime: 'application/pdf', pointer: 'p' }
 
 describe('parts as Markdown', () => {
-  it('end the code blocks that they leave open', () => {
+  it('close unterminated code blocks', () => {
     expect(closeOpenFence('a\n```js\nb')).toBe('a\n```js\nb\n```')
     expect(closeOpenFence('~~~~\n~~~\n')).toBe('~~~~\n~~~\n~~~~')
     expect(closeOpenFence('```\nx\n````')).toBe('```\nx\n````')
@@ -13,14 +13,14 @@ describe('parts as Markdown', () => {
     expect(fenced('a ```` b', 'c++')).toBe('`````c++\na ```` b\n`````')
     expect(fenced('x\n', 'a b')).toBe('```\nx\n```')
   })
-  it('stay inside their fold', () => {
+  it('cannot break out of their collapsed section', () => {
     expect(partMarkdown({ type: 'reasoning', text: 'a</details><DETAILS>', summary: '<b>' }, () => undefined)).toBe(
       '<details>\n<summary>&lt;b&gt;</summary>\n\na&lt;/details>&lt;DETAILS>\n\n</details>',
     )
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined, true)).toBe('&lt;/details>')
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined)).toBe('</details>')
   })
-  it('link to files that are there', () => {
+  it('link only to files that exist', () => {
     expect(partMarkdown(file, () => '../blobs/x y.pdf')).toBe('[a \\[1\\].pdf](../blobs/x%20y.pdf)')
     expect(partMarkdown({ ...file, kind: 'image', text: 'seen' }, () => '../b')).toContain('![a \\[1\\].pdf](../b)\n\n<details>')
     expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (file unavailable)*')

@@ -7,8 +7,8 @@ import { blobPathOf, dateOf, fileNameOf, safeTitle } from './names.ts'
 const id = 'abcdefghijklmnopqrstuvwxya' as ConversationId
 const blob = `bafkrei${'a'.repeat(52)}`
 
-describe('names of files', () => {
-  it('are taken by every system, whatever the title', () => {
+describe('exported file names', () => {
+  it('are valid on every operating system, for any title', () => {
     fc.assert(
       fc.property(
         fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.string({ unit: 'grapheme', minLength: 90 })),
@@ -24,13 +24,13 @@ describe('names of files', () => {
       ),
     )
   })
-  it('keep what can be kept', () => {
+  it('keep as much of the title as possible', () => {
     expect(fileNameOf(id, 'What is a/b: “x”?', Date.UTC(2026, 4, 1))).toBe('2026-05-01 What is a b “x” abcdefghij')
     expect(fileNameOf(id, ' ..', null)).toBe('undated Untitled abcdefghij')
     expect(safeTitle('CON\u202e\n\ttab')).toBe('CON tab')
     expect(dateOf(9e15)).toBeUndefined()
   })
-  it('of blobs have an ending, and are known as attachments', () => {
+  it('of blobs have an extension, and are recognized as attachments', () => {
     expect(blobPathOf(blob, 'My.Photo.JPEG', 'image/png')).toBe(`blobs/${blob}.jpeg`)
     expect(blobPathOf(blob, 'no ending', 'image/png')).toBe(`blobs/${blob}.png`)
     expect(blobPathOf(blob, 'x.../../evil', 'constructor')).toBe(`blobs/${blob}.bin`)

@@ -22,8 +22,8 @@ import { noteHandlers } from '../notes/handlers.ts'
 
 afterEach(closeNodes)
 
-describe('what an export leaves out', () => {
-  it('is what the filters do not choose', async () => {
+describe('omissions from an export', () => {
+  it('leaves out conversations that do not match the filters', async () => {
     const node = await emptyNode(5)
     const intake = node.intake()
     const add = (key: string, more: Partial<Conversation>) =>
@@ -58,7 +58,7 @@ describe('what an export leaves out', () => {
     })
   })
 
-  it('is named where it cannot be read; the rest comes, and can be imported', async () => {
+  it('lists unreadable items, and exports the rest in importable form', async () => {
     const node = await emptyNode(6)
     const gone = await node.put(Buffer.from('gone'))
     const intake = node.intake()
@@ -98,7 +98,7 @@ describe('what an export leaves out', () => {
     })
   })
 
-  it('is the rest, where the reader goes away', async () => {
+  it('stops when the client stops reading', async () => {
     const node = await emptyNode(8)
     const intake = node.intake()
     for (let n = 0; n < 40; n++)
@@ -121,7 +121,7 @@ describe('what an export leaves out', () => {
   })
 })
 
-it('holds no note that was deleted', async () => {
+it('leaves out deleted notes', async () => {
   const node = await emptyNode(9)
   const notes = noteHandlers({
     library: node.library,

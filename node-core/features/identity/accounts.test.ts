@@ -60,7 +60,7 @@ describe('accounts', () => {
     expect(await events()).toHaveLength(2)
   })
 
-  it('go on where a crash came between the store and the chains', async () => {
+  it('finish their creation after a crash between the first two events', async () => {
     const first = parts()
     let taken = 0
     const dying: AccountDeps = {
@@ -76,7 +76,7 @@ describe('accounts', () => {
     expect(await events()).toEqual(['account.created', 'device.granted'])
   })
 
-  it('are several, strictly apart', async () => {
+  it('are isolated from each other', async () => {
     const a = await createAccount(parts())
     const b = await createAccount(parts())
     expect(b.id).not.toBe(a.id)
@@ -88,7 +88,7 @@ describe('accounts', () => {
     expect(one.keyed('kind', 'x')).not.toEqual(other.keyed('kind', 'x'))
   })
 
-  it('show the phrase until it was written down', async () => {
+  it('show the recovery phrase until the user confirms it', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     expect(phrase.split(' ')).toHaveLength(24)
@@ -100,7 +100,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(1)
   })
 
-  it('grow from a phrase that is given, once, and keep none', async () => {
+  it('are created once from a given phrase, which is not stored', async () => {
     const account = await createAccount(parts(), stranger)
     expect(account.did).toBe('did:key:z6MkerPb2b8YQZD4BiGb7ATsr5qo8ZAXF5VDPRWj458eQv6j')
     await expect(phraseOf({ keychain }, account.device)).rejects.toMatchObject({ code: 'phrase-confirmed' })
@@ -108,7 +108,7 @@ describe('accounts', () => {
     await expect(createAccount(parts(), `${stranger.slice(0, -7)}abandon`)).rejects.toMatchObject({ code: 'phrase-invalid' })
   })
 
-  it('begin with the same event wherever they grow from their phrase', async () => {
+  it('have the same first event wherever they are created from the same phrase', async () => {
     const elsewhere = { ...parts(new MemoryKeychain()), reader: await openMemoryStorage({ migrations }) }
     elsewhere.writer = createWriter({
       storage: elsewhere.reader,
@@ -126,7 +126,7 @@ describe('accounts', () => {
     expect(vectors.account.genesis.envelope).toBe(String((here[0] as { envelope: string }).envelope).toLowerCase())
   })
 
-  it('get no new key over an old store: they are recovered, or stay closed', async () => {
+  it('stay closed until recovered when their keys are missing, instead of getting new keys', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     const keys = await storage.all('SELECT kind, number, by_recovery FROM data_key ORDER BY kind, number')
@@ -149,7 +149,7 @@ describe('accounts', () => {
     await expect(openAccounts(parts())).rejects.toMatchObject({ code: 'keys-missing' })
   })
 
-  it('whose keys are there open although another’s are not', async () => {
+  it('open even when another account’s keys are missing', async () => {
     const a = await createAccount(parts())
     const b = await createAccount(parts())
     await keychain.delete(keychainEntryName(a.device))
@@ -168,7 +168,7 @@ describe('accounts', () => {
     await expect(openAccounts(parts())).rejects.toMatchObject({ code: 'keychain-corrupt' })
   })
 
-  it('fit the smallest keychain', async () => {
+  it('have secrets that fit the smallest keychain size limit', async () => {
     const account = await createAccount(parts())
     const entry = await keychain.get(keychainEntryName(account.device))
     expect(entry?.length).toBeLessThan(1024)

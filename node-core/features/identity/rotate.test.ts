@@ -31,7 +31,7 @@ const open = async () => {
 }
 
 describe('data keys', () => {
-  it('begin anew when one has sealed enough, and every older one still opens', async () => {
+  it('rotate after their usage limit, and data under older keys still decrypts', async () => {
     const { parts, account, writer } = await open()
     const sealed = AesSealer.from(account.store, systemRandom).seal('a/1/b', Buffer.from('before'))
     expect(await rotateKeys(parts, account, 1000)).toBeUndefined()
@@ -52,7 +52,7 @@ describe('data keys', () => {
     expect([...(again?.store.keys.keys() ?? [])].sort()).toEqual([1, 2])
   })
 
-  it('are refused under another key of the keychain', async () => {
+  it('cannot be unwrapped with a different keychain key', async () => {
     const { parts, account } = await open()
     const stored = await parts.keychain.get(`device:${account.device}`)
     if (!stored) throw new Error('no entry')

@@ -25,7 +25,7 @@ const report: Omit<ImportReport, 'warnings' | 'complete'> = {
   seconds: 1,
 }
 
-it('tells a place, a reason by code, and the words', () => {
+it('reports a finding’s location, reason code and message', () => {
   expect(findingOf({ ref: 'a.json #1', reason: importReason('entry-large', { size: 9, limit: 5 }) })).toEqual({
     ref: 'a.json #1',
     reason: 'it has 9 bytes; the limit is 5',
@@ -36,7 +36,7 @@ it('tells a place, a reason by code, and the words', () => {
   expect(findingOf({ ref: 'x'.repeat(1000), reason: importReason('empty') }).ref).toHaveLength(301)
 })
 
-it('shows the sentences of reports of earlier versions as they are', () => {
+it('shows messages from earlier versions’ reports unchanged', () => {
   expect(upgradeStoredReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
     ...report,
     warnings: [{ ref: '', reason: 'a.json: something was put right' }],
@@ -44,7 +44,7 @@ it('shows the sentences of reports of earlier versions as they are', () => {
   })
 })
 
-it('knows of every report whether the export was read to its end', () => {
+it('determines for every report whether the export was read completely', () => {
   for (const state of ['cancelled', 'interrupted'] as const)
     expect(upgradeStoredReport({ ...report, state, warnings: [] }).complete).toBe(false)
   expect(upgradeStoredReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)

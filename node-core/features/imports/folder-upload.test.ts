@@ -26,8 +26,8 @@ async function packed(files: AsyncIterable<{ name: string; bytes: AsyncIterable<
   return found
 }
 
-describe('a folder that comes in file by file', () => {
-  it('is packed with its paths, as they were', async () => {
+describe('a folder uploaded file by file', () => {
+  it('is packed with its original paths', async () => {
     const names = ['projects/-home-me/a.jsonl', 'projects/-home-me/b.jsonl', 'projects/ü/日本.jsonl']
     expect(await packed(filesOf(...names, ['projects/empty', '']))).toEqual({
       ...Object.fromEntries(names.map((name) => [name, `in ${name}`])),
@@ -35,7 +35,7 @@ describe('a folder that comes in file by file', () => {
     })
   })
 
-  it('loses what a folder of this machine would lose, but never for the name of the chosen folder', async () => {
+  it('drops hidden files as a local import does, but accepts a hidden top-level folder', async () => {
     const kept = ['.lmstudio/a.json', '.claude/.deep/b.jsonl', 'home/.codex/c.jsonl', 'd.json']
     const names = [...kept, '.lmstudio/.hidden/e.json', '.dotted', 'home/.ssh/id', 'home/.DS_Store', '__MACOSX/f']
     expect(Object.keys(await packed(filesOf(...names)))).toEqual(kept)
@@ -45,7 +45,7 @@ describe('a folder that comes in file by file', () => {
     await expect(packed(filesOf('fine', name))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))
   })
 
-  it('refuses two files of one name, too many, and none', async () => {
+  it('rejects duplicate names, too many files and an empty upload', async () => {
     await expect(packed(filesOf('a/b', 'a//./b'))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))
     await expect(packed(filesOf('a', 'b', 'c'), { ...defaultLimits, entries: 2 })).rejects.toSatisfy((error) =>
       isVivimError(error, 'import-bomb'),

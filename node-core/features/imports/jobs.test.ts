@@ -112,7 +112,7 @@ describe('import jobs', () => {
     await jobs.close()
   })
 
-  it('take an upload, keep it sealed while it waits, and report', async () => {
+  it('accept an upload, keep it encrypted while queued, and produce a report', async () => {
     const { gate, begun, open } = gates()
     const { jobs, over, ends } = make({ gate })
     const { id, state } = await jobs.receive(store.account, 'conversations.json', stream(exportOf('Quinces', 'Medlars')))
@@ -157,7 +157,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A', 'B'])
   })
 
-  it('keep nothing of what is empty, breaks off, or fails', async () => {
+  it('keep nothing from an empty, truncated or failed upload', async () => {
     const { jobs, over } = make()
     await expect(jobs.receive(store.account, 'x', stream())).rejects.toMatchObject({ code: 'import-empty' })
     await expect(jobs.receive(store.account, 'x', stream(Buffer.from('[{'), new VivimError('cancelled')))).rejects.toMatchObject({
@@ -174,7 +174,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
   })
 
-  it('hide what came in before a failure', async () => {
+  it('hide the conversations imported before a failure', async () => {
     const source = sourceOf({ 'conversations.json': exportOf('A').toString() })
     const file = source.files[0]
     let reads = 0
@@ -206,7 +206,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A'])
   })
 
-  it('are cancelled while they wait or run', async () => {
+  it('can be cancelled while queued or running', async () => {
     const { gate, begun, open } = gates()
     const { jobs } = make({ gate })
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A')))
@@ -220,7 +220,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toHaveLength(2)
   })
 
-  it('go on when they are resumed, and double nothing', async () => {
+  it('resume without creating duplicates', async () => {
     const { gate, begun, open } = gates()
     const { jobs, over } = make({ gate })
     const { id } = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
@@ -244,7 +244,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('that a stop interrupts go on at the next start', async () => {
+  it('resume at the next start after a shutdown', async () => {
     const { gate, begun, open } = gates()
     const before = make({ gate })
     const first = await before.jobs.receive(store.account, 'a', stream(exportOf('A')))
@@ -284,7 +284,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
   })
 
-  it('end also when their end cannot be stored, and the next one runs', async () => {
+  it('finish even when their result cannot be stored, and the next job runs', async () => {
     let full = false
     const append = store.writer.append
     store.writer.append = (account, changes, root) =>
@@ -314,7 +314,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('go on in the same node once their end can be stored, or are undone', async () => {
+  it('can be resumed or undone without a restart once the disk has room', async () => {
     let full = false
     const append = store.writer.append
     store.writer.append = (account, changes, root) =>
@@ -343,7 +343,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('that failed and were taken back stay failed, even if that was the last thing that could be stored', async () => {
+  it('stay failed after a rollback, even if nothing more could be stored', async () => {
     const { jobs, over } = make()
     const write = store.writer.write
     const append = store.writer.append
@@ -371,7 +371,7 @@ describe('import jobs', () => {
     return createDispatch(imports, handlers, { checkOutputs: true })
   }
 
-  it('take a folder file by file, whole or not at all', async () => {
+  it('accept a folder file by file, completely or not at all', async () => {
     const { jobs, over } = make()
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }
@@ -392,7 +392,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A', 'B'])
   })
 
-  it('tell their progress as a stream that ends', async () => {
+  it('report progress in a stream that ends with the job', async () => {
     const { gate, begun, open } = gates()
     const { jobs } = make({ gate })
     const dispatch = dispatchOf(jobs)
@@ -429,7 +429,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('leave no staged file behind that nothing knows', async () => {
+  it('leave no orphaned staged files', async () => {
     mkdirSync(join(folder.path, 'staging'))
     writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
     const { gate, begun, open } = gates()

@@ -24,18 +24,18 @@ describe('activePath', () => {
     message('c', 'a', { time: 3 }),
     message('d', 'c', { time: 4 }),
   ]
-  it('goes from the root to where the provider shows the conversation', () => {
+  it('runs from the root to the provider’s current message', () => {
     expect(ids(activePath(conversation(fork, 'd')))).toBe('a c d')
     expect(ids(activePath(conversation(fork, 'c')))).toBe('a c')
   })
-  it('goes to the newest leaf where the provider names no end, or one that is not there', () => {
+  it('ends at the newest leaf when the current message is unspecified or missing', () => {
     expect(ids(activePath(conversation(fork)))).toBe('a b')
     expect(ids(activePath(conversation(fork, 'gone')))).toBe('a b')
   })
   it('takes the last of equally new leaves', () => {
     expect(ids(activePath(conversation([message('a', null), message('b', 'a'), message('c', 'a')])))).toBe('a c')
   })
-  it('takes a message without a time as being as old as what it answers', () => {
+  it('gives a message without a time the time of its parent', () => {
     const messages = [
       message('a', null, { time: 1 }),
       message('b', 'a', { time: 9 }),

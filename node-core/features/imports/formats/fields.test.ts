@@ -19,7 +19,7 @@ describe('time', () => {
   ])('reads %s', (value) => expect(time(value)).toBe(expected))
   it('keeps milliseconds of float seconds', () => expect(time(1700000000.123)).toBe(expected + 123))
   it.each([null, undefined, '', 'yesterday', 0, Number.NaN, 1e300, '99999999999999999999999999', true, {}])(
-    'has nothing to say of %s',
+    'returns nothing for %s',
     (value) => {
       expect(time(value)).toBeUndefined()
     },
@@ -27,7 +27,7 @@ describe('time', () => {
 })
 
 describe('micros', () => {
-  it('and time give back every moment that a provider writes to the microsecond', () => {
+  it('together with time preserves any provider timestamp to the microsecond', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1e15, max: 4e15 }), (moment) => {
         const iso = `${new Date(Math.floor(moment / 1000)).toISOString().slice(0, -1)}${String(moment % 1000).padStart(3, '0')}Z`
@@ -36,7 +36,7 @@ describe('micros', () => {
       }),
     )
   })
-  it('says nothing of whole milliseconds, and keeps what is finer still', () => {
+  it('returns undefined for whole milliseconds, and keeps sub-microsecond precision', () => {
     for (const one of [1700000000, 1700000000.123, '2023-11-14T22:13:20.120Z', '2023-11-14T22:13:20.123000+01:00', null, 'x', 0])
       expect(micros(one)).toBeUndefined()
     expect(micros('2023-11-14T22:13:20.123456789Z')).toBe(456.789)
@@ -44,18 +44,18 @@ describe('micros', () => {
 })
 
 describe('rest', () => {
-  it('keeps what is not known and not blank', () => {
+  it('keeps unknown fields that are not blank', () => {
     const source = { id: 1, a: null, b: '', c: [], d: {}, e: false, f: 0, g: [null] }
     expect(unmappedFields(source, new Set(['id']))).toEqual({ e: false, f: 0, g: [null] })
     expect(unmappedFields({ id: 1 }, new Set(['id']))).toBeUndefined()
     expect(copyUnmapped({ x: 1 }, { y: 2 }, new Set())).toEqual({ x: 1, y: 2 })
   })
-  it('tells blanks', () =>
+  it('recognizes blank values', () =>
     expect([null, '', [], {}, 0, false, ' '].map(isBlank)).toEqual([true, true, true, true, false, false, false]))
 })
 
 describe('objects', () => {
-  it('leaves out what is none', () => expect(objects([null, 1, 'a', [1], { b: 2 }])).toEqual([{ b: 2 }]))
+  it('drops entries that are not objects', () => expect(objects([null, 1, 'a', [1], { b: 2 }])).toEqual([{ b: 2 }]))
 })
 
 describe('refOf', () => {

@@ -15,7 +15,7 @@ describe('shapeOf', () => {
   it('is not fooled by text that looks like JSON', () => {
     expect([...shapeOf('{"text":"{\\"mapping\\": 1, \\\\","n":1}').keys()]).toEqual(['text', 'n'])
   })
-  it('takes a text that is cut anywhere', () => {
+  it('accepts text truncated at any position', () => {
     const whole = '{"a":[{"b":"c d","e":{"f":null}}],"g":-1.5e3}'
     const keys = [...shapeOf(whole).keys()]
     for (let end = 0; end <= whole.length; end++) {
@@ -23,10 +23,10 @@ describe('shapeOf', () => {
     }
     expect(keys).toEqual(['a', 'a[].b', 'a[].e', 'a[].e.f', 'g'])
   })
-  it('survives nesting without end', () => {
+  it('survives unbounded nesting', () => {
     expect(shapeOf('['.repeat(100_000)).size).toBe(0)
   })
-  it('reads the lines of JSONL, the last one cut', () => {
+  it('reads JSONL with a truncated last line', () => {
     expect(lineShapes('{"type":"a"}\nnoise\n{"type":"b","text":"cu').map((shape) => shape.get('type'))).toEqual(['a', 'b'])
   })
 })
@@ -39,7 +39,7 @@ describe('candidates', () => {
     bytes: async () => new Uint8Array(),
     async *stream() {},
   })
-  it('takes a single file whatever its name, and otherwise goes by the ending', () => {
+  it('accepts a single file with any name, and otherwise filters by extension', () => {
     expect(candidates({ name: 'x', files: [file('download')] }, '.json')).toHaveLength(1)
     const files = [file('a.JSON'), file('b.txt'), file('__MACOSX/._a.json'), file('._c.json')]
     expect(candidates({ name: 'x', files }, '.json').map(({ path }) => path)).toEqual(['a.JSON'])

@@ -48,7 +48,7 @@ const cases: [string, Format, string][] = [
 ]
 
 describe.each(cases)('%s', (name, format, path) => {
-  it(`takes anything anywhere in ${path}`, async () => {
+  it(`tolerates any value at any position in ${path}`, async () => {
     const { source } = await makeExport(name, { seed: 5, conversations: 3 })
     const file = source.files.find((each) => each.path === path)
     if (!file) throw new Error(`no ${path}`)

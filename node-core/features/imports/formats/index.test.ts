@@ -14,7 +14,7 @@ describe('detectFormat', () => {
     'gemini',
     'gemini-html',
     'deepseek',
-  ])('knows %s', async (name) => {
+  ])('detects %s', async (name) => {
     const { source, truth } = await makeExport(name, { seed: 4, conversations: 3 })
     expect((await detectFormat(source)).source).toBe(truth.format)
   })
@@ -26,7 +26,7 @@ describe('detectFormat', () => {
   ])('refuses %j', async (files) => {
     await expect(detectFormat(sourceOf(files))).rejects.toMatchObject({ code: 'import-unknown-format' })
   })
-  it('refuses nothing at all', async () => {
+  it('rejects an empty source', async () => {
     await expect(detectFormat(sourceOf({}))).rejects.toBeInstanceOf(VivimError)
     await expect(detectFormat(sourceOf({}))).rejects.toMatchObject({ code: 'import-empty' })
   })

@@ -22,20 +22,20 @@ import { openwebui } from './openwebui/openwebui.ts'
 const message = (): Message => ({ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text: 'Hello there' }] })
 
 describe('keepLeftover', () => {
-  it('keeps what appears nowhere, by its path, and nothing that does', () => {
+  it('keeps only the values that were not otherwise imported, by their path', () => {
     const kept = message()
     const raw = { id: 'x', content: [{ type: 'text', text: 'Hello there', language: 'go' }, 'lost'], note: 'aside' }
     keepLeftover(kept, raw, new Set(['id']))
     expect(kept.extra).toEqual({ raw: { '': { note: 'aside' }, content: { '1': 'lost' }, 'content.0': { language: 'go' } } })
   })
-  it('leaves a message alone of which nothing is missing', () => {
+  it('leaves a fully imported message unchanged', () => {
     const whole = message()
     keepLeftover(whole, { text: 'Hello there' }, new Set())
     expect(whole).toEqual(message())
   })
 })
 
-it.each(Object.keys(exportFormats))('adds nothing to a whole export of %s', async (name) => {
+it.each(Object.keys(exportFormats))('adds nothing to a fully imported export of %s', async (name) => {
   const { source } = await makeExport(name, { seed: 1 })
   const read = await readAll(await detectFormat(source), source)
   const kept = read.conversations.flatMap(({ messages }) => messages.flatMap(({ extra }) => extra?.['raw'] ?? []))
@@ -43,8 +43,8 @@ it.each(Object.keys(exportFormats))('adds nothing to a whole export of %s', asyn
   expect(kept).toEqual([])
 })
 
-describe('hostile names', () => {
-  it('touch no prototype', () => {
+describe('malicious field names', () => {
+  it('do not pollute prototypes', () => {
     const kept = message()
     keepLeftover(
       kept,
@@ -64,7 +64,7 @@ const first = async (format: Format, file: unknown): Promise<Message> => {
 const gpt = (raw: unknown) => first(chatgpt, [{ id: 'c', mapping: { m: { id: 'm', parent: null, children: [], message: raw } } }])
 const user = { role: 'user' }
 
-describe('nothing written falls away', () => {
+describe('no exported data is lost', () => {
   it.each([
     ['content', { author: user, content: 'Hi you' }, 'Hi you'],
     ['parts', { author: user, content: { content_type: 'text', parts: 'Hi you' } }, 'Hi you'],
@@ -76,7 +76,7 @@ describe('nothing written falls away', () => {
   ])('chatgpt: a %s of another type is an unknown part', async (kind, raw, value) => {
     expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
   })
-  it('chatgpt: citations without a text that carries them, the language of a call, a developer', async () => {
+  it('chatgpt: keeps citations without text, a call’s language and the developer role', async () => {
     const content = { content_type: 'code', language: 'json', text: 'go' }
     const found = await gpt({ author: { role: 'developer' }, recipient: 'web', content, metadata: { citations: [{ n: 7 }] } })
     expect(found.extra).toMatchObject({
@@ -85,7 +85,7 @@ describe('nothing written falls away', () => {
       raw: { content: { language: 'json' } },
     })
   })
-  it('claude: the flat text where blocks have none, but not the notice; odd citations; ids of artifacts', async () => {
+  it('claude: keeps flat text (except the notice) when blocks have none, unusual citations and artifact ids', async () => {
     const read = (text: string, content: unknown[]) =>
       first(claude, [{ uuid: 'c', name: 'T', chat_messages: [{ uuid: 'm', sender: 'human', text, content }] }])
     const call = { type: 'tool_use', id: 'tool-9', name: 'artifacts', input: { id: 'a', content: 'x' } }
@@ -97,7 +97,7 @@ describe('nothing written falls away', () => {
     const odd = await read('T', [{ type: 'text', text: 'T', citations: { url: 'u' } }])
     expect(odd.extra).toEqual({ raw: { 'content.0.citations': { url: 'u' } } })
   })
-  it('librechat: text beside content, annotations, file ids', async () => {
+  it('librechat: keeps text alongside content, annotations and file ids', async () => {
     const content = [{ type: 'text', text: { value: 'One', annotations: [{ cites: 'page 3' }] }, tool_call_ids: ['t1'] }]
     const files = [{ file_id: 'f9', filepath: '/a.png', filename: 'a.png', source: 'local', context: 'agents' }]
     const raw = { messageId: 'm', parentMessageId: null, isCreatedByUser: true, text: 'Another', content, files }
@@ -111,7 +111,7 @@ describe('nothing written falls away', () => {
       },
     })
   })
-  it('open webui: content beside output, annotations, citations beside sources', async () => {
+  it('open webui: keeps content alongside output, annotations and citations alongside sources', async () => {
     const output = [
       { type: 'message', status: 'cut', content: [{ type: 'output_text', text: 'One', annotations: [{ url: 'u1' }] }] },
     ]
@@ -126,7 +126,7 @@ describe('nothing written falls away', () => {
       },
     })
   })
-  it('deepseek: content beside fragments, a file’s status, results of an answer', async () => {
+  it('deepseek: keeps content alongside fragments, file status and an answer’s results', async () => {
     const fragments = [{ type: 'RESPONSE', content: 'One', results: [{ url: 'u1' }] }]
     const raw = { fragments, content: 'Another', files: [{ id: 'f', file_name: 'a', status: 'OK', token_usage: 5 }] }
     const chat = {
@@ -139,7 +139,7 @@ describe('nothing written falls away', () => {
       raw: { '': { content: 'Another' }, 'fragments.0.results.0': { url: 'u1' } },
     })
   })
-  it('chatgpt: flags inside what is modelled, times to the microsecond', async () => {
+  it('chatgpt: keeps flags inside known fields, and microsecond times', async () => {
     const found = await gpt({
       author: user,
       create_time: 1700000000.123456,
@@ -151,7 +151,7 @@ describe('nothing written falls away', () => {
     const seen = await gpt({ author: user, content: { content_type: 'multimodal_text', parts: [asset] } })
     expect(JSON.stringify(seen.extra)).toContain('"edited":true')
   })
-  it('grok: facts of files and thoughts', async () => {
+  it('grok: keeps metadata of files and thoughts', async () => {
     const response = {
       _id: 'm',
       sender: 'human',
@@ -165,7 +165,7 @@ describe('nothing written falls away', () => {
       micros: { time: 901 },
     })
   })
-  it('le chat, jan and lm studio: what chunks, contents and steps say beside', async () => {
+  it('le chat, jan and lm studio: keeps extra fields of chunks, contents and steps', async () => {
     const chunk = { type: 'text', text: 'Hi you', tone: 'warm', starred: true }
     const chat = [{ id: 'm', chatId: 'c', role: 'user', content: 'Hi you', contentChunks: [chunk] }]
     expect((await first(lechat, chat)).extra).toEqual({ raw: { 'contentChunks.0': { tone: 'warm', starred: true } } })
@@ -184,7 +184,7 @@ describe('nothing written falls away', () => {
     const studio = { name: 'T', createdAt: 1, tokenCount: 1, messages: [{ versions: [version], currentlySelected: 0 }] }
     expect((await first(lmstudio, studio)).extra).toEqual({ raw: { 'content.0': { pinned: true } } })
   })
-  it('claude code and codex: what blocks inside results say, by the line; progress is counted', async () => {
+  it('claude code and codex: keeps fields of result blocks per line, and counts progress lines', async () => {
     const base = { sessionId: 's', uuid: 'u', timestamp: '2026-01-02T03:04:05.000Z' }
     const session = [
       {
@@ -222,7 +222,7 @@ describe('nothing written falls away', () => {
     const rollout = (await readAll(codex, sourceOf({ 'rollout-x.jsonl': lines(payloads) }))).conversations[0]
     expect(rollout?.messages[0]?.extra).toEqual({ raw: { 'line 2.content.0': { locale: 'en', trusted: false } } })
   })
-  it('gemini: names and verbs of other times, what is known of a file; copilot: other columns', async () => {
+  it('gemini and copilot: keeps older names and verbs, file metadata and extra columns', async () => {
     const record = {
       header: 'Bard',
       title: 'Asked Hi you',
@@ -240,7 +240,7 @@ describe('nothing written falls away', () => {
     const rows = await readAll(copilot, sourceOf({ 'copilot.csv': csv }))
     expect(rows.conversations[0]?.messages[0]?.extra).toEqual({ 'Rating': '5', 'column 6': 'more' })
   })
-  it('open webui: the title inside; design and group chats: who sent', async () => {
+  it('open webui keeps the inner title, and design and group chats keep the sender', async () => {
     const chat = { title: 'Old', history: { messages: { m: { role: 'user', content: 'Hi you' } }, currentId: 'm' } }
     const web = await readAll(openwebui, sourceOf({ 'c.json': [{ id: 'c', title: 'New', chat }] }))
     expect(web.conversations[0]).toMatchObject({ title: 'New', extra: { chat: { title: 'Old' } } })

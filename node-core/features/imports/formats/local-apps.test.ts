@@ -112,7 +112,7 @@ describe('lm studio', () => {
     for (const word of ['"tokens":5', 'sandbox', 'toolCallSucceeded']) expect(kept).toContain(word)
   })
 
-  it('reports a chat that is none, and passes other files by', async () => {
+  it('reports an invalid chat, and ignores other files', async () => {
     const { conversations, unreadable } = await readAll(
       lmstudio,
       sourceOf({
@@ -201,7 +201,7 @@ describe('jan', () => {
     ])
   })
 
-  it('takes either file alone, reports lines that are damaged, and goes on', async () => {
+  it('accepts either file alone, reports damaged lines, and continues', async () => {
     const messages = sourceOf({
       download: [message('u', 'user', text('a')), '{"id":', message('a', 'assistant', text('b'))].join('\n'),
     })

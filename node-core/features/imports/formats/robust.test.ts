@@ -63,7 +63,7 @@ function wellFormed(conversation: Conversation): void {
 }
 
 describe.each(names)('%s', (name) => {
-  it('reads what is left of a disturbed export', async () => {
+  it('reads the intact remainder of a corrupted export', async () => {
     const { source } = await makeExport(name, { seed: 9, conversations: 3 })
     const format = formats.find((each) => each.name === name)
     if (!format) throw new Error('no such format')

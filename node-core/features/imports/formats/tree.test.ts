@@ -20,10 +20,10 @@ describe('orderTree', () => {
   it('keeps the order of the nodes where parents come first', () => {
     expect(shown([node('a', null), node('b', 'a'), node('c', 'a'), node('d', 'b')])).toBe('>a a>b a>c b>d')
   })
-  it('puts parents first otherwise, siblings as their parent lists them', () => {
+  it('moves parents first, and orders siblings as their parent lists them', () => {
     expect(shown([node('d', 'b'), node('c', 'a'), node('b', 'a'), node('a', null, ['b', 'c'])])).toBe('>a a>b b>d a>c')
   })
-  it('moves children of a node without a message up', () => {
+  it('attaches the children of a node without a message to its parent', () => {
     const nodes = [node('r', null, ['a'], true), node('a', 'r'), node('e', 'a', [], true), node('b', 'e')]
     expect(shown(nodes)).toBe('>a a>b')
     expect(orderTree(nodes, 'e')).toMatchObject({ current: 'a' })
@@ -32,11 +32,11 @@ describe('orderTree', () => {
   it('makes a root of a node whose parent is missing', () => {
     expect(shown([node('a', 'gone'), node('b', 'a')])).toBe('>a a>b')
   })
-  it('finds the parent of a node that only its parent knows', () => {
+  it('finds a node’s parent from the parent’s list of children', () => {
     expect(shown([node('a', null, ['b']), node('b', null)])).toBe('>a a>b')
     expect(shown([node('a', null), node('b', 'a', ['a'])])).toBe('>a a>b')
   })
-  it('answers a cycle with a reason that names a message', () => {
+  it('reports a cycle with a reason that names a message', () => {
     expect(shown([node('a', null), node('b', 'c'), node('c', 'b')])).toMatch(/cycle \(at b\)/)
     expect(shown([node('a', 'a')])).toMatch(/cycle/)
   })

@@ -85,12 +85,12 @@ describe('detectFormat', () => {
       .filter(({ name }) => ['chatgpt', 'claude', 'deepseek', 'gemini'].includes(name))
       .map((format): [string, Format] => [format.name, format]),
   ]
-  it.each(all)('knows %s, and no other format claims it', async (name, format) => {
+  it.each(all)('detects %s, and no other format matches it', async (name, format) => {
     const { source } = await makeExport(name, { seed: 4, conversations: 6 })
     expect(await detectFormat(source)).toBe(format)
     for (const other of formats) if (other !== format) expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
   })
-  it.each(all)('knows one file of %s by its content alone', async (name, format) => {
+  it.each(all)('detects a single file of %s by its content alone', async (name, format) => {
     const { source } = await makeExport(name, { seed: 5, conversations: 2 })
     const file = source.files.find(({ path }) => !/user\.json|feedback|browser/.test(path)) ?? source.files[0]
     if (!file) throw new Error('no file')

@@ -21,7 +21,7 @@ const cases: [string, Format][] = [
 ]
 
 describe.each(cases)('%s', (name, format) => {
-  it.each(sampled([1, 2, 3], 1))('counts as the generator does, seed %i and its later export', async (seed) => {
+  it.each(sampled([1, 2, 3], 1))('matches the generator’s counts for seed %i and its later export', async (seed) => {
     const exports = [await makeExport(name, { seed }), await makeExport(name, { seed, revise: true })]
     const reads = []
     for (const { source, truth } of exports) {

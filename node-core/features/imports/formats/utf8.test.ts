@@ -23,7 +23,7 @@ async function broken(file: ExportFile, word: string): Promise<{ file: ExportFil
 }
 
 describe.each(Object.keys(exportFormats) as ExportFormat[])('%s', (name) => {
-  it('keeps nothing of what is not UTF-8, says where, and keeps the rest', async () => {
+  it('drops invalid UTF-8, reports its position, and keeps the rest', async () => {
     const { source } = await makeExport(name, { seed: 3, conversations: 6 })
     const format = await detectFormat(source)
     const before = await readAll(format, source)

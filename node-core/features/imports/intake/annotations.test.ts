@@ -35,8 +35,8 @@ async function opened() {
   return { store, id, again }
 }
 
-describe('what a person had said, imported again', () => {
-  it('comes back where nothing was said here', async () => {
+describe('re-imported user annotations', () => {
+  it('are restored when there are no local ones', async () => {
     const { store, id, again } = await opened()
     await again()
     const found = await store.call('conversations.get', { conversation: id })
@@ -47,7 +47,7 @@ describe('what a person had said, imported again', () => {
     expect(store.commits()).toBe(before)
   })
 
-  it('keeps when notes were written, where a file says a time that can be', async () => {
+  it('keep a note’s original time when the file gives a plausible one', async () => {
     const { store, id } = await opened()
     const intake = createIntake(store.intakeParts(store.random(16)))
     const now = store.clock.now()
@@ -80,7 +80,7 @@ describe('what a person had said, imported again', () => {
     expect((await times())['a']).toEqual([1000, store.clock.now()])
   })
 
-  it('is there once where two nodes took in the same export without each other', async () => {
+  it('appear once when two nodes import the same export independently', async () => {
     const { store, id } = await opened()
     const second = await secondNode(store, 'two', store.clock)
     const [unit] = (await store.call('conversations.units', { conversation: id, limit: 1 })).items
@@ -104,7 +104,7 @@ describe('what a person had said, imported again', () => {
       ])
   })
 
-  it('takes nothing back that was decided since', async () => {
+  it('do not override later changes', async () => {
     const { store, id, again } = await opened()
     await again()
     await store.call('conversations.edit', { conversation: id, title: 'Newer' })

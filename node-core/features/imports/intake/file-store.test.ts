@@ -33,7 +33,7 @@ describe('an import’s files', () => {
     await expect(store.call('notes.create', { text: 'long '.repeat(100) })).rejects.toMatchObject({ code: 'quota-exceeded' })
   })
 
-  it('larger than the whole quota is not read to its end', async () => {
+  it('stop being read once they exceed the whole quota', async () => {
     const { files } = await opened(1000)
     let read = 0
     const endless = async function* () {

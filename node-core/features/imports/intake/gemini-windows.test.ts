@@ -62,12 +62,12 @@ const outcome = async (store: TestStore, source: ExportSource) => {
 describe.each([
   ['JSON', asJson],
   ['HTML', asHtml],
-])('windows of one log, as %s', (_, logOf) => {
+])('overlapping exports of one activity log, as %s', (_, logOf) => {
   const early = [0, 10, 20, 30]
   const late = [20, 30, 40, 50, 300]
   const whole = [thread(0, 10, 20, 30, 40, 50), thread(300)]
 
-  it('lengthen a thread at its end', async () => {
+  it('extend a thread at its end', async () => {
     const store = await testStore()
     await store.run(logOf(early))
     expect(await outcome(store, logOf(late))).toEqual({ imported: 1, updated: 1, added: 6 })
@@ -78,7 +78,7 @@ describe.each([
     }
   })
 
-  it('and at its beginning', async () => {
+  it('extend a thread at its beginning', async () => {
     const store = await testStore()
     await store.run(logOf(late))
     expect(await outcome(store, logOf(early))).toEqual({ imported: 0, updated: 1, added: 4 })
@@ -92,7 +92,7 @@ describe.each([
     expect((await store.events()).filter((type) => type.startsWith('library.'))).toEqual(events)
   })
 
-  it('leave two stored threads apart where a third export fills the silence between them', async () => {
+  it('keep two stored threads separate when a third export fills the gap between them', async () => {
     const store = await testStore()
     await store.run(logOf([0, 10]))
     await store.run(logOf([40, 50]))
@@ -100,7 +100,7 @@ describe.each([
     expect(await threadsIn(store)).toEqual([thread(0, 10, 20, 30), thread(40, 50)])
   })
 
-  it('give back, when undone, what only they brought', async () => {
+  it('remove only their own turns when undone', async () => {
     const store = await testStore()
     const first = await store.run(logOf(early))
     await store.run(logOf(late))
@@ -112,7 +112,7 @@ describe.each([
   })
 })
 
-it('any windows, in any order, give each turn once, in chains; again they give nothing, and the log gives the same', async () => {
+it('store each turn once in any order, add nothing when repeated, and match a rebuild from the log', async () => {
   const windows = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { minLength: 2, maxLength: 4 })
   const gaps = fc.array(fc.constantFrom(1, 12, 29, 31, 200), { minLength: 10, maxLength: 10 })
   await fc.assert(

@@ -38,8 +38,8 @@ const sound = async (store: TestStore): Promise<void> => {
   expect([await dumpRows(store), await dumpShown(store)]).toEqual(before)
 }
 
-describe('taking in', () => {
-  it('compares a conversation that comes twice in one export with itself', async () => {
+describe('import intake', () => {
+  it('merges a conversation that appears twice in one export', async () => {
     const store = await testStore()
     const first = conversation('a', [message('1', 'one')])
     const grown = conversation('a', [message('1', 'one'), message('2', 'two', { parent: '1' })], { updated: 1700000001000 })
@@ -49,7 +49,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('orders exports that say the same time of change by the moment as of which they speak', async () => {
+  it('orders exports with equal update times by their export time', async () => {
     const as = (asOf: number, title: string) => conversation('a', [message('1', 'one')], { title, asOf: 1700000000000 + asOf })
     const [first, renamed, back] = [as(1, 'First'), as(2, 'Renamed'), as(3, 'First')]
     for (const order of [
@@ -68,7 +68,7 @@ describe('taking in', () => {
     }
   })
 
-  it('ends on the text of the latest export where it is that of the earliest again', async () => {
+  it('keeps the latest export’s text when it reverts to the earliest export’s text', async () => {
     const at = (second: number, text: string) =>
       conversation('a', [message('1', text)], { updated: 1700000000000 + second * 1000 })
     const [first, changed, back] = [at(1, 'A'), at(2, 'B'), at(3, 'A')]
@@ -92,7 +92,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('compares again what something else changed meanwhile', async () => {
+  it('compares a conversation again when it changed concurrently', async () => {
     const store = await testStore()
     const id = store.idOf({ source: 'chatgpt', key: 'a' })
     await store.import([conversation('a', [message('1', 'one')])])
@@ -121,7 +121,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('shows again what was undone between looking and vouching', async () => {
+  it('restores a conversation whose earlier import is undone between comparison and commit', async () => {
     const store = await testStore()
     const one = conversation('a', [message('1', 'one')])
     const first = await store.import([one])
@@ -134,7 +134,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('leaves nothing shown of an import that was undone before its last batch came', async () => {
+  it('shows nothing from an import that was undone before its last batch arrived', async () => {
     const store = await testStore()
     const importId = store.random(16)
     const intake = createIntake(store.intakeParts(importId))
@@ -148,7 +148,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('stops at the first failure that is not a conversation’s', async () => {
+  it('stops at the first failure that is not specific to one conversation', async () => {
     const store = await testStore()
     const parts = store.intakeParts(store.random(16))
     const intake = createIntake({
@@ -161,7 +161,7 @@ describe('taking in', () => {
     await intake.abandon()
   })
 
-  it('keeps messages, fields beside and pictures that are too large for a chunk, whole', async () => {
+  it('keeps messages, extra fields and images larger than a chunk intact', async () => {
     const store = await testStore()
     const large = 'quince '.repeat(60_000)
     const pictures = Array.from({ length: 3000 }, (_, n) => ({
@@ -185,7 +185,7 @@ describe('taking in', () => {
     await sound(store)
   })
 
-  it('keeps a conversation of more than a thousand parts’ size in one event', async () => {
+  it('stores a very large conversation in a single event', async () => {
     const store = await testStore()
     const messages = Array.from({ length: 900 }, (_, n) => message(String(n), `${n} ${'medlar '.repeat(6000)}`))
     const { counts } = await store.import([conversation('a', messages), conversation('b', [message('1', 'one')])])
@@ -195,7 +195,7 @@ describe('taking in', () => {
     expect(parts?.parts).toBeLessThanOrEqual(1000)
   })
 
-  it('keeps odd times, numbers and half characters, and calls them unchanged when they come again', async () => {
+  it('keeps unusual times, numbers and lone surrogates, and reports them unchanged on re-import', async () => {
     const store = await testStore()
     const odd = conversation(
       'a',
@@ -252,7 +252,7 @@ describe('an import', () => {
     },
   })
 
-  it('reports a conversation that cannot be kept, and goes on', async () => {
+  it('reports a conversation that cannot be stored, and continues', async () => {
     const store = await testStore()
     const { report } = await store.run(
       sourceOf({
@@ -282,7 +282,7 @@ describe('an import', () => {
     await sound(store)
   })
 
-  it('says what it put right, and where', async () => {
+  it('reports each repair and its location', async () => {
     const store = await testStore()
     const { report } = await store.run(
       sourceOf({ 'conversations.json': [entry('a', 'one', {}, 'gone'), entry('b', 'two', {}, 'client-created-root')] }),

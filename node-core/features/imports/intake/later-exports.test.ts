@@ -22,23 +22,26 @@ async function shownIn(store: TestStore, name: ExportFormat): Promise<Map<string
 }
 
 describe.each(formats)('%s', (name) => {
-  it.each(sampled([11, 12], 1))('keeps what the later export said when the earlier one comes after it, seed %i', async (seed) => {
-    const earlier = (await makeExport(name, { seed, conversations: 24 })).source
-    const later = (await makeExport(name, { seed, conversations: 24, revise: true })).source
+  it.each(sampled([11, 12], 1))(
+    'keeps the later export’s data when the earlier export is imported after it, seed %i',
+    async (seed) => {
+      const earlier = (await makeExport(name, { seed, conversations: 24 })).source
+      const later = (await makeExport(name, { seed, conversations: 24, revise: true })).source
 
-    const store = await testStore()
-    await store.run(later)
-    const alone = await shownIn(store, name)
-    const { report } = await store.run(earlier)
-    if (!undecided.has(name)) expect(report.conversations.updated).toBe(0)
-    const after = await shownIn(store, name)
-    expect(new Map([...after].filter(([id]) => alone.has(id)))).toEqual(alone)
-    await store[Symbol.asyncDispose]()
+      const store = await testStore()
+      await store.run(later)
+      const alone = await shownIn(store, name)
+      const { report } = await store.run(earlier)
+      if (!undecided.has(name)) expect(report.conversations.updated).toBe(0)
+      const after = await shownIn(store, name)
+      expect(new Map([...after].filter(([id]) => alone.has(id)))).toEqual(alone)
+      await store[Symbol.asyncDispose]()
 
-    const inOrder = await testStore()
-    await inOrder.run(earlier)
-    await inOrder.run(later)
-    expect(await shownIn(inOrder, name)).toEqual(after)
-    await inOrder[Symbol.asyncDispose]()
-  })
+      const inOrder = await testStore()
+      await inOrder.run(earlier)
+      await inOrder.run(later)
+      expect(await shownIn(inOrder, name)).toEqual(after)
+      await inOrder[Symbol.asyncDispose]()
+    },
+  )
 })

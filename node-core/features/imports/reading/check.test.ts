@@ -18,7 +18,7 @@ const check = async (name: string, bytes: Uint8Array | string): Promise<{ bytes:
   await validateSource(await given(name, bytes))
 
 describe('checkWhole', () => {
-  it('passes sound sources and counts their bytes', async () => {
+  it('accepts intact sources and counts their bytes', async () => {
     const json = '[{"a":"x\\"y"}]'
     expect(await check('conversations.json', json)).toEqual({ bytes: 14, warnings: [] })
     expect(await check('upload', json)).toEqual({ bytes: 14, warnings: [] })
@@ -34,7 +34,7 @@ describe('checkWhole', () => {
     expect(await check('export.zip', archive)).toEqual({ bytes: 14 + 4 + 8 + 1000, warnings: [] })
   })
 
-  it('tells how far it is', async () => {
+  it('reports progress', async () => {
     const seen: [number, number][] = []
     await validateSource(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) =>
       seen.push([done, total]),
@@ -74,14 +74,14 @@ describe('checkWhole', () => {
     await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
   })
 
-  it('says where text is not UTF-8, and lets attachments be anything', async () => {
+  it('reports the position of invalid UTF-8 in text, but not in attachments', async () => {
     const latin = Buffer.from('[{"a":"caf\xe9"}]', 'latin1')
     const { warnings } = await check('conversations.json', latin)
     expect(warnings).toEqual([{ ref: 'conversations.json', reason: importReason('not-utf8-throughout', { byte: 10 }) }])
     expect((await check('photo.png', Buffer.concat([Buffer.from('89504e470d0a1a0a', 'hex'), latin]))).warnings).toEqual([])
   })
 
-  it('passes a single string of 200 MB, which is then too large an element', async () => {
+  it('accepts a single 200 MB string, which is later reported as too large an element', async () => {
     const piece = Buffer.alloc(1024 * 1024, 'x')
     const size = 200 * piece.length + 4
     const endless = exportFile('conversations.json', size, async function* () {

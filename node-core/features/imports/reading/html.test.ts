@@ -7,7 +7,7 @@ import { htmlCells } from './html.ts'
 const cellsOf = async (html: string): Promise<string[]> => await collect(htmlCells(memoryFile('My.html', html), 'cell'))
 
 describe('htmlCells', () => {
-  it('gives the inside of each outermost element with the class, as it stands', async () => {
+  it('returns the unchanged content of each outermost element with the class', async () => {
     const page =
       '<html><DIV class="a cell b"><div>in<div class="cell">x</div></div>1<br/>&amp;é</DIV><p class="cells">no</p><div class=cell>2</div>'
     expect(await cellsOf(page)).toEqual(['<div>in<div class="cell">x</div></div>1<br/>&amp;é', '2'])
@@ -19,7 +19,7 @@ describe('htmlCells', () => {
     expect(await cellsOf(page)).toEqual(['d<!-- </div> -->'])
   })
 
-  it('gives the same wherever the chunks end', async () => {
+  it('gives the same result at any chunk boundaries', async () => {
     const inner = fc.string({
       unit: fc.constantFrom('a', '<p>', '</p>', '<div a="<">', 'é', ' ', '&lt;', '<!-- x -->'),
       maxLength: 12,
@@ -37,7 +37,7 @@ describe('htmlCells', () => {
     )
   })
 
-  it('refuses a page that breaks off in a cell, an endless one and an empty one', async () => {
+  it('rejects a page truncated inside a cell, an oversized one and an empty one', async () => {
     await expect(cellsOf('<div class="cell">a')).rejects.toMatchObject({ code: 'import-damaged' })
     await expect(cellsOf('')).rejects.toMatchObject({ code: 'import-empty' })
     const endless = htmlCells(memoryFile('My.html', `<div class="cell">${'x'.repeat(1000)}`), 'cell', { limit: 100 })

@@ -36,7 +36,7 @@ const document = fc.array(fc.jsonValue({ maxDepth: 6 }), { maxLength: 12 })
 const spacing = fc.constantFrom(undefined, 1, '\t', '  \r\n')
 
 describe('jsonElements', () => {
-  it('finds what JSON.parse finds, wherever the chunks end', async () => {
+  it('matches JSON.parse at any chunk boundaries', async () => {
     await fc.assert(
       fc.asyncProperty(document, spacing, sizes, fc.boolean(), async (values, space, chunks, mark) => {
         const text = JSON.stringify(values, null, space)
@@ -60,7 +60,7 @@ describe('jsonElements', () => {
     )
   })
 
-  it('fails on every true prefix of a document, and names file and byte', async () => {
+  it('rejects every truncated document, naming the file and byte offset', async () => {
     await fc.assert(
       fc.asyncProperty(
         document,
@@ -90,7 +90,7 @@ describe('jsonElements', () => {
     expect(await valuesOf('[]')).toEqual([])
   })
 
-  it('gives an object at the path as one element, and nothing where the path is not there', async () => {
+  it('yields an object at the path as one element, and nothing for a missing path', async () => {
     expect(await valuesOf('{"a":{"b":{"c":1}},"z":2}', { at: ['a', 'b'] })).toEqual([{ c: 1 }])
     expect(await valuesOf('{"b":{"a":[1]},"a":2}', { at: ['a'] })).toEqual([])
     expect(await valuesOf('[{"a":[1]}]', { at: ['a'] })).toEqual([])
@@ -129,7 +129,7 @@ describe('jsonElements', () => {
     ])
   })
 
-  it('names the byte at which an element is not UTF-8, and goes on', async () => {
+  it('reports the byte offset of invalid UTF-8 in an element, and continues', async () => {
     const bytes = Buffer.concat([Buffer.from('["\ufffd", {"t":"a'), Buffer.from([0xff, 0xc3]), Buffer.from('b"},"ok"]')])
     for (const cuts of [[], [3], [13, 14, 15, 16, 17], [bytes.length - 3]])
       expect(await read(chunked(bytes, cuts))).toEqual([

@@ -6,7 +6,7 @@ import { exportFile, memoryFile } from './export-file.ts'
 import { lines } from './lines.ts'
 
 describe('lines', () => {
-  it('gives every line that is not blank, wherever the chunks end', async () => {
+  it('yields every non-blank line at any chunk boundaries', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 30 }).map((text) => text.replace(/[\r\n\0\ufeff]/g, ''))
     await fc.assert(
       fc.asyncProperty(
@@ -29,7 +29,7 @@ describe('lines', () => {
     )
   })
 
-  it('reports a line above the limit and goes on', async () => {
+  it('reports a line above the limit and continues', async () => {
     const file = memoryFile('a.jsonl', `{"a":1}\n${'x'.repeat(500)}\n{"b":2}`)
     expect(await collect(lines(file, { limit: 100 }))).toEqual([
       { number: 1, text: '{"a":1}' },
@@ -47,7 +47,7 @@ describe('lines', () => {
     ])
   })
 
-  it('takes a last line that breaks off inside a character', async () => {
+  it('accepts a last line truncated inside a character', async () => {
     const cut = Buffer.from('{"a":"€').subarray(0, -1)
     expect(await collect(lines(memoryFile('a.jsonl', cut)))).toEqual([{ number: 1, text: '{"a":"\ufffd' }])
     expect(await collect(lines(memoryFile('a.jsonl', Buffer.concat([Buffer.of(0xff), cut]))))).toEqual([
@@ -55,7 +55,7 @@ describe('lines', () => {
     ])
   })
 
-  it('refuses what is empty or not text', async () => {
+  it('rejects empty or binary input', async () => {
     await expect(collect(lines(memoryFile('a.jsonl', '')))).rejects.toMatchObject({ code: 'import-empty' })
     await expect(collect(lines(memoryFile('a.jsonl', 'ab\0')))).rejects.toMatchObject({ code: 'import-damaged' })
     await expect(collect(lines(memoryFile('a.jsonl', Buffer.from('\ufeffab', 'utf16le'))))).rejects.toThrow('UTF-16')

@@ -36,7 +36,7 @@ const chatgpt = craftZip([
 ])
 
 describe('openSource of files', () => {
-  it('knows an archive by its bytes and takes anything else as one file', async () => {
+  it('detects an archive by its bytes and treats anything else as one file', async () => {
     expect(pathsOf(await open([file('export.bin', chatgpt)]))).toEqual(['conversations.json', 'user.json'])
     const bare = await open([file('conversations.json', '[1]')])
     expect(pathsOf(bare)).toEqual(['conversations.json'])
@@ -55,7 +55,7 @@ describe('openSource of files', () => {
     expect(source.name).toBe('a.zip and 2 more')
   })
 
-  it.each([[false], [true]])('opens the part inside an archive (compressed: %s)', async (deflate) => {
+  it.each([[false], [true]])('opens a nested archive that is part of the export (compressed: %s)', async (deflate) => {
     const outer = craftZip([
       { name: 'Conversations__abc-chatgpt-0001.zip', data: chatgpt, deflate },
       { name: 'README.txt', data: 'Your data' },
@@ -69,7 +69,7 @@ describe('openSource of files', () => {
     expect(await textOf(source, 'Conversations__abc-chatgpt-0001.zip!/conversations.json')).toBe('[1]')
   })
 
-  it('leaves a person’s own archives beside the data closed, whatever they hold', async () => {
+  it('does not open the user’s own archives inside an export', async () => {
     const own = craftZip([{ name: '../x', data: 'y' }])
     const source = await open([
       file(
@@ -87,7 +87,7 @@ describe('openSource of files', () => {
     ['import-unsafe-name', craftZip([{ name: '../x', data: 'y' }])],
     ['import-encrypted', craftZip([{ name: 'x', data: 'y', flags: 1 }])],
     ['import-damaged', chatgpt.subarray(0, -5)],
-  ])('refuses the whole source with %s for a part inside', async (code, inner) => {
+  ])('rejects the whole source with %s when a nested archive is invalid', async (code, inner) => {
     const outer = craftZip([
       { name: 'a.zip', data: chatgpt },
       { name: 'b.zip', data: inner, deflate: true },
@@ -109,7 +109,7 @@ describe('openSource of files', () => {
     await expect(open([file('a.zip', nested)], { depth: 3, entries: 4 })).rejects.toMatchObject({ code: 'import-bomb' })
   })
 
-  it('refuses nothing, other archives, and a ZIP in name only', async () => {
+  it('rejects empty input, other archive formats, and a non-ZIP file named .zip', async () => {
     await expect(open([file('a.json', '')])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([]))])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([{ name: 'dir/' }]))])).rejects.toMatchObject({ code: 'import-empty' })
@@ -119,7 +119,7 @@ describe('openSource of files', () => {
     await expect(open([file('a.zip', 'no archive')])).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('closes what it was given and what it spooled, once, with the source and on failure', async () => {
+  it('closes its inputs and temporary files once, on close and on failure', async () => {
     const closed: string[] = []
     const watched = (name: string, access: RandomAccess): RandomAccess => ({
       ...access,
@@ -202,7 +202,7 @@ describe('openSource of a folder', () => {
     expect(await textOf(source, 'b/deep/x.json')).toBe('[2]')
   })
 
-  it('does not follow links, and refuses a file that has become one', async () => {
+  it('does not follow symlinks, and rejects a file replaced by one', async () => {
     await put('a.json', '[1]')
     await put('dir/b.json', '[2]')
     await symlink('/etc/passwd', join(folder, 'out.json'))
@@ -220,7 +220,7 @@ describe('openSource of a folder', () => {
     })
   })
 
-  it('fails clearly for a file that became shorter, and reads one that grew as it was', async () => {
+  it('fails clearly for a file that shrank, and reads a file that grew at its original length', async () => {
     await put('a.json', '[1,2,3]')
     await put('b.jsonl', '{"a":1}\n')
     await using source = await openFolder()
@@ -239,7 +239,7 @@ describe('openSource of a folder', () => {
     await expect(openFolder({ entries: 1 })).rejects.toMatchObject({ code: 'import-bomb' })
   })
 
-  it('refuses an empty folder, none, and what is neither file nor folder', async () => {
+  it('rejects an empty folder, a missing one, and a special file', async () => {
     await expect(openFolder()).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([{ kind: 'folder', path: join(folder, 'none') }])).rejects.toMatchObject({ code: 'not-found' })
     await expect(fileAccess(join(folder, 'none.json'))).rejects.toMatchObject({ code: 'not-found' })

@@ -11,7 +11,7 @@ function checked(bytes: Uint8Array, cuts: readonly number[] = []): number | unde
 }
 
 describe('utf8Check', () => {
-  it('finds nothing wrong in any text, however it is cut', () => {
+  it('accepts valid text at any chunk boundaries', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), fc.array(fc.nat(), { maxLength: 5 }), (text, cuts) => {
         expect(checked(Buffer.from(text), cuts)).toBeUndefined()
@@ -19,7 +19,7 @@ describe('utf8Check', () => {
     )
   })
 
-  it('finds the first wrong byte, however it is cut', () => {
+  it('finds the first invalid byte at any chunk boundaries', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'binary', maxLength: 40 }),
@@ -34,7 +34,7 @@ describe('utf8Check', () => {
     )
   })
 
-  it('sees a last character that is cut off', () => {
+  it('detects a truncated last character', () => {
     expect(checked(Buffer.from('ab€').subarray(0, 4))).toBe(2)
     expect(checked(new Uint8Array(0))).toBeUndefined()
   })

@@ -26,7 +26,7 @@ async function yazlZip(files: Record<string, { data: Buffer; compress: boolean }
 }
 
 describe('openZip', () => {
-  it('reads back what an archive was made of', async () => {
+  it('reads back the entries of an archive', async () => {
     const name = fc.stringMatching(/^[a-zé][a-z0-9 _.-]{0,12}$/)
     const data = fc.record({
       data: fc.uint8Array({ maxLength: 2000 }).map((bytes) => Buffer.from(bytes)),
@@ -43,7 +43,7 @@ describe('openZip', () => {
     )
   })
 
-  it('gives heads, streams anew at each call, and reads stored entries in place', async () => {
+  it('reads entry prefixes, opens a new stream per call, and reads uncompressed entries in place', async () => {
     const long = 'abc'.repeat(300_000)
     const [packed, stored] = await open(
       craftZip([
@@ -61,7 +61,7 @@ describe('openZip', () => {
     expect(Buffer.from((await (await stored?.inPlace())?.read(3, 3)) ?? []).toString()).toBe('abc')
   })
 
-  it('gives heads of what hardly compresses', async () => {
+  it('reads prefixes of barely compressible entries', async () => {
     const data = randomBytes(300_000)
     const [file] = await open(craftZip([{ name: 'a', data, deflate: true }]))
     for (const n of [0, 1, 1000, 70_000, 299_999, 300_000, 400_000]) {
@@ -69,7 +69,7 @@ describe('openZip', () => {
     }
   })
 
-  it('leaves folders and what systems add out, and tidies names', async () => {
+  it('skips folders and operating system metadata, and normalizes names', async () => {
     const files = await open(
       craftZip([
         { name: './' },
@@ -82,7 +82,7 @@ describe('openZip', () => {
     expect(files.map(({ path }) => path)).toEqual(['dir/a.json'])
   })
 
-  it('reads names as UTF-8 where the archive does not say', async () => {
+  it('reads names as UTF-8 when the archive declares no encoding', async () => {
     const files = await open(
       craftZip([
         { name: 'Meine Aktivitäten.json', flags: 0 },
@@ -143,7 +143,7 @@ describe('openZip', () => {
     })
   })
 
-  it('names a compression that it does not read', async () => {
+  it('names an unsupported compression method in its error', async () => {
     await expect(open(craftZip([{ name: 'a.json', data: 'x', method: 9 }]))).rejects.toMatchObject({
       code: 'import-unknown-format',
     })
@@ -162,7 +162,7 @@ describe('openZip', () => {
     )
   })
 
-  it('never answers wrong bytes for an archive with a flipped byte', async () => {
+  it('never returns wrong bytes for an archive with a flipped byte', async () => {
     const files = { 'a.json': 'x'.repeat(200), 'dir/b.json': '{"some":"text"}' }
     const bytes = craftZip(Object.entries(files).map(([name, data], index) => ({ name, data, deflate: index > 0 })))
     await fc.assert(
@@ -182,7 +182,7 @@ describe('openZip', () => {
     )
   })
 
-  it('refuses entries that share bytes', async () => {
+  it('rejects overlapping entries', async () => {
     const bytes = craftZip([
       { name: 'a', data: 'x'.repeat(50) },
       { name: 'b', data: 'y'.repeat(50), header: 0 },
@@ -192,7 +192,7 @@ describe('openZip', () => {
     expect(await textOf(shifted)).toBe('x')
   })
 
-  it('refuses more entries than are counted, or fewer', async () => {
+  it('rejects an entry count that differs from the declared one', async () => {
     const list = [
       { name: 'a', data: 'x' },
       { name: 'b', data: 'y' },
@@ -201,7 +201,7 @@ describe('openZip', () => {
     await expect(open(craftZip(list, { entries: 3 }))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('refuses bombs by what they declare', async () => {
+  it('rejects ZIP bombs by their declared size', async () => {
     const bomb = craftZip([{ name: 'a.json', data: Buffer.alloc(2_000_000), deflate: true }])
     await expect(open(bomb, { ratioFloor: 1_000_000 })).rejects.toMatchObject({
       code: 'import-bomb',
@@ -213,7 +213,7 @@ describe('openZip', () => {
     expect(await open(many, { entries: 50 })).toHaveLength(50)
   })
 
-  it('stops a bomb that lies about its size at the size that it declares', async () => {
+  it('stops at the declared size when a ZIP bomb understates it', async () => {
     const [file] = await open(craftZip([{ name: 'a.json', data: Buffer.alloc(50_000_000), deflate: true, unpacked: 1000 }]))
     let read = 0
     const reading = (async () => {
@@ -223,7 +223,7 @@ describe('openZip', () => {
     expect(read).toBeLessThanOrEqual(1000)
   })
 
-  it('refuses a size or checksum that does not hold', async () => {
+  it('rejects a wrong size or checksum', async () => {
     const data = randomBytes(5000)
     for (const lie of [{ crc: 1 }, { unpacked: 6000 }]) {
       const [file] = await open(craftZip([{ name: 'a.json', data, deflate: true, ...lie }]))
@@ -234,7 +234,7 @@ describe('openZip', () => {
     }
   })
 
-  it('refuses what is no archive', async () => {
+  it('rejects a file that is not an archive', async () => {
     for (const bytes of [Buffer.alloc(0), Buffer.from('PK'), Buffer.from('[]'), randomBytes(70_000)]) {
       await expect(open(bytes)).rejects.toMatchObject({ code: 'import-damaged' })
     }

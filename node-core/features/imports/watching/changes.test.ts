@@ -15,7 +15,7 @@ afterEach(() => {
   folder.remove()
 })
 
-it('hears of files that come and grow, in the folders that are covered', async () => {
+it('detects new and growing files in watched folders', async () => {
   const inside = join(folder.path, 'inside')
   mkdirSync(inside)
   let heard = (): void => {}
@@ -36,7 +36,7 @@ it('hears of files that come and grow, in the folders that are covered', async (
   await change
 })
 
-it('hears of a folder again that was removed and made anew between two looks', async (test) => {
+it('keeps watching a folder that was deleted and recreated between two scans', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
   let heard = 0
   changes = changeWatcherFactory(false)(() => heard++)
@@ -50,7 +50,7 @@ it('hears of a folder again that was removed and made anew between two looks', a
   await expect.poll(() => heard).toBeGreaterThan(0)
 })
 
-it('says where it cannot listen, and goes on', () => {
+it('reports a folder that it cannot watch, and continues', () => {
   changes = changeWatcherFactory(false)(() => {})
   rmSync(folder.path, { recursive: true })
   expect(changes.cover([folder.path])).toBe(false)

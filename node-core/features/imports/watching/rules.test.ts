@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { batchOutcome, groupBySession, isCandidate, isSettled, isUnpacked, SETTLE_MS } from './rules.ts'
 
-describe('what a watched folder takes', () => {
-  it('goes by the name: sessions at any depth, exports in the folder itself, nothing that is being written', () => {
+describe('the rules for watched folders', () => {
+  it('selects by name: sessions at any depth, exports at the top level, and no partial downloads', () => {
     const sessions = [
       'a/b.jsonl',
       '2026/11/23/rollout-x.jsonl',
@@ -36,7 +36,7 @@ describe('what a watched folder takes', () => {
     for (const path of others) expect([path, isCandidate('exports', path)]).toEqual([path, false])
   })
 
-  it('takes a folder for an unpacked export by what lies at its top', () => {
+  it('recognizes an unpacked export by its top-level files', () => {
     const exports: [string, string][] = [
       ['0f3c-2026-11-02-chatgpt', 'conversations.json'],
       ['chatgpt', 'conversations-000.json'],
@@ -58,7 +58,7 @@ describe('what a watched folder takes', () => {
     for (const [folder, name] of others) expect([folder, isUnpacked(folder, [name])]).toEqual([folder, false])
   })
 
-  it('waits until nobody writes any more', () => {
+  it('waits until files stop changing', () => {
     const file = { path: 'a', size: 1, modified: 1_000_000, state: '' }
     expect(isSettled(file, SETTLE_MS - 1, 1_001_000)).toBe(false)
     expect(isSettled(file, SETTLE_MS, 1_001_000)).toBe(true)
@@ -88,7 +88,7 @@ describe('what a watched folder takes', () => {
     ])
   })
 
-  it('leaves out nothing that changed, and puts nothing into two groups', () => {
+  it('puts every changed file into exactly one group', () => {
     const path = fc.array(fc.constantFrom('a', 'b', 'subagents', 'agent-1', 'tool-results'), { minLength: 1, maxLength: 4 })
     const files = fc.uniqueArray(
       path.map((segments) => `${segments.join('/')}.jsonl`),
@@ -106,7 +106,7 @@ describe('what a watched folder takes', () => {
     )
   })
 
-  it('tries the same bytes again only where they are not at fault, and finds the one at fault among many', () => {
+  it('retries unchanged files only when they did not cause the failure, and isolates the file that did', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

@@ -77,7 +77,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('make of a session in pieces what it is as a whole, subagents included', async () => {
+  it('import a session in increments with the same result as all at once, subagents included', async () => {
     const whole = await testStore({ seed: 2 })
     const agent = turn('s1', 5, 'Count the heddles', { agentId: 'a1', isSidechain: true, uuid: 'agent' })
     put('s1.jsonl', session('s1', 'Warp the loom'))
@@ -106,7 +106,7 @@ describe('watched folders', () => {
     await whole[Symbol.asyncDispose]()
   })
 
-  it('keep what they know over a restart', async () => {
+  it('keep their state across a restart', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const first = kit()
     await first.watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -127,7 +127,7 @@ describe('watched folders', () => {
     await second.watching.close()
   })
 
-  it('of downloads take exports that come, whatever they are called, and nothing else', async () => {
+  it('for downloads import new exports with any name, and no other files', async () => {
     writeFileSync(join(downloads, 'before.json'), chatgpt('Before'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: downloads, kind: 'exports' }, false)
@@ -151,7 +151,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('of downloads take an export that was unpacked as it came, as one', async () => {
+  it('for downloads import an automatically unpacked export as one import', async () => {
     const put = (path: string, text: string) => {
       const file = join(downloads, path)
       mkdirSync(dirname(file), { recursive: true })
@@ -202,7 +202,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('try a broken file once, say so, and try again when it is another', async () => {
+  it('try a broken file once, report it, and retry when it changes', async () => {
     const broken = Buffer.from(chatgpt('Broken')).subarray(0, -20)
     writeFileSync(join(downloads, 'export.json'), broken)
     const { watching, idle, imports, run } = kit()
@@ -219,7 +219,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('find the one file among many that no import bears', async () => {
+  it('isolate the one file among many that makes an import fail', async () => {
     for (let n = 0; n < 9; n++) put(`s${n}.jsonl`, session(`s${n}`, `Pattern ${n}`))
     const { watching, idle, imports, jobs } = kit({
       start: (paths) => paths.some((path) => path.endsWith('s4.jsonl')),
@@ -234,7 +234,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('wait for a folder that is gone, and go on where they were', async () => {
+  it('wait for a missing folder, and resume when it returns', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -250,7 +250,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('do nothing while the disk is nearly full, or the machine is to rest', async () => {
+  it('do nothing while the disk is nearly full or background work is paused', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     let free = 10
     const { watching, workPolicy, idle, imports, run } = kit({ free: async () => free })
@@ -269,7 +269,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('follow no link out of the folder, not even one that comes between the look and the import', async () => {
+  it('follow no symlink out of the folder, even one created between the scan and the import', async () => {
     const secret = join(folder.path, 'secret')
     mkdirSync(secret)
     writeFileSync(join(secret, 's7.jsonl'), session('s7', 'Not for you'))
@@ -292,7 +292,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('let a person’s own import go first', async () => {
+  it('give priority to a manual import', async () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({
@@ -320,7 +320,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('refuse what is no folder, or is watched already', async () => {
+  it('reject a path that is not a folder or is already watched', async () => {
     const { watching } = kit()
     await expect(watching.add(store.account, { path: join(folder.path, 'no'), kind: 'exports' }, false)).rejects.toMatchObject({
       code: 'not-found',

@@ -38,7 +38,7 @@ describe('messages', () => {
       extra: { novelty: { a: 1 }, author: { metadata: { real: 1 } } },
     })
   })
-  it('keeps unusual states', async () => {
+  it('keeps unusual message statuses', async () => {
     expect(
       (
         await one(
@@ -88,7 +88,7 @@ describe('conversations', () => {
       extra: { gizmo_id: 'g-abc' },
     })
   })
-  it('goes on after broken ones and says where they are', async () => {
+  it('skips broken conversations and reports their position', async () => {
     const cycle = conversation([hello])
     cycle['mapping'] = { a: { parent: 'b', message: hello }, b: { parent: 'a', message: hello } }
     const lost = conversation([hello], { conversation_id: 'lost' })
@@ -105,7 +105,7 @@ describe('conversations', () => {
       ['n', 'm'],
     ])
   })
-  it('takes the newer of one that is there twice', async () => {
+  it('keeps the newer copy of a duplicated conversation', async () => {
     const { conversations } = await read(
       conversation([hello], { title: 'A' }),
       conversation([hello], { title: 'B' }),
@@ -113,7 +113,7 @@ describe('conversations', () => {
     )
     expect(conversations.map(({ title }) => title)).toEqual(['A', 'C'])
   })
-  it('reads an object around the list, and any file name', async () => {
+  it('accepts an object that wraps the list, and any file name', async () => {
     const source = sourceOf({ 'backup.txt': { conversations: [conversation([hello])] } })
     expect(await chatgpt.detect(source)).toBe(1)
     expect((await readAll(chatgpt, source)).conversations).toHaveLength(1)
@@ -162,7 +162,7 @@ describe('conversations', () => {
       },
     ])
   })
-  it('takes empty group chats for what they are', async () => {
+  it('recognizes empty group chats', async () => {
     const { conversations, unreadable } = await readAll(
       chatgpt,
       sourceOf({ 'conversations.json': [conversation([hello])], 'group_chats.json': { chats: [] } }),
@@ -209,13 +209,13 @@ describe('assets', () => {
       size: 8,
     })
   })
-  it('tells the media type of opaque files by their bytes, and attaches each file once', async () => {
+  it('detects the media type of opaque files from their bytes, and attaches each file once', async () => {
     const twice = conversation([picture('sediment://file_1'), { ...picture('sediment://file_1'), id: 'n' }])
     const { conversations, attached } = await readAll(chatgpt, sourceOf({ 'conversations.json': [twice], 'file_1.dat': png }))
     expect(attached).toEqual(['file_1.dat'])
     expect(conversations[0]?.messages.map(({ parts }) => parts[0])).toMatchObject([{ mime: 'image/png' }, { mime: 'image/png' }])
   })
-  it('leaves a reference without bytes as it is', async () => {
+  it('keeps a reference to a missing file unchanged', async () => {
     const { conversations } = await read(conversation([picture('sediment://file_1')]))
     expect(conversations[0]?.messages[0]?.parts).toEqual([
       { type: 'attachment', kind: 'image', name: 'file_1', mime: 'application/octet-stream', pointer: 'sediment://file_1' },

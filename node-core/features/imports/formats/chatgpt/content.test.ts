@@ -17,7 +17,7 @@ describe('contents', () => {
       (await one(raw('m', { content_type: 'code', language: 'python', text: '6*7' }, { recipient: 'python' }))).parts,
     ).toEqual([{ type: 'code', language: 'python', text: '6*7' }])
   })
-  it('joins a picture with its record, keeps what else is known of it, and appends files that no part shows', async () => {
+  it('joins an image with its metadata, and appends files that no part references', async () => {
     const message = await one(
       raw(
         'm',
@@ -94,7 +94,7 @@ describe('contents', () => {
       'image sediment://file_c application/octet-stream',
     ])
   })
-  it('reads thoughts and their recap, folded', async () => {
+  it('reads thoughts and their recap as collapsed parts', async () => {
     const thoughts = await one(
       raw('m', {
         content_type: 'thoughts',
@@ -127,7 +127,7 @@ describe('contents', () => {
       extra: { content: { snippet: 's' } },
     })
   })
-  it("reads a person's instructions, folded, and which text is which", async () => {
+  it('reads custom instructions as collapsed, labelled text', async () => {
     expect(
       await one(
         raw(
@@ -164,7 +164,7 @@ describe('contents', () => {
       { content_type: 'citable_code_output', output_str: 'ok' },
       { type: 'tool-result', name: 'python', text: 'ok' },
     ],
-  ])('reads what tools answer, folded: %j', async (content, part) => {
+  ])('reads tool output as collapsed: %j', async (content, part) => {
     expect(await one(raw('m', content, { author: { role: 'tool', name: 'python' } }))).toMatchObject({
       role: 'tool',
       author: 'python',
@@ -182,7 +182,7 @@ describe('contents', () => {
     )
     expect(message.folded).toBeUndefined()
   })
-  it('reads calls of tools and what the canvas was given', async () => {
+  it('reads tool calls and canvas content', async () => {
     expect(await one(raw('m', { content_type: 'code', language: 'json', text: '{"q":1}' }, { recipient: 'web' }))).toMatchObject({
       folded: true,
       parts: [{ type: 'tool-call', name: 'web', input: '{"q":1}' }],
@@ -205,7 +205,7 @@ describe('contents', () => {
     const content = { content_type: 'smell_o_vision', notes: ['oak'] }
     expect((await one(raw('m', content))).parts).toEqual([{ type: 'unknown', kind: 'smell_o_vision', raw: content }])
   })
-  it('keeps citations with the text, and without one where they were', async () => {
+  it('attaches citations to the text, or leaves them in place when there is no text', async () => {
     const metadata = { citations: [{ start_ix: 0 }], content_references: [{ type: 'webpage' }] }
     expect((await one(raw('m', { content_type: 'text', parts: ['x'] }, { metadata }))).parts).toEqual([
       { type: 'text', text: 'x', citations: [{ start_ix: 0 }, { type: 'webpage' }] },

@@ -41,7 +41,7 @@ async function readOne(...lines: (Json | string)[]) {
 }
 
 describe('claude code', () => {
-  it('makes one message of an answer in several lines, with its tools’ results in their place', async () => {
+  it('merges a multi-line answer into one message, with tool results in order', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'What is here?'),
       answer('a1', 'u1', 'msg_1', { type: 'thinking', thinking: 'Look.', signature: 'sig' }),
@@ -77,7 +77,7 @@ describe('claude code', () => {
     })
   })
 
-  it('keeps what a person says beside a result as the person’s message', async () => {
+  it('keeps user text that accompanies a tool result as a user message', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', call('t1', 'Edit', {})),
@@ -92,7 +92,7 @@ describe('claude code', () => {
     expect(conversation.messages[2]?.parts).toEqual([{ type: 'text', text: 'Try another way' }])
   })
 
-  it('keeps a result whose call is gone as a folded message of the tool', async () => {
+  it('keeps a result without a matching call as a collapsed tool message', async () => {
     const { conversation } = await readOne(user('u1', null, 'Go'), user('r1', 'u1', [result('gone', [said('done')])]))
     expect(conversation.messages[1]).toMatchObject({
       role: 'tool',
@@ -102,7 +102,7 @@ describe('claude code', () => {
     })
   })
 
-  it('keeps the branch that a person left by going back', async () => {
+  it('keeps the branch that the user abandoned by rewinding', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', said('Left')),
@@ -114,7 +114,7 @@ describe('claude code', () => {
     expect(countConversation(conversation).branches).toBe(1)
   })
 
-  it('marks meta lines hidden, and folds summaries of what came before', async () => {
+  it('hides meta lines, and collapses compaction summaries', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Caveat: …', { isMeta: true }),
       {
@@ -138,7 +138,7 @@ describe('claude code', () => {
     ])
   })
 
-  it('stores pictures, inside messages and inside results, and does not keep their text', async () => {
+  it('stores images from messages and results as files, without their encoded text', async () => {
     const data = Buffer.from('picture').toString('base64')
     const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data } }
     const { conversation, attached } = await readOne(
@@ -153,7 +153,7 @@ describe('claude code', () => {
     expect(JSON.stringify(conversation)).not.toContain(data)
   })
 
-  it('takes the title that outranks the others', async () => {
+  it('chooses the title with the highest priority', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', said('Yes'))]
     const summary = { type: 'summary', summary: 'Summed up', leafUuid: 'a1' }
     const agent = { type: 'agent-name', agentName: 'Named', sessionId: id }
@@ -167,7 +167,7 @@ describe('claude code', () => {
     expect(all.extra?.['titles']).toHaveLength(4)
   })
 
-  it('tells the later of two copies by what was added, time or not', async () => {
+  it('recognizes the later of two copies by its added lines, with or without timestamps', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', said('Yes'))]
     const since = async (...all: Json[]) => (await readOne(...all)).conversation.asOf ?? 0
     const own = { type: 'custom-title', customTitle: 'My own', sessionId: id }
@@ -177,7 +177,7 @@ describe('claude code', () => {
     expect(await since(...lines, own, { ...own, customTitle: 'Another' })).toBeGreaterThan(await since(...lines, own))
   })
 
-  it('takes a summary that stands in another session’s file', async () => {
+  it('uses a summary from another session’s file', async () => {
     const other = '11111111-5a7e-4a38-9d43-0d6a3b1f2c77'
     const read = await readAll(
       claudeCode,
@@ -271,7 +271,7 @@ describe('claude code', () => {
     expect(inline.conversation.messages.find(({ id }) => id === 's1')).toMatchObject({ parent: 'a1', folded: true })
   })
 
-  it('keeps every other line, and the text of one that broke off', async () => {
+  it('preserves unrecognized lines, and the text of a truncated line', async () => {
     const snapshot = { type: 'file-history-snapshot', messageId: 'u1', snapshot: { trackedFileBackups: {} } }
     const { conversation, unreadable } = await readOne(
       snapshot,
@@ -309,7 +309,7 @@ describe('claude code', () => {
     expect(conversation.messages.map(({ id }) => id)).toEqual(['u1', 'u1#2'])
   })
 
-  it('is known by a first line that is longer than what is looked at', async () => {
+  it('is detected when the first line is longer than the inspected prefix', async () => {
     const { uuid, ...first } = {
       parentUuid: null,
       sessionId: id,
@@ -322,7 +322,7 @@ describe('claude code', () => {
     expect((await readAll(claudeCode, source)).conversations[0]?.messages).toHaveLength(1)
   })
 
-  it('reads the public samples, of which one links nothing and is full of mistakes', async () => {
+  it('reads the public samples, including a malformed one without parent links', async () => {
     const read = async (name: string) => {
       const file = readFileSync(new URL(`../../../../../tests/fixtures/claude-code-log/${name}.jsonl`, import.meta.url))
       const {

@@ -34,7 +34,7 @@ const one = async (raw: Raw): Promise<Message> => {
 }
 
 describe('messages', () => {
-  it('reads blocks and not the flat text', async () => {
+  it('prefers content blocks to the flat text', async () => {
     const found = await one(
       message('m', [
         {
@@ -175,7 +175,7 @@ describe('conversations', () => {
       ),
     ).toEqual(['>a', 'a>b', 'a>c'])
   })
-  it('chains the messages of older exports, under either name', async () => {
+  it('links the messages of older exports in sequence, under either field name', async () => {
     expect(await parents(conversation([message('a', text), message('b', text), message('b', text)]))).toEqual([
       '>a',
       'a>b',
@@ -184,7 +184,7 @@ describe('conversations', () => {
     const { chat_messages, ...old } = conversation([message('a', text), message('b', text)])
     expect(await parents({ ...old, messages: chat_messages })).toEqual(['>a', 'a>b'])
   })
-  it('reads what it is, and keeps the rest', async () => {
+  it('reads conversation metadata, and preserves unknown fields', async () => {
     const { conversations } = await readAll(
       claude,
       sourceOf({
@@ -221,7 +221,7 @@ describe('conversations', () => {
       },
     ])
   })
-  it('goes on after broken ones', async () => {
+  it('continues after broken conversations', async () => {
     const { conversations, unreadable } = await read(
       1,
       { uuid: 'x', name: 'No messages' },
@@ -237,7 +237,7 @@ describe('conversations', () => {
   })
 })
 
-describe('what stands beside', () => {
+describe('other files in the export', () => {
   it('reads projects and memories as documents', async () => {
     const { conversations, documents } = await readAll(
       claude,

@@ -87,7 +87,7 @@ describe('codex', () => {
     for (const echo of ['user_message', 'agent_reasoning']) expect(kept).not.toContain(echo)
   })
 
-  it('keeps events that say more than the items do, pictures, and summaries of what came before', async () => {
+  it('keeps events with extra information, images and compaction summaries', async () => {
     const { conversation, attached } = await readOne({
       [file]: jsonl(
         meta,
@@ -119,7 +119,7 @@ describe('codex', () => {
     expect(countConversation(conversation).unknownTypes).toBe(1)
   })
 
-  it('reads both older shapes', async () => {
+  it('reads both older file formats', async () => {
     const items = [
       message('user', 'Hi'),
       { type: 'reasoning', summary: [], id: 'rs' },
@@ -147,7 +147,7 @@ describe('codex', () => {
     }
   })
 
-  it('takes names from the index of sessions, and passes other files by', async () => {
+  it('takes titles from the session index, and ignores other files', async () => {
     const { conversation, unreadable } = await readOne({
       [file]: jsonl(meta, item(1, message('user', 'Hi'))),
       'session_index.jsonl': jsonl({ id, thread_name: 'Old name' }, { id, thread_name: 'Greeting' }),

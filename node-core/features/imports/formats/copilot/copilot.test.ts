@@ -13,7 +13,7 @@ const newest = [
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
 describe('copilot', () => {
-  it('turns the file round instead of sorting it, and puts conversations together that are interleaved', async () => {
+  it('reverses the rows instead of sorting them, and regroups interleaved conversations', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
     expect(trip).toMatchObject({
@@ -39,7 +39,7 @@ describe('copilot', () => {
     expect(await ids(...repeated.slice(0, 3))).toEqual(before.slice(1))
   })
 
-  it('leaves a file alone that is oldest first, and reads the other layout', async () => {
+  it('keeps the order of an oldest-first file, and reads the alternative layout', async () => {
     const other =
       'CreatedAt,MessageContent,Author,ChatName\n6/15/2025 10:00:01 +00:00,Hi,user,Trip\n6/15/2025 10:00:03 +00:00,Hello,Microsoft Copilot,Trip\n'
     const {
@@ -51,7 +51,7 @@ describe('copilot', () => {
     ])
   })
 
-  it('reports rows that are too short, and passes other CSV files by', async () => {
+  it('reports rows that are too short, and ignores other CSV files', async () => {
     const { conversations, unreadable } = await readAll(
       copilot,
       sourceOf({ 'a.csv': csv('Trip,2025-06-15T10:00:01', ...newest), 'b.csv': 'name,value\n1,2\n' }),

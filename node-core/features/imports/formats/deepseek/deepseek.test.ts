@@ -103,7 +103,7 @@ describe('deepseek', () => {
       },
     ])
   })
-  it('reads what the web page gets from the API', async () => {
+  it('reads the API response format of the web app', async () => {
     const source = sourceOf({
       'saved.json': {
         code: 0,

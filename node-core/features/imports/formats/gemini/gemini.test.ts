@@ -28,7 +28,7 @@ const shown = ({ conversations }: Awaited<ReturnType<typeof read>>) =>
   )
 
 describe('threads', () => {
-  it('end after half an hour, are labelled and keep the order of time', async () => {
+  it('split after a half-hour gap, are labelled and stay in time order', async () => {
     const found = await read(record(0, 'one'), record(29, 'two'), record(60, 'three'))
     expect(shown(found)).toEqual(['u:three a:answer to three', 'u:one a:answer to one u:two a:answer to two'])
     expect(found.conversations[1]).toMatchObject({
@@ -50,12 +50,12 @@ describe('threads', () => {
     expect(grown?.messages).toHaveLength(6)
     expect(grown?.messages.slice(0, 4)).toEqual(before.conversations[0]?.messages)
   })
-  it('count a record that is there twice once, even from two files', async () => {
+  it('deduplicate a repeated record, even across two files', async () => {
     const records = [record(1, 'same'), record(1, 'same'), record(1, 'other')]
     const { conversations } = await readAll(gemini, sourceOf({ [place]: records, 'b/Gemini/MyActivity.json': records }))
     expect(conversations.map(({ messages }) => messages.length)).toEqual([4])
   })
-  it('come out whole from files in any order', async () => {
+  it('are complete regardless of file order', async () => {
     const records = Array.from({ length: 12 }, (_, index) => record(index * 20 + (index > 5 ? 100 : 0), `p${index}`))
     const sorted = await read(...records)
     const shuffled = await read(...[5, 11, 0, 3, 9, 1, 7, 2, 10, 4, 8, 6].map((index) => records[index] ?? {}))
@@ -92,7 +92,7 @@ describe('threads', () => {
 })
 
 describe('records', () => {
-  it('that are no turns are left out', async () => {
+  it('that are not conversation turns are skipped', async () => {
     const other = [
       'Gave feedback: Good response',
       'Used Gemini Apps',
@@ -107,10 +107,10 @@ describe('records', () => {
     )
     expect(shown(found)).toEqual(['u:real a:answer to real'])
   })
-  it('without an answer are a question alone', async () => {
+  it('without an answer become a single question', async () => {
     expect(shown(await read(record(0, 'nobody there', { safeHtmlItem: undefined })))).toEqual(['u:nobody there'])
   })
-  it('keep citations, files and what is not known', async () => {
+  it('keep citations, files and unknown fields', async () => {
     const { conversations, attached } = await readAll(
       gemini,
       sourceOf({
@@ -178,7 +178,7 @@ describe('HTML', () => {
       { role: 'assistant', parts: [{ text: expect.stringMatching(/^Ja\s+klar\s+Ende$/) }] },
     ])
   })
-  it('keeps the order where times cannot be read', async () => {
+  it('keeps the order when timestamps cannot be parsed', async () => {
     const found = await readAll(
       gemini,
       page(cell('Prompted two<br>gestern<br><p>b</p>'), cell('Prompted one<br>vorgestern<br><p>a</p>')),
@@ -210,7 +210,7 @@ describe('readTitle', () => {
     ['Neznámé sloveso: co?', 'Neznámé sloveso: co?'],
     ['Promptedness', 'Promptedness'],
   ])('%s', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
-  it('leaves out what is no turn', () => {
+  it('skips titles that are not conversation turns', () => {
     expect(readTitle('Gave feedback: Good response', false)).toBeUndefined()
     expect(readTitle('Neco jineho', false)).toBeUndefined()
     expect(readTitle('Prompted alone', false)).toBe('alone')
@@ -236,7 +236,7 @@ describe('parseActivityTime', () => {
     ['15.1.2024 klo 12.33.45 EET', '2024-01-15T10:33:45Z'],
     ['١٥‏/٠١‏/٢٠٢٤ ١٢:٣٣:٤٥ UTC', '2024-01-15T12:33:45Z'],
   ])('%s', (line, iso) => expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }))
-  it('says which zone it does not know', () =>
+  it('reports an unknown time zone by name', () =>
     expect(parseActivityTime('15 Jan 2024 12:33:45 XYZT')).toMatchObject({ time: utc('2024-01-15T12:33:45Z'), zone: 'XYZT' }))
   it.each([
     'hello',
@@ -244,5 +244,5 @@ describe('parseActivityTime', () => {
     'Version 15.01.2024',
     'at 1:2:3 on 99 Foo 2024',
     'The meeting on Jan 15, 2024 at 12:33:45 went on and on and on and on',
-  ])('is none: %s', (line) => expect(parseActivityTime(line)).toBeUndefined())
+  ])('returns no time for %s', (line) => expect(parseActivityTime(line)).toBeUndefined())
 })

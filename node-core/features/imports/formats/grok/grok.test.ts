@@ -34,7 +34,7 @@ const backend = (responses: unknown[], head: object = {}) => ({
 })
 
 describe('grok', () => {
-  it('reads senders in any writing, branches, thoughts, citations and files', async () => {
+  it('reads senders in any spelling, branches, thoughts, citations and files', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -80,7 +80,7 @@ describe('grok', () => {
     expect(attached).toEqual([`x/prod-mc-asset-server/${asset}/content`, `x/prod-mc-asset-server/${asset}/content`])
   })
 
-  it('chains old exports that have no parents, and goes on after an entry that is none', async () => {
+  it('links old exports without parents in sequence, and continues after an invalid entry', async () => {
     const whole = {
       conversations: [
         { conversation: { title: 'No id' } },
@@ -116,7 +116,7 @@ describe('grok', () => {
     ])
   })
 
-  it('reads every way in which times are written', () => {
+  it('parses every timestamp format', () => {
     expect(
       [
         bson(1.75e12),

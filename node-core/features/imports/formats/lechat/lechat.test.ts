@@ -105,7 +105,7 @@ describe('le chat', () => {
     expect(chat?.messages.map(({ parent }) => parent)).toEqual([null, 'u', 'u'])
   })
 
-  it('reports what is no message, and a file that breaks off, and goes on', async () => {
+  it('reports invalid messages and a truncated file, and continues', async () => {
     const other = id.replace('0a', '1b')
     const { conversations, unreadable } = await readAll(
       lechat,

@@ -23,7 +23,7 @@ async function readOne(files: Record<string, unknown>) {
 }
 
 describe('librechat', () => {
-  it('says as of when it speaks, beside the time of the last change', async () => {
+  it('records the export time separately from the last update time', async () => {
     const chat = { conversationId: 'c1', endpoint: 'openAI', title: 'T', messages: [message('u1', none, true, 'Hi')] }
     const { conversation } = await readOne({ 'c.json': { ...chat, exportAt: '2025-07-01T00:00:00.000Z' } })
     expect(conversation).toMatchObject({ updated: Date.parse('2025-06-15T15:06:40.000Z'), asOf: Date.parse('2025-07-01') })
@@ -139,7 +139,7 @@ describe('librechat', () => {
     ])
   })
 
-  it('reports a cycle, repairs a missing parent, and passes other files by', async () => {
+  it('reports a cycle, repairs a missing parent, and ignores other files', async () => {
     const { conversations, unreadable } = await readAll(
       librechat,
       sourceOf({

@@ -76,7 +76,7 @@ describe('open webui', () => {
     expect(countConversation(conversation).branches).toBe(2)
   })
 
-  it('repairs a broken end, missing parents, roles and children', async () => {
+  it('repairs an invalid current message, missing parents, roles and children', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -98,7 +98,7 @@ describe('open webui', () => {
     expect(activePath(conversation).map(({ id }) => id)).toEqual(['u1', 'a1'])
   })
 
-  it('reports a cycle and a chat without messages, and goes on', async () => {
+  it('reports a cycle and a chat without messages, and continues', async () => {
     const { conversation, unreadable } = await readOne(
       chat([node('x', 'y', 'user', '1'), node('y', 'x', 'assistant', '2')]),
       { id: 'none', title: 'Empty', chat: { title: 'Empty' } },
@@ -133,7 +133,7 @@ describe('open webui', () => {
     ])
   })
 
-  it('stores pictures that stand in the export, and keeps references to the others', async () => {
+  it('stores embedded images, and keeps references to external ones', async () => {
     const { conversation, attached } = await readOne(
       chat([
         node('u', null, 'user', 'See', {
@@ -216,7 +216,7 @@ describe('detailParts', () => {
       { type: 'text', text: 'After.' },
     ])
   })
-  it('leaves text about HTML, and blocks that never end, as they are', () => {
+  it('leaves text about HTML and unclosed blocks unchanged', () => {
     for (const text of [
       'Use <details type="reasoning">x</details> so',
       '<details>\n<summary>Mine</summary>\n</details>',
@@ -224,13 +224,13 @@ describe('detailParts', () => {
     ])
       expect(detailParts(text)).toEqual([{ type: 'text', text }])
   })
-  it('knows reasoning between marks', () => {
+  it('recognizes reasoning between markers', () => {
     expect(detailParts('<think>\nHmm\n</think>\n\nYes')).toEqual([
       { type: 'reasoning', text: 'Hmm' },
       { type: 'text', text: 'Yes' },
     ])
   })
-  it('takes hostile text in linear time', () => {
+  it('parses malicious text in linear time', () => {
     for (const text of [
       '<details type="reasoning">\n'.repeat(20_000),
       `<details type="tool_calls" ${'a="'.repeat(50_000)}`,

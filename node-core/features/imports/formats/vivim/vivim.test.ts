@@ -34,8 +34,8 @@ async function foundIn(files: Record<string, unknown>): Promise<ImportItem[]> {
   return all
 }
 
-describe('an export of our own', () => {
-  it('is known, also inside a folder, before any other format', async () => {
+describe('a VIVIM export', () => {
+  it('is detected before any other format, also inside a folder', async () => {
     expect(
       await detectFormat(
         sourceOf({ 'x/vivim-export.json': manifest(), 'x/conversations/a.json': { ...conversation, chat: { history: {} } } }),
@@ -45,7 +45,7 @@ describe('an export of our own', () => {
     expect(await vivim.detect(sourceOf({ 'conversations/a.json': conversation }))).toBe(0)
   })
 
-  it('keeps source and key, attaches each file once, and puts what a person said right behind', async () => {
+  it('keeps source and key, attaches each file once, and emits annotations after their conversation', async () => {
     const found = await foundIn({
       'e/vivim-export.json': manifest(),
       'e/conversations/a.json': conversation,
@@ -86,7 +86,7 @@ describe('an export of our own', () => {
     ])
   })
 
-  it('goes on past files that were changed, and attaches none that is cut off', async () => {
+  it('continues past modified files, and attaches no truncated file', async () => {
     const found = await foundIn({
       'vivim-export.json': manifest({ incomplete: [{ path: `blobs/${blob}.txt`, what: 'the file is damaged' }] }),
       'conversations/a.json': '{"source":',
@@ -108,7 +108,7 @@ describe('an export of our own', () => {
     expect(JSON.stringify(found[3])).not.toContain('blob"')
   })
 
-  it('is refused where it is of a later version, or says nothing', async () => {
+  it('is rejected when its version is newer or its manifest is incomplete', async () => {
     await expect(readAll(vivim, sourceOf({ 'vivim-export.json': manifest({ version: 2 }) }))).rejects.toMatchObject({
       code: 'import-unknown-format',
     })
