@@ -3,6 +3,7 @@ import type { Proxies } from '../adapters/web/proxies.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { FeatureHooks } from '../features/feature.ts'
+import { reconcileMigration } from '../features/reconcile/tables.ts'
 import type { NodeKey } from '../features/sessions/tokens.ts'
 import { socialSearchMigration } from '../features/social-search/tables.ts'
 import { streamsMigration } from '../network/delivery/tables.ts'
@@ -105,17 +106,26 @@ export const features = featureList<Core>()
     create: async (context, { profiles }) =>
       (await import('../features/notifications/notifications.ts')).createNotifications(context, profiles),
   })
+  .add('reconcile', {
+    hosted: ['reconcile'],
+    tables: { 18: reconcileMigration },
+    async create(context, { delivery, profiles, notifications }) {
+      const { createReconcile } = await import('../features/reconcile/reconcile.ts')
+      const refresh = (account: Did): void => notifications.refresh(account, 'circles')
+      return createReconcile(context, { delivery, person: profiles.directory.person, refresh })
+    },
+  })
   .add('people', {
     hosted: ['profile', 'people', 'requests', 'reports'],
-    create: async (context, { delivery, notifications, profiles }) =>
-      (await import('../features/people/people.ts')).createPeople(context, { delivery, notifications, profiles }),
+    create: async (context, { delivery, reconcile, notifications, profiles }) =>
+      (await import('../features/people/people.ts')).createPeople(context, { delivery, reconcile, notifications, profiles }),
   })
   .add('circles', {
     hosted: ['circles', 'anonymous-posts'],
-    async create(context, { delivery, people, notifications, peer: { host }, tunnel }) {
+    async create(context, { delivery, reconcile, people, notifications, peer: { host }, tunnel }) {
       const forwarder = (await import('../network/relay/forward.ts')).createForwarder(context, host, tunnel.torRoute)
       const { createCircles } = await import('../features/circles/circles.ts')
-      return createCircles(context, { delivery, people, notifications, forwarder, host })
+      return createCircles(context, { delivery, reconcile, people, notifications, forwarder, host })
     },
   })
   .add('invites', {
@@ -137,12 +147,12 @@ export const features = featureList<Core>()
     hosted: ['shares', 'posts', 'consents'],
     async create(
       context,
-      { delivery, hosting, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
+      { delivery, reconcile, hosting, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
     ) {
       const { createSharing } = await import('../features/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       return createSharing(context, {
-        delivery,
+        delivery, reconcile,
         hosting,
         people,
         notifications,
@@ -156,16 +166,28 @@ export const features = featureList<Core>()
   })
   .add('messages', {
     hosted: ['chats', 'safety-numbers'],
-    async create(context, { delivery, people, notifications, sharing }) {
+    async create(context, { delivery, reconcile, people, notifications, sharing }) {
       const { createMessages } = await import('../features/messages/messages.ts')
-      return createMessages(context, { delivery, people, notifications, preview: sharing.handlers['shares.preview'] })
+      return createMessages(context, { delivery, reconcile, people, notifications, preview: sharing.handlers['shares.preview'] })
     },
   })
   .add('feed', {
     hosted: ['feed', 'retention.get'],
-    async create(context, { delivery, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library }) {
+    async create(
+      context,
+      { delivery, reconcile, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library },
+    ) {
       const { createFeed } = await import('../features/feed/feed.ts')
-      return createFeed(context, { delivery, notifications, people, sharing, fediverse, timeline, library: library.library })
+      return createFeed(context, {
+        delivery,
+        reconcile,
+        notifications,
+        people,
+        sharing,
+        fediverse,
+        timeline,
+        library: library.library,
+      })
     },
   })
   .add('socialSearch', {

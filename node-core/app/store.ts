@@ -15,6 +15,7 @@ import { createKeyring, isAccountClosed, type OpenAccount } from '../features/id
 import { createScheduler } from '../features/scheduler.ts'
 import type { Logger } from '../http/problems.ts'
 import { createWakeups, type Tail } from '../log/tail.ts'
+import type { Clock } from '../ports/clock.ts'
 import type { Keychain } from '../ports/keychain.ts'
 import type { Migration, Reader } from '../ports/storage.ts'
 import type { CleanupStack } from './cleanup.ts'
@@ -27,13 +28,14 @@ export interface StoreOptions {
   /** A cluster has its own, in the database. */
   keychain?: Keychain
   logger: Logger
+  /** The main thread's clock. Worker threads always use the system's. */
+  clock?: Clock
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
 
 export type OpenedStore = Awaited<ReturnType<typeof openStore>>
 
-const clock = systemClock
 const random = systemRandom
 
 /**
@@ -43,7 +45,7 @@ const random = systemRandom
 export async function openStore(
   config: Config,
   migrations: readonly Migration[],
-  { logger, onStart, ...given }: StoreOptions,
+  { logger, onStart, clock = systemClock, ...given }: StoreOptions,
   closing: CleanupStack,
 ) {
   const started = clock.now()

@@ -92,6 +92,8 @@ export const catalogue = {
   'peer-stalled': entry(504, 'The other node stopped responding.', true),
   'message-parked': entry(409, 'The recipient has the message, but cannot open it yet.', true),
   'no-receipt': entry(504, 'The recipient never confirmed the message.'),
+  'summary-invalid': entry(422, 'The other node’s summary is malformed, or lists content that it did not send.'),
+  'members-awaited': entry(409, 'This node was restored, and is waiting to hear who is a member now.', true),
   'mailbox-full': entry(507, 'The recipient’s mailbox is full. Delivery will be retried.', true),
   'blob-mismatch': entry(502, 'The received file does not match its hash.', true),
   'peer-unreachable': entry(502, 'The other node cannot be reached.', true),

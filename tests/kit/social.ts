@@ -1,5 +1,5 @@
 /** Whole nodes in the test's own process, which reach each other over loopback and nothing else. */
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -11,6 +11,7 @@ import type { NodeClient } from '../../node-core/bin/client/client.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { readConfig, type Settings } from '../../node-core/config.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
+import type { Clock } from '../../node-core/ports/clock.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import { isLoopbackHost } from '../../node-core/ports/web.ts'
 
@@ -20,6 +21,7 @@ export interface SocialOptions {
   /** `allowLoopbackPeers` is on by default. */
   settings?: Partial<Settings>
   outbound?: OutboundAdapters
+  clock?: Clock
   /** Fills the data directory before the first start. */
   prepare?(data: string, keychain: Keychain): Promise<unknown>
   /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
@@ -33,7 +35,15 @@ const loopbackOnly: Dialer = (target, signal) =>
   target.addresses.every(isLoopbackHost) ? directDialer(target, signal) : Promise.reject(new Error('tests dial only loopback'))
 const offline: OutboundAdapters = { dial: loopbackOnly, names: { addressesOf: async () => [] }, txt: async () => [] }
 
-export async function socialNode({ handle, settings, outbound, prepare, keychain: openKeychain, setup }: SocialOptions = {}) {
+export async function socialNode({
+  handle,
+  settings,
+  outbound,
+  clock,
+  prepare,
+  keychain: openKeychain,
+  setup,
+}: SocialOptions = {}) {
   const data = await mkdtemp(join(tmpdir(), 'vivim-social-'))
   let keychain: Keychain = new MemoryKeychain()
   /** Everything that the node logged as an error. */
@@ -44,7 +54,7 @@ export async function socialNode({ handle, settings, outbound, prepare, keychain
 
   async function open(): Promise<VivimNode> {
     const config = readConfig({ data, port: new URL(url).port, allowLoopbackPeers: true, deviceName: 'test node', ...settings })
-    const opened = await createNode(config, { keychain, logger, outbound: { ...offline, ...outbound } })
+    const opened = await createNode(config, { keychain, logger, ...(clock && { clock }), outbound: { ...offline, ...outbound } })
     setup?.(opened)
     url = (await opened.listen()).url
     running = true
@@ -84,6 +94,14 @@ export async function socialNode({ handle, settings, outbound, prepare, keychain
     invite: async (): Promise<string> => (await call('delivery.invite', {})).link,
     /** Starts the stopped node again, on the same port. */
     async start(): Promise<void> {
+      node = await open()
+    },
+    /** Starts on the same port with a new data directory and keychain, which `fill` prepares. */
+    async replaceStore(fill: NonNullable<SocialOptions['prepare']>): Promise<void> {
+      await close()
+      await mkdir(data)
+      keychain = new MemoryKeychain()
+      await fill(data, keychain)
       node = await open()
     },
     [Symbol.asyncDispose]: close,

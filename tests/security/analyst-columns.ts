@@ -24,6 +24,8 @@ export const columns: Record<string, Record<string, Kind>> = {
   actor_key: { account: 'number', sealed: 'sealed' },
   handle_claim: { account: 'number', name: 'once', claimed: 'number' },
   api_token: { account: 'number', id: 'once', hash: 'once', used: 'number', sealed: 'sealed' },
+  ledger: { account: 'number', scope: 'random', name: 'once', expires: 'number', head: 'sealed', proof: 'sealed' },
+  restored: { account: 'number', backup: 'number', started: 'number', sealed: 'sealed' },
   delivery_queue: {
     stream: 'random',
     urgent: 'number',

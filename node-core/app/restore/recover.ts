@@ -8,6 +8,7 @@ import { storeMember } from '../../features/backup/format.ts'
 import { pathExists } from '../../features/backup/members.ts'
 import { type AccountDeps, createAccount } from '../../features/identity/accounts.ts'
 import { recoverAccount } from '../../features/identity/recover-account.ts'
+import { markRestoredQueries } from '../../features/reconcile/tables.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { migrations } from '../migrations.ts'
 import { createWriter } from '../workers/writer-core.ts'
@@ -50,5 +51,6 @@ export async function recoverStore(
   const whole = { ...parts, reader: storage, writer }
   const anew = (await storage.get('SELECT id FROM account LIMIT 1', [])) === undefined
   const { did } = await (anew ? createAccount(whole, phrase) : recoverAccount(whole, phrase, parts.vouch, parts.keepUnsynced))
+  if (anew) await writer.write(markRestoredQueries(0))
   return { did, anew }
 }

@@ -18,6 +18,7 @@ import { storeParts } from '../../features/backup/members.ts'
 import type { BackupProgress } from '../../features/backup/open.ts'
 import { unpackChain } from '../../features/backup/unpack.ts'
 import { rememberDeviceQuery } from '../../features/identity/former-devices.ts'
+import { markRestoredQueries } from '../../features/reconcile/tables.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Transactor } from '../../ports/storage.ts'
 import { type RecoverDeps, recoverStore } from './recover.ts'
@@ -62,7 +63,9 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
     }
     await ensureFree(dataDirectory, backup.spaceNeeded)
     await backup.unpack(stage)
-    const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) => resetMachineState(storage, parts.random))
+    const { did: account } = await recoverStore(stage, parts.phrase, parts, (storage) =>
+      resetMachineState(storage, parts.random, backup.created),
+    )
     await moveIntoPlace(stage, dataDirectory)
     const { accounts, created } = backup
     return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size }
@@ -111,8 +114,9 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 }
 
 /** Resets state that must not survive a restore: sync cursors, sessions and watched folders. */
-async function resetMachineState(storage: Transactor, random: RandomBytes): Promise<void> {
+async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
+    for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {
       const { sql, parameters } = rememberDeviceQuery(id)
       await tx.run(sql, parameters)

@@ -29,6 +29,7 @@ import { pairings } from './pairings.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
 import { push } from './push.ts'
+import { reconcile } from './reconcile.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { search } from './search.ts'
@@ -69,6 +70,7 @@ export const api = {
   ...inviteLinks,
   ...invites,
   ...helpOffers,
+  ...reconcile,
   ...notifications,
   ...push,
   ...people,

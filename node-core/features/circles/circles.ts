@@ -9,6 +9,7 @@ import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
+import { forwardRosters } from './forwarding.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
@@ -27,20 +28,20 @@ import {
 import { linkCircleTopics } from './topics.ts'
 import type { Circles, Roster } from './types.ts'
 
-const rosterOf = (circle: StoredCircle): Roster => ({
+const rosterOf = (circle: StoredCircle, isHeld: boolean): Roster => ({
   id: circle.id,
   name: circle.settings.name,
   history: circle.settings.history,
   version: circle.epoch.number,
   members: new Map(activeMembers(circle.members).map((member) => [member.id, member])),
-  epoch: hasCurrentKey(circle) ? circle.epoch.id : undefined,
+  epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
 })
 
 export function createCircles(
   context: FeatureContext,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & Feature<typeof methods & typeof anonymousPosts> {
-  const { delivery, people } = deps
+  const { delivery, people, reconcile } = deps
   const listeners: ((account: Did) => Promise<unknown>)[] = []
   async function changed(account: Did): Promise<void> {
     for (const listener of listeners) await listener(account).catch(context.failed('applying a circle change'))
@@ -70,12 +71,16 @@ export function createCircles(
       }),
     ],
     handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
+    ...forwardRosters(context, { ...deps, offers, changed }),
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
       const circle = await joinedCircle(context.records(account), account, id)
-      return circle && rosterOf(circle)
+      return circle && rosterOf(circle, reconcile.isHeld(account, id))
     },
-    rosters: async (account) => (await joinedCircles(context.records(account), account)).map(rosterOf),
+    rosters: async (account) =>
+      (await joinedCircles(context.records(account), account)).map((circle) =>
+        rosterOf(circle, reconcile.isHeld(account, circle.id)),
+      ),
     isJoining: async (account, id) => (await context.records(account).get(invitations, id))?.accepted ?? false,
     epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
     async view(account, id, viewer) {

@@ -8,13 +8,14 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import type { RecordReader } from '../records/index.ts'
-import { circleCommand, circleRemoved } from './messages.ts'
+import { circleCommand, circleRemoved, joinStatement } from './messages.ts'
 import { type Offers, pageThrough } from './offers.ts'
 import type { Owner } from './owner.ts'
 import { activeMembers, applyCommand, type Command, can, findMember, type StoredCircle } from './rules.ts'
 import {
   type CirclesDeps,
   circleIdOf,
+  circleScope,
   forgetCircle,
   type Invitation,
   invitations,
@@ -66,7 +67,7 @@ async function editedSettings(
 
 export function circleHandlers(
   context: FeatureContext,
-  { delivery, people, owner, offers, changed }: HandlerDeps,
+  { delivery, people, owner, offers, changed, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {
     const found = (await joinedCircle(context.records(account), account, id)) ?? (await offers.get(account, id))
@@ -156,6 +157,7 @@ export function circleHandlers(
       await people.requireProfile(account)
       const nonce = toBase32(context.random(16))
       const id = circleIdOf(account, nonce)
+      await reconcile.exempt(account, id)
       await context.records(account).update(async (batch) => {
         const settings = await editedSettings(batch, account, defaults, given)
         const self = { id: account, role: 'owner', state: 'active', version: 1, since: 1 } as const
@@ -182,6 +184,7 @@ export function circleHandlers(
         if (to.length > 0) delivery.send(batch, account, circleRemoved, { nonce, version: Number.MAX_SAFE_INTEGER }, to)
         await forgetCircle(batch, circle)
       })
+      reconcile.forgetScope(account, circleScope(circle))
       await changed(account)
       return {}
     },
@@ -195,7 +198,8 @@ export function circleHandlers(
         const found = await find(account, circle)
         if (!('from' in found)) return
         batch.put(invitations, circle, { ...found, accepted: true })
-        delivery.send(batch, account, circleCommand, { circle, command: { action: 'accept' } }, [found.from])
+        const proof = await delivery.sign(account, joinStatement, { circle })
+        delivery.send(batch, account, circleCommand, { circle, command: { action: 'accept' }, proof }, [found.from])
       })
       return detail(account, circle)
     },
@@ -208,6 +212,7 @@ export function circleHandlers(
         await forgetCircle(batch, circle)
       })
       await offers.delete(account, circle)
+      reconcile.forgetScope(account, circleScope(circle))
       await changed(account)
       return {}
     },

@@ -2,4 +2,5 @@
 
 export { resolveVivimAccount } from './handlers.ts'
 export { createOffers, type Offers, pageThrough } from './offers.ts'
+export { circleScope } from './store.ts'
 export type { Circles, Roster } from './types.ts'

@@ -9,6 +9,7 @@ import { can, findMember, mergeCircles, storedCircle } from './rules.ts'
 import {
   type CirclesDeps,
   circleIdOf,
+  circleScope,
   circles,
   epochKeys,
   epochName,
@@ -20,7 +21,7 @@ import {
 
 export function receiveFromOwners(
   context: FeatureContext,
-  { delivery, people, notifications }: CirclesDeps,
+  { delivery, people, notifications, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,
 ): void {
@@ -32,6 +33,8 @@ export function receiveFromOwners(
   async function forget(account: Did, id: string): Promise<void> {
     await offers.delete(account, id)
     await context.records(account).update((batch) => forgetCircle(batch, id))
+    reconcile.forgetScope(account, circleScope(id))
+    delivery.unpark(account, circleScope(id))
     await changed(account)
   }
 
@@ -54,22 +57,26 @@ export function receiveFromOwners(
       })
   })
 
-  delivery.on(circleUpdate, async ({ account, from, body: { key, complete, ...state } }) => {
+  delivery.on(circleUpdate, async ({ account, from, body: { key, complete, signed, ...state } }) => {
     const id = circleIdOf(from, state.nonce)
     const joined = await context.records(account).update(async (batch) => {
       if (!isDid(from) || !(await hasAccepted(batch, id))) return false
       const received = { ...state, id, owner: from }
       const known = await batch.get(circles, id)
-      const replaces = !known || (complete && state.epoch.number > known.epoch.number)
+      const replaces =
+        !known ||
+        (complete && (state.epoch.number > known.epoch.number || (state.epoch.id === known.epoch.id && !hasCurrentKey(known))))
       const circle = mergeCircles(replaces ? received : known, received)
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
       batch.put(circles, id, circle)
-      batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key })
+      batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
       if (!complete && !hasCurrentKey(circle)) delivery.send(batch, account, circleRefresh, { circle: id }, [from])
       return can(findMember(circle, account), 'view')
     })
     if (!joined) return
     await offers.delete(account, id)
+    if (complete && isDid(from)) await reconcile.heard(account, id, from)
+    delivery.unpark(account, circleScope(id))
     await changed(account)
   })
 

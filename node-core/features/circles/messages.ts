@@ -4,11 +4,12 @@ import { assignableRole } from '../../contract/api/circles.ts'
 import { count } from '../../contract/api/fields.ts'
 import { circleId } from '../../contract/policy.ts'
 import { symmetricKey } from '../../contract/post.ts'
-import { defineMessage } from '../../network/delivery/index.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
 
 export const CARDS_PER_MESSAGE = 20
 const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+export const statement = card.refine(({ length }) => length <= 64 * 1024)
 
 /** A circle's membership and keys are one stream, which overtakes posts. */
 const fromOwner = { stream: ({ nonce }: { nonce: string }) => nonce, urgent: true }
@@ -27,7 +28,7 @@ export const circleRemoved = defineMessage('circle.removed', z.object({ nonce: c
 /** Carries the current key, and either all registers or only the changed ones. */
 export const circleUpdate = defineMessage(
   'circle.update',
-  circleState.extend({ key: symmetricKey, complete: z.boolean() }),
+  circleState.extend({ key: symmetricKey, complete: z.boolean(), signed: statement.optional() }),
   fromOwner,
 )
 /** Contact cards, with which members reach each other while the owner is offline. */
@@ -39,8 +40,36 @@ export const circleCards = defineMessage(
 
 export const circleCommand = defineMessage(
   'circle.command',
-  z.object({ circle: circleId, command, card: card.optional() }),
+  z.object({ circle: circleId, command, card: card.optional(), proof: statement.optional() }),
   toOwner,
 )
 /** Asks the owner for a complete update. */
 export const circleRefresh = defineMessage('circle.refresh', z.object({ circle: circleId }), toOwner)
+
+/** The owner signs this for each epoch. `key` and `members` are hashes of the key and of the active members' registers. */
+export const rosterStatement = defineMessage(
+  'circle.roster-statement',
+  circleState.omit({ members: true }).extend({ key: circleId, members: circleId }),
+)
+/** Signed on joining and kept by the owner, so that a member who has lost everything can tell that they did join. */
+export const joinStatement = defineMessage('circle.join-statement', z.object({ circle: circleId }))
+
+/** An epoch as any member can pass it on. `members` is absent for an earlier epoch, of which only the key matters. */
+const signedEpoch = z.object({
+  signed: statement,
+  key: symmetricKey,
+  members: circleState.shape.members.optional(),
+  joined: statement.optional(),
+})
+export type SignedEpoch = z.output<typeof signedEpoch>
+export const rosterRequest = defineRequest(
+  'circle.get-roster',
+  z.object({ circle: circleId }),
+  z.object({ epoch: signedEpoch.nullable(), cards: z.array(card).max(100) }),
+)
+/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. */
+export const keyWanted = defineMessage('circle.key-wanted', z.object({ circle: circleId, epoch: circleId }), {
+  ...toOwner,
+  optional: true,
+})
+export const keyOffered = defineMessage('circle.key', signedEpoch, { urgent: true, optional: true })

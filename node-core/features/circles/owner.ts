@@ -1,6 +1,7 @@
 /** The owner's side of a circle: it applies every change, makes the keys and informs the members. */
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { Parked } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
@@ -11,6 +12,7 @@ import {
   circleRefresh,
   circleRemoved,
   circleUpdate,
+  rosterStatement,
 } from './messages.ts'
 import {
   activeMembers,
@@ -22,7 +24,19 @@ import {
   mergeMembers,
   type StoredCircle,
 } from './rules.ts'
-import { type CirclesDeps, circles, epochKeys, epochName, hasCurrentKey, joinedCircles, rosterHash } from './store.ts'
+import {
+  type CirclesDeps,
+  circleScope,
+  circles,
+  epochKeys,
+  epochName,
+  hasCurrentKey,
+  joinedCircles,
+  joinProofs,
+  keyHash,
+  registersHash,
+  rosterHash,
+} from './store.ts'
 
 const DAY = 86_400_000
 const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
@@ -34,24 +48,25 @@ export interface Owner {
   /** Stores the circle under a new key, and sends all of it to the members. */
   rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>): Promise<void>
   /** Applies a command by `from`. Errors: those of `applyCommand`. */
-  execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array): Promise<void>
+  execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array, proof?: Uint8Array): Promise<void>
   /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
   rotateDue(account: Did): Promise<number>
 }
 
 export function createOwner(
   context: FeatureContext,
-  { delivery, notifications }: CirclesDeps,
+  { delivery, notifications, reconcile }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {
-  function withNewEpoch(batch: RecordBatch, circle: Parameters<Owner['rotate']>[1]): StoredCircle {
-    const id = toBase32(context.random(16))
-    batch.put(epochKeys, epochName(circle.id, id), {
-      circle: circle.id,
-      key: Buffer.from(context.random(32)).toString('base64url'),
-    })
+  async function withNewEpoch(batch: RecordBatch, circle: Parameters<Owner['rotate']>[1]): Promise<StoredCircle> {
+    const { owner, nonce, settings, members } = circle
+    const key = Buffer.from(context.random(32)).toString('base64url')
     const number = (circle.epoch?.number ?? 0) + 1
-    return { ...circle, epoch: { id, number, created: context.clock.now(), roster: rosterHash(circle.members) } }
+    const epoch = { id: toBase32(context.random(16)), number, created: context.clock.now(), roster: rosterHash(members) }
+    const body = { nonce, settings, epoch, key: keyHash(key), members: registersHash(members) }
+    const signed = await delivery.sign(owner, rosterStatement, body)
+    batch.put(epochKeys, epochName(circle.id, epoch.id), { circle: circle.id, key, signed })
+    return { ...circle, epoch }
   }
 
   async function sendUpdate(batch: RecordBatch, circle: StoredCircle, to: readonly Member[], only?: Member): Promise<void> {
@@ -59,7 +74,15 @@ export function createOwner(
     const { id, owner, nonce, settings, epoch, members } = circle
     const stored = await batch.get(epochKeys, epochName(id, epoch.id))
     if (!stored) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
-    const body = { nonce, settings, epoch, key: stored.key, members: only ? [only] : members, complete: !only }
+    const body = {
+      nonce,
+      settings,
+      epoch,
+      key: stored.key,
+      signed: stored.signed,
+      members: only ? [only] : members,
+      complete: !only,
+    }
     delivery.send(batch, owner, circleUpdate, body, idsOf(to))
   }
 
@@ -83,14 +106,15 @@ export function createOwner(
   }
 
   async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1]): Promise<void> {
-    const circle = withNewEpoch(batch, before)
+    if (before.epoch && reconcile.isHeld(before.owner, before.id)) throw new VivimError('members-awaited')
+    const circle = await withNewEpoch(batch, before)
     batch.put(circles, circle.id, circle)
     await sendUpdate(batch, circle, othersIn(circle))
   }
 
   async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
     const merged = { ...before, members: mergeMembers(before.members, [member]) }
-    const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : withNewEpoch(batch, merged)
+    const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : await withNewEpoch(batch, merged)
     batch.put(circles, circle.id, circle)
     const { owner, nonce, settings } = circle
     const { id, role, state, version } = member
@@ -107,13 +131,30 @@ export function createOwner(
       delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount: others.length + 1 }, [id])
   }
 
-  const execute: Owner['execute'] = async (account, id, from, command, card) => {
+  /** Sends a member the whole circle, and tells a former member of their removal. */
+  async function refresh(batch: RecordBatch, circle: StoredCircle, who: string): Promise<void> {
+    const member = findMember(circle, who)
+    if (!member || member.state === 'invited') throw new VivimError('not-found')
+    if (member.state === 'removed')
+      return void delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version: member.version }, [who])
+    await sendCards(batch, circle, othersIn(circle), [member])
+    await sendUpdate(batch, circle, [member])
+  }
+
+  const execute: Owner['execute'] = async (account, id, from, command, card, proof) => {
     const { settings } = await context.records(account).update(async (batch) => {
       const circle = await batch.get(circles, id)
       if (circle?.owner !== account) throw new VivimError('not-found')
       const member = applyCommand(circle, from, command)
+      // The owner can always remove someone. Other changes would hand a new key to a list that may be out of date.
+      if (reconcile.isHeld(account, id) && !(from === account && command.action === 'remove'))
+        throw new VivimError('members-awaited')
       if (card) await delivery.learn(account, card)
+      if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
+      if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
       if (member) await saveMember(batch, circle, member)
+      // A member who accepts again has lost the circle.
+      else if (command.action === 'accept') await refresh(batch, circle, from)
       return circle
     })
     if (command.action === 'accept')
@@ -121,23 +162,30 @@ export function createOwner(
     await changed(account)
   }
 
-  delivery.on(circleCommand, ({ account, from, body }) => execute(account, body.circle, from, body.command, body.card))
-  delivery.on(circleRefresh, ({ account, from, body }) =>
-    context.records(account).update(async (batch) => {
+  async function parkIfHeld(account: Did, id: string): Promise<void> {
+    if (reconcile.isHeld(account, id) && (await context.records(account).get(circles, id))) throw new Parked(circleScope(id))
+  }
+  delivery.on(circleCommand, async ({ account, from, body }) => {
+    await parkIfHeld(account, body.circle)
+    await execute(account, body.circle, from, body.command, body.card, body.proof)
+  })
+  delivery.on(circleRefresh, async ({ account, from, body }) => {
+    await parkIfHeld(account, body.circle)
+    await context.records(account).update(async (batch) => {
       const circle = await batch.get(circles, body.circle)
-      const member = circle && findMember(circle, from)
-      if (circle?.owner !== account || member?.state !== 'active') throw new VivimError('not-found')
-      await sendCards(batch, circle, othersIn(circle), [member])
-      await sendUpdate(batch, circle, [member])
-    }),
-  )
+      if (circle?.owner !== account) throw new VivimError('not-found')
+      await refresh(batch, circle, from)
+    })
+  })
 
   return {
     rotate,
     execute,
     async rotateDue(account) {
       const records = context.records(account)
-      const owned = (await joinedCircles(records, account)).filter(({ owner }) => owner === account)
+      const owned = (await joinedCircles(records, account)).filter(
+        ({ id, owner }) => owner === account && !reconcile.isHeld(account, id),
+      )
       const isDue = (circle: StoredCircle): boolean => rotationTime(circle) <= context.clock.now()
       for (const { id } of owned.filter(isDue))
         await records.update(async (batch) => {

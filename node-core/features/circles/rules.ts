@@ -13,7 +13,7 @@ const MAX_REMOVED = 500
 /** In order of precedence between concurrent changes. */
 const memberStates = ['removed', 'active', 'invited'] as const
 /** A last-writer-wins register. `since` is the number of the epoch in which `state` began. */
-const member = z.object({ id: did, role: z.enum(circleRoles), state: z.enum(memberStates), version: count, since: count })
+export const member = z.object({ id: did, role: z.enum(circleRoles), state: z.enum(memberStates), version: count, since: count })
 export type Member = z.output<typeof member>
 
 export const storedSettings = circleSettings.extend({ anonymous: z.boolean().default(false) })
@@ -101,4 +101,27 @@ export function applyCommand(circle: StoredCircle, from: string, given: Command)
   if (given.action === 'remove' && target) return moved(target, 'removed')
   if (given.action === 'remove' || !current) throw new VivimError('not-found', 'That person is not in the circle.')
   return current.role === given.role ? undefined : { ...current, role: given.role, version: current.version + 1 }
+}
+
+/** A member list that the owner signed: the active members of one epoch. */
+export type SignedRoster = Pick<StoredCircle, 'settings' | 'epoch' | 'members'>
+
+/** Marks as removed whoever was a member by then and is missing from the list. */
+const removalsIn = (known: StoredCircle, { epoch, members }: SignedRoster): Member[] =>
+  activeMembers(known.members)
+    .filter(({ id, since }) => since <= epoch.number && !members.some((one) => one.id === id))
+    .map((one) => ({ ...one, state: 'removed', version: one.version + 1, since: epoch.number }))
+
+/** A member takes a newer list as it is. */
+export function withNewerRoster(known: StoredCircle, roster: SignedRoster): StoredCircle {
+  const listed = new Set(roster.members.map(({ id }) => id))
+  const others = known.members.filter(({ id, state }) => !listed.has(id) && state !== 'active')
+  return { ...known, ...roster, members: mergeMembers([...others, ...removalsIn(known, roster)], roster.members) }
+}
+
+/** An owner merges a list that it signed and then lost. Removals count from any such list, and additions only from a newer one. */
+export function withLostRoster(known: StoredCircle, roster: SignedRoster): StoredCircle {
+  const members = mergeMembers(known.members, removalsIn(known, roster))
+  if (roster.epoch.number <= known.epoch.number) return { ...known, members }
+  return { ...known, ...roster, members: mergeMembers(members, roster.members) }
 }

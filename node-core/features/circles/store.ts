@@ -9,14 +9,19 @@ import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 import { defineCollection, type RecordBatch, type RecordReader } from '../records/index.ts'
 import { forgetAnonymous } from './anonymous/store.ts'
-import { invitationBody } from './messages.ts'
+import { invitationBody, statement } from './messages.ts'
 import { activeMembers, can, findMember, type Member, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
 import type { Forwarder } from './types.ts'
 
 export interface CirclesDeps {
-  delivery: Pick<Delivery, 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send'>
+  delivery: Pick<
+    Delivery,
+    'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'answer' | 'request' | 'sign' | 'verify' | 'unpark'
+  >
+  reconcile: Reconcile
   people: People
   notifications: Notifications
   forwarder: Forwarder
@@ -27,10 +32,17 @@ export const circles = defineCollection({ name: 'circles.circle', schema: stored
 /** Old keys are kept, because a post may arrive days after it was encrypted. */
 export const epochKeys = defineCollection({
   name: 'circles.key',
-  schema: z.object({ circle: circleId, key: symmetricKey }),
+  schema: z.object({ circle: circleId, key: symmetricKey, signed: statement.optional() }),
   group: ({ circle }) => circle,
 })
 export const epochName = (circle: string, epoch: string): string => `${circle}/${epoch}`
+
+/** By circle and member: the member's `joinStatement`. */
+export const joinProofs = defineCollection({
+  name: 'circles.joined',
+  schema: z.object({ circle: circleId, proof: statement }),
+  group: ({ circle }) => circle,
+})
 
 const invitation = invitationBody.extend({ id: circleId, from: did, time, accepted: z.boolean() })
 export type Invitation = z.output<typeof invitation>
@@ -39,6 +51,14 @@ export const invitations = defineCollection({ name: 'circles.invitation', schema
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
 export const rosterHash = (members: readonly Member[]): string =>
   scopedId('circle-roster', ...activeMembers(members).map(({ id, role }) => `${id} ${role}`))
+export const keyHash = (key: string): string => scopedId('circle-key', key)
+export const registersHash = (members: readonly Member[]): string =>
+  scopedId(
+    'circle-registers',
+    ...activeMembers(members).map(({ id, role, version, since }) => `${id} ${role} ${version} ${since}`),
+  )
+/** Names a circle's posts in reconciliation, and is the reason for which its messages are parked. */
+export const circleScope = (id: string): string => `circle ${id}`
 /** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
 export const hasCurrentKey = ({ epoch, members }: StoredCircle): boolean => epoch.roster === rosterHash(members)
 
@@ -63,5 +83,6 @@ export async function forgetCircle(batch: RecordBatch, id: string): Promise<void
   batch.delete(circles, id)
   batch.delete(invitations, id)
   for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)
+  for (const { key } of await batch.all(joinProofs, id)) batch.delete(joinProofs, key)
   await forgetAnonymous(batch, id)
 }

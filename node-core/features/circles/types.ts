@@ -20,7 +20,7 @@ export interface Roster {
   /** The number of the current epoch. A member's `since` is its value when they joined. */
   version: number
   members: ReadonlyMap<string, { role: CircleRole; since: number }>
-  /** The current key's id. Absent while no key belongs to exactly these members. */
+  /** The current key's id. Absent while no key belongs to exactly these members, or a restored node awaits its members. */
   epoch: string | undefined
 }
 
@@ -30,6 +30,8 @@ export interface Circles {
   /** True if the account accepted an invitation and the owner's answer has not arrived. */
   isJoining(account: Did, circle: string): Promise<boolean>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
+  /** Asks the sender of a post, and the owner, for an epoch that this node lacks. */
+  askForKey(account: Did, circle: string, epoch: string, from: Did): Promise<void>
   /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
   onChange(listener: (account: Did) => Promise<unknown>): void
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */

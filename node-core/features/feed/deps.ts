@@ -5,6 +5,7 @@ import type { FeatureContext } from '../feature.ts'
 import type { Library } from '../library/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 import type { Sharing } from '../sharing/index.ts'
 import type { Responses } from './responses.ts'
 import type { Timeline } from './timeline.ts'
@@ -12,6 +13,7 @@ import type { Timeline } from './timeline.ts'
 export interface FeedServices {
   delivery: Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
+  reconcile: Reconcile
   people: People
   sharing: Sharing
   library: Library

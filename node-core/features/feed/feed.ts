@@ -11,6 +11,7 @@ import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
+import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, type ReactionKind } from './responses.ts'
 import { refOf } from './rules.ts'
@@ -40,6 +41,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const threads = createThreads(deps, posts)
   const replies = createReplies(deps, posts, threads)
   const reactions = createReactions(deps, posts, threads)
+  reconcileReplies(deps, posts, threads)
   const views = createViews(deps)
   const tasks = context.scheduler.scope('removing old posts')
   const pulls = new Map<string, Promise<void>>()

@@ -8,6 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { pairScope } from '../reconcile/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
@@ -46,6 +47,18 @@ const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
 /** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
 const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
   body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
+
+/** Notes a reply or its tombstone, if the account wrote either it or the post. */
+export function noteReply({ reconcile }: FeedDeps, account: Did, { id, author, post, revision, kind }: Response): void {
+  if (author === post.author || !isDid(author) || !isDid(post.author) || ![author, post.author].includes(account)) return
+  reconcile.note(account, {
+    scope: pairScope('replies', author, post.author),
+    id,
+    version: revision,
+    removed: kind === 'removed',
+    epoch: 0,
+  })
+}
 
 export function createThreads(deps: FeedDeps, posts: Posts) {
   const { clock } = deps.context
@@ -91,6 +104,9 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       send?.(batch)
       if (isShareable(post, reply)) await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] })
     })
+    // A stranger's public reply is only cached, and must not grow the ledger.
+    if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))
+      noteReply(deps, account, { ...reply, post: refOf(post) })
     if (!reply.unverified) await notify(account, post, reply)
     notifications.refresh(account, 'feed')
   }
@@ -118,6 +134,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       send?.(batch)
       if (before) await relay(batch, account, post, actor, { deleted: [id] })
     })
+    if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
     notifications.refresh(account, 'feed')
   }
 

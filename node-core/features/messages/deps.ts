@@ -4,14 +4,16 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 
 export interface MessagesDeps {
   context: FeatureContext
   delivery: Pick<
     Delivery,
-    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'outstanding' | 'verify'
+    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'outstanding' | 'unpark' | 'verify'
   >
   people: People
   notifications: Notifications
+  reconcile: Reconcile
   preview: Handler<(typeof shares)['shares.preview']>
 }

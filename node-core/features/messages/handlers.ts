@@ -21,6 +21,7 @@ import { type Files, OPAQUE } from './files.ts'
 import type { History } from './history.ts'
 import type { Live } from './live.ts'
 import type { Advance } from './outgoing.ts'
+import { isHeld } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
 import type { TakeTurn, Turn } from './turn.ts'
@@ -62,6 +63,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
         throw new VivimError('forbidden', 'Only a group’s owner can change it.')
+      if (isHeld(deps, account, chat)) throw new VivimError('members-awaited')
       const revision = nextRevision(chat, clock.now())
       const changes = edit(chat, revision)
       if (changes) await applyRoster(turn, { ...chat, ...changes, revision })
@@ -136,6 +138,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await turn.note('created', account)
         await advance(turn)
       }
+      await deps.reconcile.exempt(account, chat.id)
       await takeTurn(account, chat.id, start, async () => chat)
       return viewOf(account, chat.id)
     },

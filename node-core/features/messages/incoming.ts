@@ -4,7 +4,7 @@ import { chatLimits } from '../../contract/api/chats.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/share-package.ts'
-import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
+import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { fromContent } from './changes.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
@@ -12,6 +12,7 @@ import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
 import { groupName, type Keys, positionOf } from './keys.ts'
 import { type Advance, defer } from './outgoing.ts'
+import { isHeld } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
 import { emptySession } from './sessions.ts'
 import { loadMls, type TakeTurn, type Turn } from './turn.ts'
@@ -83,6 +84,8 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     if (turn.created) await turn.note('created', roster.owner)
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
+      // A group that changes hands after a restore has a current roster.
+      if (roster.owner === account) await deps.reconcile.exempt(account, chat.id)
     } else if (own && own.added > chat.revision) {
       turn.session = emptySession()
       turn.chat = { ...chat, state: 'active' }
@@ -168,6 +171,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
       message.body.chat,
       async (turn) => {
         const { from, time, body } = message
+        if (isHeld(deps, turn.account, turn.chat)) throw new Parked(turn.chat.id)
         requireMember(turn, from)
         if (turn.chat.owner !== turn.account) throw new VivimError('forbidden')
         // A mailbox can deliver a key package after the one that replaced it.

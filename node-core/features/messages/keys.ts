@@ -3,11 +3,11 @@
  * a server. Members join, rejoin and refresh their keys the same way: they send the owner a new key package.
  */
 import type { Did } from '../../contract/ids.ts'
-import { memberOf, othersIn, rosterOf } from './collections.ts'
+import { isGroup, memberOf, othersIn, rosterOf } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { loadMls, type Turn } from './turn.ts'
-import { compare, joinMessage, type Position, type Update, updateMessage } from './wire.ts'
+import { compare, joinMessage, type Position, rosterStatement, type Update, updateMessage } from './wire.ts'
 
 const MINUTE = 60_000
 /** An unanswered invitation or key package is replaced after this time, if there is a reason to. */
@@ -93,6 +93,8 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
   async function lead(turn: Turn, sending: boolean, joining?: { who: Did; keyPackage: Uint8Array }): Promise<void> {
     const { account, session } = turn
     const before = session.group ?? (await startEra(turn))
+    if (isGroup(turn.chat) && turn.holder?.revision !== turn.chat.revision)
+      turn.chat = { ...turn.chat, signed: await delivery.sign(account, rosterStatement, turn.chat) }
     const { chat, holder } = turn
     const others = othersIn(chat, account)
     // A member who was removed and added again since the last announcement has discarded their keys.

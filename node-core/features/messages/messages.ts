@@ -16,6 +16,7 @@ import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
+import { reconcileGroups } from './restored.ts'
 import { messageSearchSource } from './search.ts'
 import { createSessions } from './sessions.ts'
 import { createTurns } from './turn.ts'
@@ -50,6 +51,7 @@ export function createMessages(
   const advance = createAdvance(deps, keys, schedule)
   const maintenance = createMaintenance(deps, { history, sessions, takeTurn, advance })
   receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
+  reconcileGroups(deps, takeTurn, advance)
   // Files have their own task, so that a large download delays no message.
   const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
 

@@ -17,6 +17,7 @@ import {
 import type { MessagesDeps } from './deps.ts'
 import { piecesOf } from './files.ts'
 import { type Keys, positionOf, RETRY_MS } from './keys.ts'
+import { isHeld } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { compare, dataMessage, resendMessage } from './wire.ts'
 
@@ -122,7 +123,7 @@ export function createAdvance(
       !peer ||
       !(fresh || turn.holder || turn.changed || (await records(account).count(unsentRecords, unsentGroup(chat.id, peer))))
     let ready: Did[] = []
-    if (turn.home && (isGroup(chat) || !(await dormant()))) {
+    if (turn.home && !isHeld(deps, account, chat) && (isGroup(chat) || !(await dormant()))) {
       await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
       requestMissed(turn)
       ready = recipients.filter((who) => canRead(turn, who))

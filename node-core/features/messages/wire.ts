@@ -21,7 +21,7 @@ const position = z.object({ era: time, epoch: count })
 export type Position = z.output<typeof position>
 export const compare = (a: Position, b: Position): number => a.era - b.era || a.epoch - b.epoch
 
-export const roster = z.object({
+const unsignedRoster = z.object({
   /** The group's id is the hash of this key, so a group cannot take the id of a direct chat. */
   key: z.string().max(64),
   name: z.string().max(200),
@@ -33,6 +33,10 @@ export const roster = z.object({
     .max(chatLimits.members)
     .refine((members) => new Set(members.map(({ id }) => id)).size === members.length),
 })
+/** Signed by the owner, so that members can return a roster that the owner has lost in a restore. */
+export const rosterStatement = defineMessage('chats.roster', unsignedRoster)
+export const roster = unsignedRoster.extend({ signed: bytes.refine(({ length }) => length <= 48 * 1024).optional() })
+export const rosterRequest = defineRequest('chats.get-roster', z.object({ chat: chatId }), bytes.nullable())
 export type Roster = z.output<typeof roster>
 
 /** Changes an earlier message. The new text of an edit is that of the message that carries the change. */

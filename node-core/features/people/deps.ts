@@ -1,9 +1,14 @@
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 
 export interface PeopleDeps {
   context: FeatureContext
-  delivery: Pick<Delivery, 'activate' | 'addFilter' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send'>
+  delivery: Pick<
+    Delivery,
+    'activate' | 'addFilter' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+  >
   notifications: Notifications
+  reconcile: Reconcile
 }

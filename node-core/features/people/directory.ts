@@ -157,7 +157,7 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
   const byAddress = async (account: Did, who: string): Promise<string | undefined> =>
     (await seen.list(account, { group: who.replace(/^@/, '').toLowerCase(), limit: 1 })).items[0]?.id
 
-  delivery.on(profileMessage, ({ account, from, body }) => remember(account, from, body))
+  delivery.on(profileMessage, ({ account, from, body: { proof: _proof, ...profile } }) => remember(account, from, profile))
 
   return {
     profile,

@@ -13,11 +13,18 @@ import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
 import { acceptMessage, blockMessage, followMessage, moveMessage, rejectMessage, unfollowMessage } from './messages.ts'
 import { requireProfile } from './profile.ts'
+import { keepStatement, signRelation } from './recovery.ts'
 import type { Requests } from './requests.ts'
 import { publicProfile } from './rules.ts'
 
 /** Beyond either limit, follows wait for approval, so strangers cannot grow the log without bound. */
 export const followLimits = { perHour: 100, total: 20_000 } as const
+
+/** Released nodes stored only the follow's id. */
+const heldFollow = z.preprocess(
+  (value) => (typeof value === 'string' ? { follow: value } : value),
+  z.object({ follow: z.string(), proof: z.custom<Uint8Array>().optional() }),
+)
 
 export type Follows = ReturnType<typeof createFollows>
 
@@ -34,21 +41,24 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   })
   const introduction = async (batch: RecordBatch) => publicProfile(await requireProfile(batch), delivery.publicUrl())
 
-  async function accept(account: Did, from: string, follow: string): Promise<void> {
+  async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
     await records(account).update(async (batch) => {
       if (await batch.get(blocked, from)) throw new VivimError('forbidden')
       batch.put(followers, from, { follow })
       await directory.keep(batch, account, from)
-      delivery.send(batch, account, acceptMessage, { follow, profile: await introduction(batch) }, [from])
+      keepStatement(batch, 'following', from, theirs)
+      const profile = await introduction(batch)
+      const proof = await signRelation(deps, account, { relation: 'follower', who: from, profile })
+      delivery.send(batch, account, acceptMessage, { follow, profile, proof }, [from])
     })
     for (const listener of listeners) await listener(account, from)
   }
 
   const queue = requests.define({
     name: 'follow',
-    schema: z.string(),
-    accept,
-    decline: (account, from, follow) =>
+    schema: heldFollow,
+    accept: (account, from, { follow, proof }) => accept(account, from, follow, proof),
+    decline: (account, from, { follow }) =>
       records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow }, [from])),
   })
 
@@ -56,7 +66,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     if (id === account) throw new VivimError('bad-request', 'You cannot follow yourself.')
     if (await batch.get(blocked, id)) throw new VivimError('forbidden', 'Unblock this person first.')
     if ((await batch.get(following, id))?.state === 'accepted') return
-    const sent = delivery.send(batch, account, followMessage, { profile: await introduction(batch) }, [id])
+    const profile = await introduction(batch)
+    const proof = await signRelation(deps, account, { relation: 'following', who: id, profile })
+    const sent = delivery.send(batch, account, followMessage, { profile, proof }, [id])
     batch.put(following, id, { state: 'pending', follow: sent })
     await directory.keep(batch, account, id)
   }
@@ -102,8 +114,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     if (body.profile) await directory.remember(account, from, body.profile)
     const known = await records(account).get(followers, from)
     const open = known || (!approveFollowers && (await records(account).count(followers)) < followLimits.total)
-    if (!open || !mayAccept(account)) return await queue.hold(account, { from, key: '', text: '', value: id })
-    await accept(account, from, id)
+    if (!open || !mayAccept(account))
+      return await queue.hold(account, { from, key: '', text: '', value: { follow: id, proof: body.proof } })
+    await accept(account, from, id, body.proof)
     await queue.withdraw(account, from, '')
     await notifications.notify(account, { kind: 'follow', from })
   })
@@ -122,7 +135,10 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   delivery.on(acceptMessage, async ({ account, from, body }) => {
     const accepted = await records(account).update(async (batch) => {
       const current = await answered(batch, from, body.follow)
-      if (current?.state === 'pending') batch.put(following, from, { ...current, state: 'accepted' })
+      if (current?.state === 'pending') {
+        batch.put(following, from, { ...current, state: 'accepted' })
+        keepStatement(batch, 'follower', from, body.proof)
+      }
       return current
     })
     if (!accepted) return

@@ -15,16 +15,36 @@ export const remoteProfile = z.object({
   updated: time,
 })
 
+const proof = z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= 48 * 1024)
+/** Kept by the contact whom it names, and returned if the signer loses its data. `profile` names nobody. */
+export const relationStatement = defineMessage(
+  'people.relation-statement',
+  z.object({
+    relation: z.enum(['following', 'follower', 'profile']),
+    who: z.string(),
+    profile: remoteProfile,
+  }),
+)
+/** The asker's own statements about the follows that still hold, each with the follow's id. */
+export const relationsRequest = defineRequest(
+  'people.get-relations',
+  z.object({}),
+  z.array(z.object({ proof, follow: z.string().max(2048) })).max(3),
+)
+
 /** `follow` is the message id of the follow concerned: for a Fediverse follower, the id of their Follow activity. */
 const aboutFollow = z.object({ follow: reference, profile: remoteProfile.optional() })
-export const followMessage = defineMessage('people.follow', z.object({ profile: remoteProfile.optional() }))
-export const acceptMessage = defineMessage('people.accept', aboutFollow)
+export const followMessage = defineMessage(
+  'people.follow',
+  z.object({ profile: remoteProfile.optional(), proof: proof.optional() }),
+)
+export const acceptMessage = defineMessage('people.accept', aboutFollow.extend({ proof: proof.optional() }))
 /** Declines a request, or removes a follower. */
 export const rejectMessage = defineMessage('people.reject', aboutFollow, { urgent: true })
 export const unfollowMessage = defineMessage('people.unfollow', aboutFollow, { urgent: true })
 /** Sent only to Fediverse servers, which enforce blocks themselves. `active: false` undoes it. */
 export const blockMessage = defineMessage('people.block', z.object({ active: z.boolean() }))
-export const profileMessage = defineMessage('people.profile', remoteProfile)
+export const profileMessage = defineMessage('people.profile', remoteProfile.extend({ proof: proof.optional() }))
 /** Addressed to the reported account, and shown to its node's operator. */
 export const reportMessage = defineMessage('people.report', z.object(reportFields))
 /** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. */

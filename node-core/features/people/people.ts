@@ -9,6 +9,7 @@ import { createFollows } from './follows.ts'
 import { createMedia } from './media.ts'
 import { createProfile, requireProfile } from './profile.ts'
 import type { Profiles } from './profiles.ts'
+import { recoverRelations } from './recovery.ts'
 import { relationHandlers } from './relations.ts'
 import { reportHandlers } from './reports.ts'
 import { createRequests } from './requests.ts'
@@ -33,6 +34,7 @@ export function createPeople(
 
   const followListeners: Parameters<People['beforeFollow']>[0][] = []
   const relations = relationHandlers(deps, directory, follows, requests)
+  recoverRelations(deps, directory)
 
   const isBlocked = (account: Did, id: string) => has(account, blocked, id)
   /** A block made on one node wins over a follow that another node stored concurrently. */
@@ -47,6 +49,7 @@ export function createPeople(
     ...profile,
     ...directory,
     isBlocked,
+    blocked: async (account) => (await records(account).all(blocked)).map(({ key }) => key),
     isHidden,
     requireProfile: (account) => requireProfile(records(account)),
     followers: (account) => unblocked(account, followers),

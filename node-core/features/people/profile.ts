@@ -8,13 +8,17 @@ import type { Handlers } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { readImage } from '../files/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { RecordReader } from '../records/index.ts'
 import { followers, following, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { createHandles } from './handles.ts'
 import { profileMessage, profileRequest } from './messages.ts'
+import { keepStatement, signRelation } from './recovery.ts'
 import { personOf, publicProfile } from './rules.ts'
 import type { OwnProfile } from './types.ts'
+
+const PROFILE_STATEMENTS_PER_HOUR = 10
 
 export async function requireProfile(records: RecordReader): Promise<OwnProfile> {
   const profile = await records.get(ownProfile, SELF)
@@ -49,11 +53,20 @@ export function createProfile(deps: PeopleDeps) {
       await delivery.activate(batch, account)
       const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
       const to = [...new Set(contacts.map(({ key }) => key))]
-      if (to.length > 0) delivery.send(batch, account, profileMessage, publicProfile(profile, delivery.publicUrl()), to)
+      if (to.length === 0) return profile
+      const shown = publicProfile(profile, delivery.publicUrl())
+      const proof = await signRelation(deps, account, { relation: 'profile', who: account, profile: shown })
+      delivery.send(batch, account, profileMessage, { ...shown, proof }, to)
       return profile
     })
     return await view(account, saved)
   }
+
+  const mayKeep = createRateLimiter(clock, PROFILE_STATEMENTS_PER_HOUR)
+  delivery.on(profileMessage, async ({ account, from, body: { proof } }) => {
+    if (proof && (await records(account).get(following, from)) && mayKeep(account, from))
+      await records(account).update((batch) => keepStatement(batch, 'profile', from, proof))
+  })
 
   delivery.answer(profileRequest, async ({ account }) =>
     publicProfile(await requireProfile(records(account)), delivery.publicUrl()),

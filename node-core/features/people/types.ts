@@ -76,6 +76,7 @@ export interface People {
   keep(batch: RecordBatch, account: Did, id: string): Promise<void>
   /** Deletes old requests and cached files. */
   trim(account: Did): Promise<void>
+  blocked(account: Did): Promise<string[]>
   isBlocked(account: Did, id: string): Promise<boolean>
   /** Muted or blocked. */
   isHidden(account: Did, id: string): Promise<boolean>

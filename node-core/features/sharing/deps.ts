@@ -7,6 +7,7 @@ import type { Circles } from '../circles/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
 import type { Readers } from './readers.ts'
@@ -20,8 +21,10 @@ export interface SharingServices {
     | 'card'
     | 'isHome'
     | 'on'
+    | 'onContact'
+    | 'claimedSigner'
     | 'outstanding'
-    | 'confirm'
+    | 'contact'
     | 'unpark'
     | 'publicUrl'
     | 'request'
@@ -32,6 +35,7 @@ export interface SharingServices {
   hosting: { isActive(account: Did): Promise<boolean> }
   people: People
   notifications: Notifications
+  reconcile: Reconcile
   circles: Circles
   transfer: BlobTransfer
   library: LibraryReads

@@ -4,12 +4,25 @@ import { VivimError } from '../../contract/errors.ts'
 import { actions, type Permissions } from '../../contract/policy.ts'
 import { NONCE_BYTES, sealBox } from '../../contract/share-package.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'
 import { deliveryStateOf } from '../people/index.ts'
 import type { RecordBatch, RecordReader } from '../records/index.ts'
 import { type Access, ignoringViews, postOf, stateOf, viewerOf } from './access.ts'
+import { createSigner, dayOf, digestOf, noteProof } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
-import { groupPurpose, postDelete, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
+import {
+  type Claim,
+  groupPurpose,
+  MAX_PROOFS,
+  type PostProof,
+  postDelete,
+  postDirect,
+  postGroup,
+  postPublish,
+  postUpdate,
+  wirePost,
+} from './messages.ts'
 import { needsPackage, piecesOf, readBlob } from './packages.ts'
 import { canonicalPolicy, permissionsOf } from './rules.ts'
 import { type Progress, type Snapshot, type StoredShare, sentPages } from './store.ts'
@@ -31,17 +44,17 @@ interface Recipient {
 export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
   new Map((await records.all(sentPages, share)).flatMap(({ value }) => value.recipients))
 
-const editionOf = ({ snapshot, policy }: StoredShare): string =>
+export const editionOf = ({ snapshot, policy }: StoredShare): string =>
   scopedId('edition', snapshot?.package.blob ?? '', JSON.stringify(canonicalPolicy(policy)))
 
-async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
+export async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
   for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
   const entries = [...sent]
   for (let at = 0; at < entries.length; at += RECIPIENTS_PER_PAGE)
     batch.put(sentPages, `${share}/${at}`, { share, recipients: entries.slice(at, at + RECIPIENTS_PER_PAGE) })
 }
 
-async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
+export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
   const { account, share, rosters } = access
   const candidates = new Set<string>(
     share.policy.public
@@ -62,7 +75,7 @@ async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<stri
 /** Who has the share's current edition. People whom it was not queued for yet, for example on another node, are waiting. */
 export async function deliveryOf(deps: SharingDeps, access: Access): Promise<DeliveryState | null> {
   const { account, share, progress } = access
-  if (stateOf(access) !== 'active') return null
+  if (stateOf(access) !== 'active' || progress.returned) return null
   const sent = await sentTo(deps.context.records(account), share.id)
   const outstanding = await deps.delivery.outstanding(account, progress.messages)
   const isCurrent = progress.edition === editionOf(share)
@@ -77,18 +90,19 @@ async function sendPost(
   batch: RecordBatch,
   access: Access,
   snapshot: Snapshot,
-  { roster, permissions, to, isUpdate }: Recipient & { to: string[]; isUpdate: boolean },
+  { roster, permissions, to, isUpdate, proofs }: Recipient & { to: string[]; isUpdate: boolean; proofs: PostProof[] },
 ): Promise<string> {
   const { delivery } = deps
   const { account } = access
   const post = wirePost.parse(postOf(access, snapshot, permissions))
   const stream = access.share.id
   const answers = needsPackage(post) && post.package ? piecesOf(stream, post.package) : []
-  if (post.audience === 'public') return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, post, to, { answers })
+  if (post.audience === 'public')
+    return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, { ...post, proofs }, to, { answers })
   const fits = post.package && needsPackage(post) && post.package.size <= INLINE_PACKAGE_BYTES
   const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
   const options = { stream, answers: inline ? [] : answers }
-  if (!roster) return delivery.send(batch, account, postDirect, { post, ...(inline && { inline }) }, to, options)
+  if (!roster) return delivery.send(batch, account, postDirect, { post, proofs, ...(inline && { inline }) }, to, options)
   const { id: circle, epoch, version: epochNumber } = roster
   const key = epoch && (await deps.circles.epochKey(account, circle, epoch))
   if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
@@ -98,16 +112,43 @@ async function sendPost(
     Buffer.from(JSON.stringify(post)),
     deps.context.random(NONCE_BYTES),
   )
-  return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, ...(inline && { inline }) }, to, options)
+  return delivery.send(
+    batch,
+    account,
+    postGroup,
+    { circle, epoch, epochNumber, sealed, proofs, ...(inline && { inline }) },
+    to,
+    options,
+  )
+}
+
+/**
+ * The scopes in which others may pass the share on, each with its epoch. A forwarder knows only the member list, so a circle
+ * is none of them if an exception, a view limit or a block narrows it.
+ */
+export async function scopesOf(deps: SharingDeps, access: Access, published: number): Promise<Record<string, number>> {
+  const { account, share, rosters } = access
+  const { policy } = share
+  if (stateOf(access) !== 'active' || !policy.permissions.view) return {}
+  if (policy.public) return { public: dayOf(published) }
+  const scopes: Record<string, number> = {}
+  if (policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
+  const blocked = await deps.people.blocked(account)
+  for (const { id, members } of rosters) if (!blocked.some((who) => members.has(who))) scopes[id] = share.epochs[id] ?? 0
+  return scopes
 }
 
 /** Returns the new progress. `revision` is used if anything is sent. */
 export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Access, revision: number): Promise<Progress> {
   const { account, share, progress: before } = access
-  const { policy } = share
+  const { policy, key } = share
   const snapshot = stateOf(access) === 'active' ? share.snapshot : undefined
+  const published = before.published ?? access.facts.now
   const edition = snapshot ? editionOf(share) : ''
-  const edited = edition !== before.edition
+  const scopes = await scopesOf(deps, access, published)
+  // A tombstone in a scope that the share returns to can be outdone only by a new version.
+  const rescoped = before.scopes !== undefined && Object.keys(scopes).sort().join() !== Object.keys(before.scopes).sort().join()
+  const edited = edition !== before.edition || rescoped
   const sent = await sentTo(batch, share.id)
   if (edited && before.isPublic) for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
   const audience = snapshot ? await audienceOf(deps, access, sent.keys()) : []
@@ -124,19 +165,71 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const cancels = edited && !staysPublic
   if (cancels || dropped.length > 0)
     for (const message of before.messages) await deps.delivery.cancel(batch, message, cancels ? undefined : dropped)
+  const version = edited ? revision : (before.version ?? before.revision)
   const progress: Progress = {
     ...before,
-    ...{ revision, edition, isPublic },
-    published: before.published ?? access.facts.now,
+    revision,
+    edition,
+    isPublic,
+    published,
+    version,
+    scopes,
+    returned: edited ? undefined : before.returned,
     circles: snapshot ? policy.circles : [],
     messages: cancels ? [] : before.messages.slice(-MAX_TRACKED_MESSAGES),
   }
-  if (dropped.length > 0) deps.delivery.send(batch, account, postDelete, { key: share.key, revision }, dropped)
-  for (const group of Map.groupBy(due, ({ id, variant }) => `${variant} ${sent.has(id)}`).values()) {
+
+  const sign = createSigner(deps, account)
+  async function prove(claim: Omit<Claim, 'key'>, recipients: readonly string[] = [account]): Promise<PostProof> {
+    const proof = await sign({ ...claim, key })
+    batch.afterCommit(() => {
+      for (const id of recipients) noteProof(deps, account, account, id, proof)
+    })
+    return proof
+  }
+  const state = share.snapshot ? 'removed' : 'revoked'
+  const ended: { proof: PostProof; covers(id: string): boolean }[] = []
+  for (const [scope, epoch] of Object.entries(before.scopes ?? {})) {
+    if (scope in scopes) continue
+    const members = scope === 'public' ? undefined : ((await deps.circles.roster(account, scope))?.members ?? new Map())
+    // One revision lower, so that it does not withdraw the new edition from those who stay.
+    const proof = await prove({ scope, epoch, state, version: snapshot ? revision - 1 : revision })
+    ended.push({ proof, covers: (id) => members?.has(id) ?? true })
+  }
+  /** Each person learns only of the circles that they are in. */
+  const endedFor = (id: string): PostProof[] =>
+    ended.flatMap(({ proof, covers }) => (covers(id) ? proof : [])).slice(0, MAX_PROOFS - 1)
+  const endedKey = (id: string): string =>
+    endedFor(id)
+      .map(({ claim }) => claim.scope)
+      .join()
+
+  for (const [scopeList, to] of Map.groupBy(dropped, endedKey)) {
+    const own = { scope: 'direct', epoch: 0, state, version: revision } as const
+    const proofs = scopeList ? endedFor(to[0] ?? '') : before.isPublic ? [] : [await prove(own, to.filter(isDid))]
+    deps.delivery.send(batch, account, postDelete, { key, revision, proofs }, to)
+  }
+  const next = { ...access, progress }
+  const live = snapshot && { digest: digestOf(postOf(next, snapshot, policy.permissions)), permissions: policy.permissions }
+  const scopeFor = ({ roster }: Recipient): string => (isPublic ? 'public' : roster && roster.id in scopes ? roster.id : 'direct')
+  for (const [scope, epoch] of Object.entries(edited ? scopes : {})) await prove({ scope, epoch, state: 'live', version, live })
+  for (const group of Map.groupBy(due, ({ id, variant }) => `${variant} ${sent.has(id)} ${endedKey(id)}`).values()) {
     const [first] = group
     if (!first || !snapshot) continue
-    const message = { ...first, to: group.map(({ id }) => id), isUpdate: staysPublic && sent.has(first.id) }
-    progress.messages.push(await sendPost(deps, batch, { ...access, progress }, snapshot, message))
+    const to = group.map(({ id }) => id)
+    const scope = scopeFor(first)
+    // Someone who was dropped and is back holds a tombstone that is later than the edition.
+    const claim = {
+      scope,
+      epoch: scopes[scope] ?? 0,
+      state: 'live',
+      version: scope === 'direct' ? revision : version,
+      live,
+    } as const
+    const proofs = [await prove(claim, scope === 'direct' ? to : undefined), ...endedFor(first.id)]
+    progress.messages.push(
+      await sendPost(deps, batch, next, snapshot, { ...first, to, proofs, isUpdate: staysPublic && sent.has(first.id) }),
+    )
   }
   for (const id of dropped) sent.delete(id)
   for (const { id, variant } of due) sent.set(id, variant)

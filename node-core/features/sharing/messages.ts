@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { blobId, count } from '../../contract/api/fields.ts'
 import { consentRequest } from '../../contract/api/shares.ts'
-import { circleId, consentAnswer } from '../../contract/policy.ts'
+import { circleId, consentAnswer, permissions } from '../../contract/policy.ts'
 import { packageRef, postId, postKey, storedPost } from '../../contract/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
@@ -15,22 +15,46 @@ const byKey = ({ key }: { key: string }, author: string): string => postIdOf(aut
 /** The receiver takes the author from the verified sender, and derives the id from the author and `key`. */
 export const wirePost = storedPost.omit({ id: true, author: true, circle: true })
 
+export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+
+/** What an author says about one edition of a post within one scope. Signed, it lets others pass the post on or hand it back. */
+const claim = z.object({
+  key: postKey,
+  /** A circle's id means that its members may pass the post on. */
+  scope: z.union([z.enum(['public', 'direct']), circleId]),
+  /** The revision at which the edition began. */
+  version: count,
+  /** For a circle, its epoch when the post was shared to it. For a public post, the day of publication. */
+  epoch: count,
+  /** `removed`: no longer for this scope. `revoked`: no longer for anyone. */
+  state: z.enum(['live', 'removed', 'revoked']),
+  live: z.object({ digest: postId, permissions }).optional(),
+})
+export type Claim = z.output<typeof claim>
+export const postStatement = defineMessage('post.statement', claim)
+/** The claim is repeated in the clear, so that a message from its author needs no second signature check. */
+export const postProof = z.object({ claim, signed: bytes.refine(({ length }) => length <= 40 * 1024) })
+export type PostProof = z.output<typeof postProof>
+export const MAX_PROOFS = 16
+const proofs = z.array(postProof).max(MAX_PROOFS).optional()
+
 /** A public post, or any post of a Fediverse account. */
-export const postPublish = defineMessage('post.publish', wirePost, { stream: byKey, tracked: true })
+export const postPublish = defineMessage('post.publish', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
 /** A new revision for someone who was sent the post before. */
-export const postUpdate = defineMessage('post.update', wirePost, { stream: byKey, tracked: true })
-export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count }), {
+export const postUpdate = defineMessage('post.update', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
+export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count, proofs }), {
   stream: byKey,
   urgent: true,
 })
 
-export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 /** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */
-export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional() }), { tracked: true })
+export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional(), proofs }), {
+  tracked: true,
+})
 /** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. */
 export const postGroup = defineMessage(
   'post.group',
-  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional() }),
+  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional(), proofs }),
   { tracked: true },
 )
 export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`

@@ -1,5 +1,6 @@
 /** Stores, fetches and opens packages. A fetched package is an unreferenced blob, which is swept after a day unless it is kept. */
 
+import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
@@ -9,12 +10,15 @@ import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/post.ts'
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/share-package.ts'
+import { blobIdOf } from '../../crypto/blob-id.ts'
 import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { SharingDeps } from './deps.ts'
 import { postPiece, postTicket } from './messages.ts'
 
 export const PIECE_BYTES = 512 * 1024
+
+const MEMBERS_ASKED = 5
 
 export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
   !!truncated || content.attachments.length > 0
@@ -82,6 +86,26 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
     return Buffer.concat(pieces)
   }
 
+  /** While the author is offline, other members of the post's circle may have the package. */
+  async function downloadFromAnyone(account: Did, author: string, id: string, ref: PackageRef): Promise<Uint8Array> {
+    try {
+      return await download(account, author, id, ref)
+    } catch (error) {
+      const circle = isVivimError(error, 'peer-unreachable', 'not-home') && (await deps.posts.find(account, id))?.circle
+      const members = (circle && (await deps.circles.roster(account, circle.id))?.members.keys()) || []
+      const others = [...members].filter((who) => who !== account && who !== author)
+      const start = (deps.context.random(1)[0] ?? 0) % Math.max(1, others.length)
+      for (const member of [...others.slice(start), ...others.slice(0, start)].slice(0, MEMBERS_ASKED))
+        try {
+          const bytes = await download(account, member, id, ref)
+          if (blobIdOf(hash('sha256', bytes, 'buffer')) === ref.blob) return bytes
+        } catch (cause) {
+          if (!isVivimError(cause)) throw cause
+        }
+      throw error
+    }
+  }
+
   const load: OpenPackage = async (account, { id, author }, ref, inline) => {
     try {
       const local = await readBlob(deps, account, ref.blob)
@@ -90,7 +114,7 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
       // The sender chose the blob id. Not fetching would reveal that this account holds that file.
       if (!isVivimError(error, 'package-invalid', 'too-large')) throw error
     }
-    const bytes = inline ?? (await download(account, author, id, ref))
+    const bytes = inline ?? (await downloadFromAnyone(account, author, id, ref))
     const opened = await openPackage(id, ref.key, bytes)
     const stored = await deps.context.blobs.put(account, Readable.from([bytes]))
     if (stored.id !== ref.blob || stored.size !== ref.size) throw new VivimError('package-invalid')

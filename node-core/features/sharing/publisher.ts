@@ -56,7 +56,7 @@ async function askStakeholders(
   return asked
 }
 
-async function showInOwnFeed(deps: SharingDeps, access: Access): Promise<void> {
+export async function showInOwnFeed(deps: SharingDeps, access: Access): Promise<void> {
   const {
     account,
     share,
@@ -71,6 +71,16 @@ async function showInOwnFeed(deps: SharingDeps, access: Access): Promise<void> {
   if (policy.circles.length > 0) post.audience = 'circle'
   else if (policy.link && !policy.public && policy.people.length === 0) post.audience = 'link'
   await deps.announce.post(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
+}
+
+/** On another node, the own feed shows a change at once. The home node's later revision replaces it. */
+async function showUnpublished(deps: SharingDeps, account: Did): Promise<void> {
+  for (const { value } of (await deps.context.records(account).list(dueShares, { ascending: true, limit: 200 })).items) {
+    const access = value.at === 0 ? await loadAccess(deps, account, value.share) : undefined
+    if (!access || (access.progress.published === undefined && stateOf(access) === 'scheduled')) continue
+    const published = access.progress.published ?? access.share.created
+    await showInOwnFeed(deps, { ...access, progress: { ...access.progress, published } })
+  }
 }
 
 export function createPublisher(deps: SharingDeps): Publish {
@@ -114,7 +124,7 @@ export function createPublisher(deps: SharingDeps): Publish {
   }
 
   async function publish(account: Did): Promise<number> {
-    if (!(await deps.delivery.isHome(account))) return Infinity
+    if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await markChangedCircles(account)
     const records = deps.context.records(account)
     for (;;) {

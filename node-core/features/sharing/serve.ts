@@ -4,22 +4,16 @@ import { buffer } from 'node:stream/consumers'
 import type { FastifyPluginAsync } from 'fastify'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { PackageRef, StoredPost } from '../../contract/post.ts'
+import type { PackageRef } from '../../contract/post.ts'
 import { NONCE_BYTES, wrapForLink } from '../../contract/share-package.ts'
-import { ignoringViews, loadAccess, postOf, reviewersOf, takeView, viewerOf } from './access.ts'
+import { ignoringViews, loadAccess, reviewersOf, takeView, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
+import { mayPassOn } from './forwarding.ts'
 import { postFetch, postPiece, postTicket, postView, wirePost } from './messages.ts'
 import { PIECE_BYTES } from './packages.ts'
-import { decide, permissionsOf } from './rules.ts'
-import { shares } from './store.ts'
-
-/** An own share as `actor` (undefined: anonymous) gets it, if they may view it. */
-export async function visiblePost(deps: SharingDeps, account: Did, id: string, actor?: string): Promise<StoredPost | undefined> {
-  const access = await loadAccess(deps, account, id)
-  if (!access?.share.snapshot) return undefined
-  const permissions = permissionsOf(access.facts, await viewerOf(deps, access, actor))
-  return permissions.view ? postOf(access, access.share.snapshot, permissions) : undefined
-}
+import { decide } from './rules.ts'
+import { keptPackages, shares } from './store.ts'
+import { visiblePost } from './visible.ts'
 
 export function answerRequests(deps: SharingDeps): void {
   const { delivery } = deps
@@ -32,6 +26,11 @@ export function answerRequests(deps: SharingDeps): void {
   delivery.answer(postView, async ({ account, from, body }) => (await takeView(deps, account, body.id, { id: from })).ref)
   async function authorizePackage(account: Did, from: string, id: string, blob: string, offset = 0): Promise<PackageRef> {
     const access = await loadAccess(deps, account, id)
+    const received = access ? undefined : await deps.posts.find(account, id)
+    if (received?.package?.blob === blob && offset < received.package.size && (await mayPassOn(deps, account, from, received)))
+      if ((await deps.context.records(account).get(keptPackages, id)) === blob)
+        // Only a package that this post brought is served, because its author chose the blob id.
+        return received.package
     const ref = access?.share.snapshot?.package
     if (!access || ref?.blob !== blob || offset >= ref.size) throw new VivimError('not-found')
     const { allowed } = decide(ignoringViews(access), await viewerOf(deps, access, from), 'view')

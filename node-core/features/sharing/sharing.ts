@@ -9,8 +9,10 @@ import { createHomeTask } from '../home-task.ts'
 import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
+import { createDownloads } from './downloads.ts'
 import { createPostEvents } from './events.ts'
 import { sentTo } from './fan-out.ts'
+import { reconcilePosts } from './forwarding.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf } from './packages.ts'
@@ -19,10 +21,12 @@ import { withQuoteRemoval } from './quotes.ts'
 import { createPostReader } from './reader.ts'
 import { createReaders } from './readers.ts'
 import { receivedPost, receivePosts } from './receive.ts'
+import { createTakeBack } from './returned.ts'
 import { decide } from './rules.ts'
-import { answerRequests, linkRoutes, visiblePost } from './serve.ts'
+import { answerRequests, linkRoutes } from './serve.ts'
 import { consentRequests, progresses } from './store.ts'
 import type { Sharing } from './types.ts'
+import { visiblePost } from './visible.ts'
 
 export function createSharing(context: FeatureContext, services: SharingServices): Sharing & Feature<typeof methods> {
   const { delivery, circles, people } = services
@@ -35,7 +39,8 @@ export function createSharing(context: FeatureContext, services: SharingServices
   const requests = createOffers(context, people, consentRequests)
   const reader = createPostReader(deps, openPackage, requests)
   const task = createHomeTask(context, { name: 'publishing shares', isHome: (account) => delivery.isHome(account), run: publish })
-  const { downloadsDone, ...packages } = receivePosts(deps, openPackage, stopping.signal)
+  const downloads = createDownloads(deps, openPackage, stopping.signal)
+  reconcilePosts(deps, receivePosts(deps, downloads), createTakeBack(deps, openPackage, publish))
   receiveAnswers(deps, publish)
   answerRequests(deps)
   circles.onChange(publish)
@@ -50,13 +55,13 @@ export function createSharing(context: FeatureContext, services: SharingServices
 
   return {
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [task, { stop: () => stopping.abort() }],
+    tasks: [task, downloads.task, { stop: () => stopping.abort() }],
     ...events,
     ...reader,
-    ...packages,
+    keepPackage: downloads.keepPackage,
+    releasePackage: downloads.releasePackage,
     handlers: { ...shareHandlers(deps, openPackage, publish), ...consentHandlers(deps, requests), ...reader.handlers },
     routes: linkRoutes(deps),
-    stop: downloadsDone,
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)
       return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }

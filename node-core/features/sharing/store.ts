@@ -90,6 +90,11 @@ const progress = z.object({
   edition: z.string(),
   isPublic: z.boolean(),
   circles: z.array(circleId),
+  /** The revision at which this edition began, and the scopes in which others may pass it on, each with its epoch. */
+  version: count.optional(),
+  scopes: z.record(z.string(), count).optional(),
+  /** Recipients handed this edition back after a restore, so who else has it is unknown. */
+  returned: z.boolean().optional(),
   /** Ids of messages with this edition that may still be queued. */
   messages: z.array(z.string()),
   asked: z.array(z.object({ id: did, terms: z.string(), message: z.string() })),

@@ -4,7 +4,7 @@ import { time } from '../../contract/api/fields.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { Clock } from '../../ports/clock.ts'
-import { verifyCard } from './card.ts'
+import { parseCard, verifyCard } from './card.ts'
 import type { Contacts } from './contacts.ts'
 import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, toCbor } from './encoding.ts'
 import { openWith, sealTo } from './envelope.ts'
@@ -36,6 +36,13 @@ export function createCryptography(clock: Clock, identities: Identities, contact
         return { from: card.account, time: statement.time, body }
       } catch (cause) {
         throw isVivimError(cause) && cause.status < 500 ? new VivimError('proof-invalid', cause.detail, { cause }) : cause
+      }
+    },
+    claimedSigner(bytes) {
+      try {
+        return parseCard(fromCbor(statementSchema, fromCbor(signedSchema, bytes)[0]).card).account
+      } catch {
+        return undefined
       }
     },
     async seal(account, to, associatedData, plain) {

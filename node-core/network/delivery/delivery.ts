@@ -164,7 +164,6 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     send: outbox.send,
     cancel: outbox.cancel,
     outstanding: outbox.outstanding,
-    confirm: outbox.confirm,
     request: sender.request,
     unpark: inbox.parking.unpark,
     noteTime: clocks.note,

@@ -39,7 +39,7 @@ interface OutboxDeps {
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'outstanding' | 'confirm'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'outstanding'> {
   readonly queue: Queue
   /** Applies a recipient's receipt. */
   settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
@@ -241,12 +241,6 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
     progressed,
     checkpoint,
     settle,
-    confirm: (account, ids, recipient) =>
-      settle(
-        account,
-        recipient,
-        ids.map((id) => ({ id })),
-      ),
     forget: (account) => void progress.delete(account),
     invalidate: () => cache.clear(),
     async review(account, isHome) {

@@ -115,8 +115,6 @@ export interface Messaging {
   cancel(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void>
   /** The recipients who have not confirmed one of these messages. It reads the log, so it works on every node of the account. */
   outstanding(account: Did, ids: readonly string[]): Promise<Map<ActorId, Outstanding>>
-  /** Records that a recipient has these messages' content, having got it another way. */
-  confirm(account: Did, ids: readonly string[], recipient: Did): Promise<void>
   /** Handles again the messages whose handlers threw `Parked` with this reason. */
   unpark(account: Did, reason: string): void
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
@@ -150,6 +148,8 @@ export interface Cryptography {
   sign<Body>(account: Did, kind: MessageKind<Body>, body: Body): Promise<Uint8Array>
   /** Checks a statement for `account`, and remembers the signer's card. Error: `proof-invalid`. */
   verify<Body>(account: Did, kind: MessageKind<Body>, statement: Uint8Array): Promise<{ from: Did; time: number; body: Body }>
+  /** The account that a statement names as its signer. Nothing is verified. */
+  claimedSigner(statement: Uint8Array): Did | undefined
   /** HPKE to a known contact or to the account itself. Message bodies are encrypted already. Error: `not-found`. */
   seal(account: Did, to: ActorId, associatedData: string, plain: Uint8Array): Promise<Uint8Array>
   /** Error: `envelope-invalid`. */

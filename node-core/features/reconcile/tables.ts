@@ -1,0 +1,30 @@
+/** Tables of reconciliation. */
+import type { Query } from '../../ports/storage.ts'
+
+export const reconcileMigration = `
+-- One row per post, reply or tombstone in a scope. scope and name are keyed hashes; head and proof are encrypted.
+CREATE TABLE ledger (
+  account INTEGER NOT NULL,
+  scope BLOB NOT NULL,
+  name BLOB NOT NULL,
+  expires INTEGER,
+  head BLOB NOT NULL,
+  proof BLOB,
+  PRIMARY KEY (account, scope, name)
+) STRICT;
+CREATE INDEX ledger_by_expiry ON ledger (account, expires) WHERE expires IS NOT NULL;
+
+-- The account's latest restore. backup is 0 after recovery from the phrase alone. started is set at the first start.
+CREATE TABLE restored (
+  account INTEGER PRIMARY KEY,
+  backup INTEGER NOT NULL,
+  started INTEGER,
+  sealed BLOB
+) STRICT;
+`
+
+/** Marks every account of a store as restored from a backup made at `backup`, or with 0 as recovered from nothing. */
+export const markRestoredQueries = (backup: number): Query[] => [
+  { sql: 'DELETE FROM restored', parameters: [] },
+  { sql: 'INSERT INTO restored (account, backup) SELECT id, ? FROM account', parameters: [backup] },
+]

@@ -1,0 +1,103 @@
+/**
+ * Posts in reconciliation. An author gives whatever the asker may view. Anyone else gives a post only with its author's
+ * signature: to a member of the circle that it names, or back to the author.
+ */
+import { z } from 'zod'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { circleId } from '../../contract/policy.ts'
+import type { StoredPost } from '../../contract/post.ts'
+import { circleScope, type Roster } from '../circles/index.ts'
+import { type Item, pairScope } from '../reconcile/index.ts'
+import { mayShareTo } from './access.ts'
+import { dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
+import type { SharingDeps } from './deps.ts'
+import { postIdOf, postProof, postStatement, wirePost } from './messages.ts'
+import { type Receiver, receivedPost } from './receive.ts'
+import type { TakeBack } from './returned.ts'
+import { permissionsInRole } from './rules.ts'
+import { shares } from './store.ts'
+import { visiblePost } from './visible.ts'
+
+/** `circle` is the circle through which a post that only its author may send was shared. */
+const passedOn = z.object({ proof: postProof, post: wirePost.optional(), circle: circleId.optional() })
+
+/** The first epoch whose posts both members may have. */
+export const floorOf = ({ members, history }: Pick<Roster, 'members' | 'history'>, a: string, b: string): number =>
+  history ? 0 : Math.max(members.get(a)?.since ?? Infinity, members.get(b)?.since ?? Infinity)
+const isShared = (roster: Roster, peer: string): boolean => roster.epoch !== undefined && roster.members.has(peer)
+
+/** Whether this node may give `peer` the files of someone else's post. */
+export async function mayPassOn(deps: SharingDeps, account: Did, peer: string, post: StoredPost): Promise<boolean> {
+  if (post.author === peer) return true
+  const roster = post.circle && (await deps.circles.roster(account, post.circle.id))
+  if (!roster || !isShared(roster, peer)) return false
+  const item = await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id))
+  if (!item?.proof || item.removed || item.epoch < floorOf(roster, account, peer)) return false
+  return fromBytes(postProof, item.proof).claim.live?.digest === digestOf(post)
+}
+
+export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: TakeBack): void {
+  const { delivery, circles, people, reconcile, context } = deps
+
+  async function scopes(account: Did, peer: Did): Promise<Map<string, number>> {
+    const shared = new Map<string, number>()
+    for (const roster of await circles.rosters(account))
+      if (isShared(roster, peer)) shared.set(circleScope(roster.id), floorOf(roster, account, peer))
+    shared.set(pairScope('direct', account, peer), 0)
+    const firstDay = dayOf(context.clock.now()) - PUBLIC_DAYS
+    if (await people.isFollower(account, peer)) shared.set(`public ${account}`, firstDay)
+    if (await people.isFollowing(account, peer)) shared.set(`public ${peer}`, firstDay)
+    return shared
+  }
+
+  async function provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined> {
+    if (!item.proof) return undefined
+    const proof = fromBytes(postProof, item.proof)
+    if (item.removed) return toBytes({ proof })
+    const id = item.id.slice(itemId('').length)
+    const own = await context.records(account).get(shares, id)
+    const post = own ? await visiblePost(deps, account, id, peer) : await deps.posts.find(account, id)
+    if (!post || digestOf(post) !== proof.claim.live?.digest) return undefined
+    const rosters = own && proof.claim.scope === 'direct' ? await circles.rosters(account) : []
+    const circle = rosters.find((roster) => own?.policy.circles.includes(roster.id) && roster.members.has(peer))?.id
+    return toBytes({ proof, post: wirePost.parse(post), circle })
+  }
+
+  /** Error: `proof-invalid`. */
+  async function accept(account: Did, peer: Did, scope: string, body: Uint8Array): Promise<void> {
+    const { proof: given, post, circle } = fromBytes(passedOn, body)
+    // An author vouches for its own posts by sending them, even if the device that signed them has since been revoked.
+    const isOwn = delivery.claimedSigner(given.signed) === peer
+    const { from: author, body: claim } = isOwn
+      ? { from: peer, body: given.claim }
+      : await delivery.verify(account, postStatement, given.signed)
+    const proof = { claim, signed: given.signed }
+    const recipient = author === account ? peer : account
+    const isIntact = claim.state !== 'live' || (post?.key === claim.key && digestOf(post) === claim.live?.digest)
+    if (!isIntact || scopeOf(claim, author, recipient) !== scope) throw new VivimError('proof-invalid')
+    if (author === account) {
+      await takeBack(account, peer, claim, post)
+      return noteProof(deps, account, author, recipient, proof)
+    }
+    if (!post || !claim.live || claim.state !== 'live')
+      return await receiver.withdraw(account, author, claim.key, claim.version, [proof])
+
+    const isForwardable = claim.scope !== 'public' && claim.scope !== 'direct'
+    const roster = await circles.roster(account, isForwardable ? claim.scope : (circle ?? ''))
+    const role = roster && mayShareTo(roster, author) ? roster.members.get(account)?.role : undefined
+    if (isForwardable && (!roster || !role || claim.epoch < floorOf(roster, account, account))) return
+    // A stranger's share waits for approval when it is sent, and must not return once declined.
+    if (!role && !(await people.isTrusted(account, author))) return
+    const stored = await deps.posts.find(account, postIdOf(author, claim.key))
+    if ((stored?.revision ?? -1) >= claim.version || (await people.isBlocked(account, author)))
+      return noteProof(deps, account, author, account, proof)
+    const audience = claim.scope === 'public' ? 'public' : 'direct'
+    const permissions = role && isForwardable ? permissionsInRole(claim.live.permissions, role) : post.permissions
+    const received = receivedPost(author, { ...post, audience, permissions, revision: claim.version })
+    const badge = roster && role && ({ audience: 'circle', circle: { id: roster.id, name: roster.name } } as const)
+    await receiver.store(account, { ...received, ...badge }, [proof])
+  }
+
+  reconcile.addKind({ scopes, provide, accept })
+}
