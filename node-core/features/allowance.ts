@@ -40,7 +40,7 @@ const protectiveMessages = new Set(
 )
 
 /** An account that can still write must hear of removals, or it would keep sending to the removed. */
-const membershipMessages = new Set(['circle.update', 'chats.update'])
+const membershipMessages = new Set(['circle.update', 'circle.key', 'chats.update'])
 
 export function allowanceForMessage(type: string): Purpose {
   if (protectiveMessages.has(type)) return 'protective'

@@ -16,6 +16,7 @@ import { StatusButton } from './status-button.tsx'
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
 const UnreadChats = lazy(() => import('../screens/chats/unread-chats.tsx'))
 const LiveSocial = lazy(() => import('./live-social.tsx'))
+const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
 const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
@@ -98,6 +99,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         <ErrorBoundary fallback={null}>
           <Suspense>
             <NewDevices />
+            {settled && <DeliveryWarnings />}
             <UnsyncedWarning />
           </Suspense>
         </ErrorBoundary>

@@ -132,7 +132,7 @@ const recover = command({
     if (terminal.json) terminal.printJson({ did, keychain, anew })
     else if (anew)
       terminal.say(
-        `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup into an empty data directory: vivim restore FILE --data DIR`,
+        `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup into an empty data directory: vivim restore FILE --data DIR\nWith networking on, contacts who reach this node return your profile, follows, circles and their posts. They cannot return your library, blocks, link shares or own chat messages.`,
       )
     else terminal.say(`The keys of ${did} were recovered to: ${keychain}. This node is a new device of the account.`)
     return 0

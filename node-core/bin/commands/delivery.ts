@@ -3,6 +3,7 @@ import type { NotShownReason } from '../../contract/api/delivery.ts'
 import { errorOf } from '../../contract/errors.ts'
 import { command } from '../cli/arguments.ts'
 import { formatDateTime, number, oneLine } from '../cli/format.ts'
+import { deliveryWarnings, reconcileCommands } from './reconcile.ts'
 
 const home = command({
   name: 'home',
@@ -43,6 +44,8 @@ const status = command({
       return 0
     }
     terminal.print(`${number(result.pending)} pending, ${number(result.failed)} failed`)
+    if (result.onItsWay > 0) terminal.print(`${number(result.onItsWay)} on their way, without a receipt yet`)
+    for (const { what, remedy } of await deliveryWarnings(node, signal)) terminal.say(`${what} ${remedy}`)
     for (const { state, created, type, host, to, error } of result.items) {
       const reason = error ? errorOf({ code: error, text: '' }).message : ''
       terminal.print(
@@ -105,4 +108,4 @@ const doctor = command({
   },
 })
 
-export const deliveryCommands = [home, setHome, status, retry, doctor]
+export const deliveryCommands = [home, setHome, status, retry, ...reconcileCommands, doctor]

@@ -11,6 +11,7 @@ import { bytes, duration, number, oneLine, pluralize } from '../cli/format.ts'
 import { validateArgument, validators } from '../cli/validators.ts'
 import type { NodeClient } from '../client/client.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
+import { deliveryWarnings } from './reconcile.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
@@ -80,6 +81,7 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
       ? await checkReachability(node, status.instance, signal)
       : []),
+    ...(await deliveryWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
     ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
   ]
   if (terminal.json) terminal.printJson({ findings })

@@ -46,6 +46,12 @@ export const restoreCommand = command({
         terminal.say(
           `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
         )
+        terminal.say(
+          'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
+        )
+        terminal.say(
+          'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
+        )
         for (const did of restored.others) terminal.say(`The keys of ${did} need its own recovery phrase: vivim account recover`)
       }
       return 0

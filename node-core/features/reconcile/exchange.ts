@@ -5,6 +5,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { withAllowance } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import { MAX_SUMMARY_ENTRIES, summaryRequest } from './messages.ts'
 import type { Topic } from './types.ts'
@@ -105,7 +106,7 @@ export function createExchange({ clock, records }: FeatureContext, { delivery, t
       exclusive(`${account} ${peer}`, async () => {
         const pair = pairOf(account, peer)
         try {
-          await run(account, peer, pair, options)
+          await withAllowance('incoming', () => run(account, peer, pair, options))
           delete pair.problem
           return true
         } catch (error) {

@@ -123,7 +123,11 @@ export function createReconcile(context: FeatureContext, deps: ReconcileDeps): R
     request,
     restoredFrom: (account) => restored.stateOf(account)?.backup,
     isHeld: restored.isHeld,
-    heard: restored.heard,
+    async heard(account, group, who) {
+      if (!restored.isHeld(account, group)) return
+      await restored.heard(account, group, who)
+      deps.refresh(account)
+    },
     exempt: restored.exempt,
     handlers: {
       async 'reconcile.status'(_, { account }) {

@@ -95,7 +95,9 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     if (authors.get(account)?.delete(who)) tasks.run(account, () => retry(account, 1))
   })
   const task: FeatureHooks = {
-    start: () => context.accounts().forEach(({ did }) => retryLater(did, 1)),
+    start() {
+      for (const { did } of context.accounts()) retryLater(did, 1)
+    },
     stop: tasks.stop,
   }
   return {

@@ -108,8 +108,8 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     const backup = deps.reconcile.restoredFrom(account)
     const { key, scope, version, state, live } = claim
     const id = postIdOf(account, key)
-    // Without a restore, or for an older claim, the account's own records are the truth.
-    if (backup === undefined || version <= backup) return
+    // A revocation is final. For anything else, the account's own records are the truth up to its backup.
+    if (state !== 'revoked' && (backup === undefined || version <= backup)) return
     const snapshot = post && state === 'live' ? await snapshotOf(account, from, id, post) : undefined
     await records(account).update(async (batch) => {
       const known = await batch.get(shares, id)

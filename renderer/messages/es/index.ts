@@ -25,6 +25,7 @@ import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
 import redaction from './redaction.json' with { type: 'json' }
+import repair from './repair.json' with { type: 'json' }
 import restore from './restore.json' with { type: 'json' }
 import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
@@ -60,6 +61,7 @@ export default {
   ...reader,
   ...realtime,
   ...redaction,
+  ...repair,
   ...restore,
   ...search,
   ...settings,

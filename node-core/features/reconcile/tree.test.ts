@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest'
+import { seededRandom } from '../../../tests/kit/clock.ts'
+import { sized, testSeed } from '../../../tests/kit/soak.ts'
+import { createTree, differingBranches, digestOf, type Tree, unpackDigests } from './tree.ts'
+
+/** Copies to `into` what the search finds in `from`. Returns how many items were listed. */
+async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
+  const branches = await differingBranches(into, floor, async (nodes) =>
+    nodes.map(({ prefix, children }) => from.compare(prefix, floor, children)),
+  )
+  const listed = branches.flatMap((prefix) => from.list(prefix, floor))
+  for (const head of listed) into.put(head)
+  return listed.length
+}
+const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
+
+it('makes two trees equal from the floor on, and copies nothing below it', async () => {
+  const random = seededRandom(testSeed)
+  const below = (limit: number): number => (random(1)[0] ?? 0) % limit
+  for (let run = 0; run < sized(50, 10_000); run++) {
+    const [a, b] = [createTree(), createTree()]
+    for (let n = below(200); n > 0; n--) {
+      const id = below(120)
+      const head = { id: `post ${id}`, epoch: id % 4, version: below(3), removed: below(4) === 0 }
+      for (const tree of [[a], [b], [a, b]][below(3)] ?? []) tree.put(head)
+    }
+    const floor = below(4)
+    const earlier = () => a.list('', 0).filter(({ epoch }) => epoch < floor)
+    const before = earlier()
+    await pull(a, b, floor)
+    await pull(b, a, floor)
+    expect(contents(a, floor)).toEqual(contents(b, floor))
+    expect(a.branch('', floor)).toEqual(b.branch('', floor))
+    expect(earlier()).toEqual(before)
+  }
+})
+
+it('keeps a tombstone against a copy of the same or an older version', () => {
+  const tree = createTree()
+  tree.put({ id: 'post', epoch: 0, version: 2, removed: true })
+  for (const version of [1, 2]) tree.put({ id: 'post', epoch: 0, version, removed: false })
+  expect(tree.get('post')?.removed).toBe(true)
+})
+
+it('lists few items to find ten among 20,000', async () => {
+  const [a, b] = [createTree(), createTree()]
+  for (let n = 0; n < 20_000; n++)
+    for (const tree of n < 10 ? [b] : [a, b]) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
+  expect(await pull(a, b, 0)).toBeLessThan(120)
+  expect(a.branch('', 0)).toEqual(b.branch('', 0))
+})
+
+it('rejects digests and answers of the wrong length', async () => {
+  const tree = createTree()
+  for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
+  const invalid = expect.objectContaining({ code: 'summary-invalid' })
+  expect(() => unpackDigests(new Uint8Array(7))).toThrow(invalid)
+  expect(() => tree.compare('', 0, [1])).toThrow(invalid)
+  await expect(differingBranches(tree, 0, async () => [])).rejects.toEqual(invalid)
+})
