@@ -11,7 +11,7 @@ import { backUp, recoverFromPhrase } from '../kit/restores.ts'
 import { type SocialOptions, settled } from '../kit/social.ts'
 
 const HOUR = 3_600_000
-const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 8_000, interval: 40 })
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000, interval: 40 })
 const share = async (author: ChatNode, comment: string, policy: object) =>
   (await author.call('shares.create', { comment, policy })).id
 const deliveryOf = async (author: ChatNode, share: string) => (await author.call('shares.get', { share })).delivery

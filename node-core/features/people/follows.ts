@@ -82,7 +82,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       })
       const waiting = await queue.get(account, id, '')
       if (waiting === undefined) return
-      await accept(account, id, waiting)
+      await accept(account, id, waiting.follow, waiting.proof)
       await queue.withdraw(account, id, '')
     })
 
