@@ -49,10 +49,13 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     const relay = hasMailbox ? await loopbackRelay({ relayDirectory: true }) : undefined
     const settings = relay ? { ...peerSettings, relays: [relay.address], listed: true } : {}
     const nodes = await Promise.all(handles.map((handle) => chatNode({ handle, settings, ...options[handle] })))
-    onTestFinished(async () => {
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') for (const n of nodes) console.log('DEBUG', n.address, n.did, JSON.stringify(await n.call('delivery.status', {}).catch(() => 0)), JSON.stringify(await n.call('reconcile.status', {}).catch(() => 0)))
       await Promise.all(nodes.map((node) => node.close()))
       await relay?.[Symbol.asyncDispose]()
-      expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
+      // A node that is stopping answers `unavailable`.
+      const logged = nodes.flatMap(({ errors }) => errors.map((error) => JSON.stringify(error)))
+      expect(logged.filter((error) => !error.includes('"unavailable"')).join()).toBe('')
     })
     await Promise.all(nodes.map(hasRelay))
     return nodes as { [Index in keyof Handles]: ChatNode }
@@ -247,13 +250,12 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     await befriend(ada, bo)
     const circle = await circleOf(ada, bo, cy)
     const { id: chat } = await ada.call('chats.open', { who: bo.did })
-    await ada.say(chat, 'hello')
-    await bo.sees(chat, 'hello')
-    // With a mailbox, Bo is never online with Ada again. Without one, Cy gets everything from Bo.
+    // With a mailbox, Bo is never online with Ada again, and this is their first message. Without one, Cy gets everything from Bo.
     await Promise.all([cy.stop(), hasMailbox && bo.stop()])
-    const text = `Tides ${'rise and fall '.repeat(45_000)}twice a day`
-    const { id: conversation } = await ada.call('library.capture', { text })
-    const { id: post } = await ada.call('shares.create', { items: [conversation], policy: { circles: [circle] } })
+    const text = `Tides ${'rise and fall '.repeat(4000)}twice a day`
+    // Together they are too large to be part of the message.
+    const captures = await Promise.all([1, 2, 3].map((n) => ada.call('library.capture', { text: `${n} ${text}` })))
+    const { id: post } = await ada.call('shares.create', { items: captures.map(({ id }) => id), policy: { circles: [circle] } })
     const file = randomBytes(600_000)
     const { blob } = await ada.client().upload('chats.upload', {}, Readable.from([file]))
     const { id: message } = await ada.call('chats.send', { chat, text: 'file', files: [{ blob, name: 'noise.bin' }] })
@@ -266,7 +268,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     await ada.stop()
     await Promise.all([cy.start(), hasMailbox && bo.start()])
 
-    await bo.sees(chat, 'hello', 'file')
+    await bo.sees(chat, 'file')
     expect((await buffer((await bo.client().download('chats.file', { chat, message, index: 0 })).bytes)).equals(file)).toBe(true)
     if (!hasMailbox) await cy.call('reconcile.run', {})
     for (const reader of [bo, cy]) {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { defineMessage } from '../../node-core/network/delivery/index.ts'
+import { defineMessage, Parked } from '../../node-core/network/delivery/index.ts'
 import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
 import { patient } from '../kit/paired-nodes.ts'
 import { settled } from '../kit/social.ts'
@@ -37,6 +37,35 @@ it('holds later messages behind a temporary failure, but not behind a rejection'
   await settled(alice)
   expect(bob.received).toEqual(['first', 'third'])
   expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
+})
+
+it('lets other streams and urgent messages pass one that the recipient cannot take yet', async () => {
+  const send = (body: string, options: object) =>
+    alice.context.records(alice.did).update((batch) => alice.delivery.send(batch, alice.did, { ...text, ...options }, body, [bob.did]))
+  bob.failures.set('stuck', new VivimError('too-many-requests'))
+  await send('stuck', {})
+  await send('behind it', {})
+  await send('other stream', { stream: () => 'other' })
+  await send('urgent', { urgent: true })
+  await settled(alice)
+  expect(bob.received.slice(2)).toEqual(['stuck', 'behind it'])
+})
+
+it('reports a parked message as on its way, until the recipient can open it', async () => {
+  const locked = defineMessage('test.locked', text.schema, { tracked: true })
+  let hasKey = false
+  bob.delivery.on(locked, ({ body }) => {
+    if (!hasKey) throw new Parked(body)
+  })
+  const id = await alice.context.records(alice.did).update((batch) => alice.delivery.send(batch, alice.did, locked, 'key', [bob.did]))
+  await alice.send('later', bob.did)
+  const state = async () => (await alice.delivery.outstanding(alice.did, [id])).get(bob.did)?.state
+  await expect.poll(state, patient).toBe('on-its-way')
+  await settled(alice)
+  expect(bob.received).toEqual(['later'])
+  hasKey = true
+  bob.delivery.unpark(bob.did, 'key')
+  await expect.poll(state, patient).toBeUndefined()
 })
 
 it('keeps messages across restarts while the recipient is down, except cancelled ones', async () => {

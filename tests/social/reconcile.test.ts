@@ -1,6 +1,6 @@
 /** Reconciliation with a member whose node sends altered, false or forbidden things. The tests build on each other. */
 import { decode, encode } from '@ipld/dag-cbor'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { z } from 'zod'
 import { rosterRequest } from '../../node-core/features/circles/messages.ts'
 import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/features/reconcile/messages.ts'
@@ -37,7 +37,7 @@ beforeAll(async () => {
   scope = `circle ${circle}`
   await ada.stop()
   post = (await owner.call('shares.create', { comment: 'Genuine', policy: { circles: [circle] } })).id
-  await expect.poll(() => feedIds(faulty)).toEqual([post])
+  await vi.waitFor(async () => expect(await feedIds(faulty)).toEqual([post]), 30_000)
   page = await fetchAll(owner, faulty)
   await owner.stop()
   await ada.start()

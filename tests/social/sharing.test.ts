@@ -204,10 +204,14 @@ it('converges on the stricter policy after two devices edit it offline', async (
   await ada.stop()
   await second.start()
   await second.call('shares.edit', { share, policy: { people: [bo.did, cy.did], permissions: { save: false } } })
+  // The second node's own feed does not wait for the home node.
+  const offline = await second.call('shares.create', { comment: 'While the home node is off', policy: { people: [bo.did] } })
+  expect(offline.delivery).toMatchObject({ state: 'waiting', total: 1 })
+  expect((await second.call('feed.list', {})).items[0]?.id).toBe(offline.id)
   await ada.start()
   for (const node of [ada, second])
     await expect
-      .poll(async () => (await node.call('shares.list', {})).items[0]?.policy)
+      .poll(async () => (await node.call('shares.get', { share })).policy)
       .toMatchObject({ people: [bo.did], expires, permissions: { save: false } })
   await settled(ada)
   expect(await has(cy, share)).toBe(false)

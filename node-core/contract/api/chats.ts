@@ -142,7 +142,7 @@ export const chats = defineMethods({
     summary: 'Renames a group that you own.',
     input: one.extend({ name: label }),
     output: chat,
-    errors: ['not-found'],
+    errors: ['not-found', 'members-awaited'],
   },
   'chats.add': {
     ...write,
@@ -150,7 +150,7 @@ export const chats = defineMethods({
     summary: 'Adds a person to a group that you own. They get no earlier messages.',
     input: one.extend({ who }),
     output: chat,
-    errors: ['not-found', 'too-large', 'peer-unreachable', 'network-off'],
+    errors: ['not-found', 'too-large', 'peer-unreachable', 'network-off', 'members-awaited'],
   },
   'chats.remove': {
     ...write,
@@ -158,7 +158,7 @@ export const chats = defineMethods({
     summary: 'Removes a member from a group that you own, and replaces its keys.',
     input: one.extend({ who }),
     output: chat,
-    errors: ['not-found'],
+    errors: ['not-found', 'members-awaited'],
   },
   'chats.accept': {
     ...write,

@@ -75,7 +75,7 @@ export const circles = defineMethods({
     capability: 'share',
     input: z.strictObject({ circle: circleId, ...optionalSettings }),
     output: circleDetail,
-    errors: ['not-found', 'already-there'],
+    errors: ['not-found', 'already-there', 'members-awaited'],
   },
   'circles.delete': {
     http: 'DELETE /api/v1/circles/{circle}',
@@ -95,7 +95,7 @@ export const circles = defineMethods({
     capability: 'share',
     input: z.strictObject({ circle: circleId, who, role: assignableRole.default('member') }),
     output: circleDetail,
-    errors: ['not-found', 'already-there', 'too-large'],
+    errors: ['not-found', 'already-there', 'too-large', 'members-awaited'],
   },
   'circles.accept': {
     http: 'POST /api/v1/circles/{circle}/accept',
@@ -135,7 +135,7 @@ export const circles = defineMethods({
     capability: 'share',
     input: z.strictObject({ circle: circleId, who, role: assignableRole }),
     output: circleDetail,
-    errors: ['not-found'],
+    errors: ['not-found', 'members-awaited'],
   },
   'circles.rotate': {
     http: 'POST /api/v1/circles/{circle}/rotate',
@@ -145,6 +145,6 @@ export const circles = defineMethods({
     capability: 'share',
     input: z.strictObject({ circle: circleId }),
     output: circleDetail,
-    errors: ['not-found'],
+    errors: ['not-found', 'members-awaited'],
   },
 })

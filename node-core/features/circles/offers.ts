@@ -26,10 +26,11 @@ export function createOffers<T extends { id: string; from: string; time: number 
     get: async (account, id) => (await context.records(account).get(collection, id)) ?? cache.get(account, id),
     async put(account, offer) {
       const trusted = await people.isTrusted(account, offer.from)
-      if (!trusted) await cache.put(account, offer.id, offer)
       await context
         .records(account)
         .update((batch) => (trusted ? batch.put(collection, offer.id, offer) : batch.delete(collection, offer.id)))
+      // Last, because the offer can be answered as soon as it shows, and the deletion would erase that answer.
+      if (!trusted) await cache.put(account, offer.id, offer)
     },
     async delete(account, id) {
       await cache.delete(account, id)

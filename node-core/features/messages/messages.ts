@@ -1,6 +1,7 @@
 /** Assembles the messages feature. */
 import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import type { SearchSource } from '../social-search/index.ts'
@@ -18,8 +19,9 @@ import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
 import { reconcileGroups } from './restored.ts'
 import { messageSearchSource } from './search.ts'
+import { directChat } from './roster.ts'
 import { createSessions } from './sessions.ts'
-import { createTurns } from './turn.ts'
+import { createTurns, type Turn } from './turn.ts'
 import { createViews } from './views.ts'
 import { directId } from './wire.ts'
 
@@ -52,6 +54,16 @@ export function createMessages(
   const maintenance = createMaintenance(deps, { history, sessions, takeTurn, advance })
   receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
   reconcileGroups(deps, takeTurn, advance)
+  // Two people who follow each other exchange keys at once, so that their first message needs no round trip.
+  deps.people.onFollower(async (account, peer) => {
+    if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
+    const prepare = async (turn: Turn): Promise<void> => {
+      if (!turn.created) return
+      turn.changed = true
+      await advance(turn)
+    }
+    await takeTurn(account, directId(account, peer), prepare, async () => directChat(account, peer, 'active'))
+  })
   // Files have their own task, so that a large download delays no message.
   const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
 

@@ -75,6 +75,7 @@ export function createReconcile(context: FeatureContext, deps: ReconcileDeps): R
     if (!started.has(account)) return
     tasks.later(`round ${account}`, HOUR, () => round(account))
     await ledger.expire(account)
+    await restored.release(account)
     // A random choice, so that contacts who never answer cannot fill every round.
     const due = (await peersOf(account)).filter((peer) => isDue(account, peer))
     const offset = Buffer.from(context.random(4)).readUInt32BE() % Math.max(1, due.length)
