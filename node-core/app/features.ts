@@ -147,12 +147,25 @@ export const features = featureList<Core>()
     hosted: ['shares', 'posts', 'consents'],
     async create(
       context,
-      { delivery, reconcile, hosting, people, notifications, circles, invites, p2p: { transfer }, library, notes, timeline: { posts } },
+      {
+        delivery,
+        reconcile,
+        hosting,
+        people,
+        notifications,
+        circles,
+        invites,
+        p2p: { transfer },
+        library,
+        notes,
+        timeline: { posts },
+      },
     ) {
       const { createSharing } = await import('../features/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       return createSharing(context, {
-        delivery, reconcile,
+        delivery,
+        reconcile,
         hosting,
         people,
         notifications,

@@ -50,7 +50,15 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     const settings = relay ? { ...peerSettings, relays: [relay.address], listed: true } : {}
     const nodes = await Promise.all(handles.map((handle) => chatNode({ handle, settings, ...options[handle] })))
     onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') for (const n of nodes) console.log('DEBUG', n.address, n.did, JSON.stringify(await n.call('delivery.status', {}).catch(() => 0)), JSON.stringify(await n.call('reconcile.status', {}).catch(() => 0)))
+      if (task.result?.state === 'fail')
+        for (const n of nodes)
+          console.log(
+            'DEBUG',
+            n.address,
+            n.did,
+            JSON.stringify(await n.call('delivery.status', {}).catch(() => 0)),
+            JSON.stringify(await n.call('reconcile.status', {}).catch(() => 0)),
+          )
       await Promise.all(nodes.map((node) => node.close()))
       await relay?.[Symbol.asyncDispose]()
       // A node that is stopping answers `unavailable`.

@@ -41,7 +41,9 @@ it('holds later messages behind a temporary failure, but not behind a rejection'
 
 it('lets other streams and urgent messages pass one that the recipient cannot take yet', async () => {
   const send = (body: string, options: object) =>
-    alice.context.records(alice.did).update((batch) => alice.delivery.send(batch, alice.did, { ...text, ...options }, body, [bob.did]))
+    alice.context
+      .records(alice.did)
+      .update((batch) => alice.delivery.send(batch, alice.did, { ...text, ...options }, body, [bob.did]))
   bob.failures.set('stuck', new VivimError('too-many-requests'))
   await send('stuck', {})
   await send('behind it', {})
@@ -57,7 +59,9 @@ it('reports a parked message as on its way, until the recipient can open it', as
   bob.delivery.on(locked, ({ body }) => {
     if (!hasKey) throw new Parked(body)
   })
-  const id = await alice.context.records(alice.did).update((batch) => alice.delivery.send(batch, alice.did, locked, 'key', [bob.did]))
+  const id = await alice.context
+    .records(alice.did)
+    .update((batch) => alice.delivery.send(batch, alice.did, locked, 'key', [bob.did]))
   await alice.send('later', bob.did)
   const state = async () => (await alice.delivery.outstanding(alice.did, [id])).get(bob.did)?.state
   await expect.poll(state, patient).toBe('on-its-way')

@@ -49,10 +49,10 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     try {
       signal.throwIfAborted()
       await withAllowance('content', async () => {
- await open(account, post, ref, inline)
-      // A public post is only cached, so its package is not kept in the log.
-      if (post.audience !== 'public') await updateKept(account, post.id, ref)
-})
+        await open(account, post, ref, inline)
+        // A public post is only cached, so its package is not kept in the log.
+        if (post.audience !== 'public') await updateKept(account, post.id, ref)
+      })
       return true
     } catch (error) {
       if (!isVivimError(error) && !signal.aborted) context.failed('fetching a share')(error)
