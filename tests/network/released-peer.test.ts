@@ -100,6 +100,12 @@ it.for(Object.entries(transports))('follows, shares, replies, revokes and chats 
     await shareInCircle(one, other)
     await showFallbacks(current, old, await chatInGroup(one, other))
   }
+  // The release cannot reconcile, which is no fault. Its acknowledgements count as receipts.
+  expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
+  expect((await current.call('reconcile.status', {})).problems).toEqual([])
+  await expect
+    .poll(async () => (await messagesOf(current)).flatMap(({ delivery }) => delivery?.state ?? []))
+    .toEqual(['delivered', 'delivered'])
   for (const node of [old, current])
     await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
 })
