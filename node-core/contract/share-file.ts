@@ -9,6 +9,7 @@ export const shareFileKind = (head: string): string | undefined =>
 
 /** Six words from a list of 2,048: 66 bits. */
 export async function suggestPassphrase(): Promise<string> {
+  const { generateMnemonic } = await import('@scure/bip39')
   const { wordlist } = await import('@scure/bip39/wordlists/english.js')
-  return Array.from(crypto.getRandomValues(new Uint16Array(6)), (random) => wordlist[random % wordlist.length]).join('-')
+  return generateMnemonic(wordlist).split(' ').slice(0, 6).join('-')
 }

@@ -14,8 +14,8 @@ import { firstLine } from './tools/summary.ts'
 import type { Unit } from './unit.ts'
 import { UnitContent } from './unit-content.ts'
 
-/** Some services use a summary of several sentences as the title. */
-const LONG_TITLE = 80
+/** Some services use a summary or the first prompt as the title. */
+const LONG_TITLE = 60
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
@@ -78,12 +78,16 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
       loose.map((index) => h(Fragment, { key: index }, file(index))),
     )
   if (!warning) return body()
-  return h(Fold, {
-    id: `${id} warning`,
-    title: text('content.warning', { warning }),
-    startsOpen: expanded === true,
-    inside: body,
-  })
+  return h(
+    'div',
+    { className: 'v-warning' },
+    h(Fold, {
+      id: `${id} warning`,
+      title: text('content.warning', { warning }),
+      startsOpen: expanded === true,
+      inside: body,
+    }),
+  )
 }
 
 function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactNode {

@@ -19,7 +19,7 @@ const targets = { ratio: 2, bytes: 150_000, health: 100 }
 const UNITS_PER_TURN = 7
 const { size, rounds } = readOptions({ size: 5000, seed: 1, rounds: 5 })
 await using machine = await newMachine()
-const node = await machine.serve()
+const node = await machine.serve(['--public-url', 'http://localhost'])
 const { call } = socketClient(socketOf(machine), undefined)
 await call('profile.set', { handle: 'ada' })
 

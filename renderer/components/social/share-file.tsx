@@ -96,9 +96,6 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   return (
     <>
       <p>{text('file.about')}</p>
-      {preview.data && <Preview preview={preview.data} source={source} change={change} />}
-      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} />}
-      {!preview.isSuccess && <Pending error={preview.error} />}
       <div>
         {(tools || Boolean(preview.data?.omitted)) && (
           <Checkbox
@@ -131,6 +128,9 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           </div>
         </>
       )}
+      {preview.data && <Preview preview={preview.data} source={source} change={change} />}
+      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} />}
+      {!preview.isSuccess && <Pending error={preview.error} />}
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft}>
           {text('file.permanent')} <b role="status">{saved && text('file.saved', { name: saved })}</b>

@@ -51,6 +51,7 @@ it('folds several tool calls in a row, but neither a single call nor the text ar
     'tool-result',
   )
   expect(kinds(units)).toEqual(['unit', 'fold', 'none', 'none', 'none', 'none', 'unit', 'unit', 'fold'])
+  expect(rowsFor(units.slice(1)).at(5)).toMatchObject({ named: true })
   expect(kinds(units, [messageId(4)]).slice(0, 7)).toEqual(Array(7).fill('unit'))
 })
 

@@ -179,7 +179,11 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     if (hidden(head)) return none
     const fold = joinsRun(index) ? foldAt(index) : undefined
     if (fold && !fold.open) return fold.start === index ? { kind: 'fold', fold } : none
-    const previous = unit.first ? before(index) : undefined
+    // A folded run names nobody, so the unit after it is compared with what precedes the run.
+    const above = !fold && joinsRun(index - 1) ? foldAt(index - 1) : undefined
+    const start = above?.run ? above.start : index
+    const opens = source.at(start)?.first === true
+    const previous = opens ? before(start) : undefined
     const spoke = previous === undefined ? undefined : source.at(previous)
     const next = source.at(index + 1)
     return {
@@ -187,7 +191,7 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
       unit,
       head,
       last: next ? next.first === true : index + 1 === total,
-      named: unit.first === true && !fold?.run && (!spoke || !sameSpeaker(spoke, unit) || unit.siblings !== undefined),
+      named: !fold?.run && (unit.siblings !== undefined || (opens && (!spoke || !sameSpeaker(spoke, head)))),
       before: spoke?.time,
       fold: fold?.start === index ? fold : undefined,
       folded: fold !== undefined,

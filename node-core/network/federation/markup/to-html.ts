@@ -1,4 +1,4 @@
-/** Renders Markdown for public pages and other servers. The result is sanitized after rendering, and loads nothing. */
+/** Renders Markdown for other servers and feed readers. The result is sanitized after rendering, and loads nothing. */
 import { micromark } from 'micromark'
 import { gfm, gfmHtml } from 'micromark-extension-gfm'
 import sanitize from 'sanitize-html'
@@ -19,17 +19,18 @@ const policy: sanitize.IOptions = {
     input: (_name, attributes) => ({ tagName: 'span', attribs: {}, text: 'checked' in attributes ? '☑' : '☐' }),
   },
 }
+const MAX_DELIMITERS = 1500
 const codeOrFormula = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/g
 const tagOrMention =
   /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
 
 /**
- * Markdown parsing is superlinear in the number of delimiters, so text with more than `delimiters` of them outside code
+ * Markdown parsing is superlinear in the number of delimiters, so text with more than `MAX_DELIMITERS` of them outside code
  * blocks is shown as written.
  */
-export function markdownToHtml(markdown: string, delimiters = 1500): Markup {
+export function markdownToHtml(markdown: string): Markup {
   const prose = markdown.replace(/^```\w*\n[^`]*\n```$/gm, '')
-  if ((prose.match(/[*_~[\]>]|[-+][ \t]|\d[.)][ \t]/g)?.length ?? 0) > delimiters) return markup`<pre>${markdown}</pre>`
+  if ((prose.match(/[*_~[\]>]|[-+][ \t]|\d[.)][ \t]/g)?.length ?? 0) > MAX_DELIMITERS) return markup`<pre>${markdown}</pre>`
   // Formulas are shown as their source, which Markdown would otherwise take apart.
   const source = markdown.replace(codeOrFormula, (all, formula?: string) =>
     formula ? `\`${formula.slice(2, -2).replace(/\s+/g, ' ').trim()}\`` : all,
