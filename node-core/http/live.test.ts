@@ -64,7 +64,7 @@ describe('a live connection', () => {
     }
   })
 
-  it('opens for nobody without a genuine token, and never with one in the address', async () => {
+  it('requires a valid token, and never accepts one in the URL', async () => {
     const { token, account, session } = await open()
     expect(await refusal({})).toBe('401 unauthenticated')
     expect(await refusal({ token: 'a.b.c' })).toBe('401 unauthenticated')
@@ -75,7 +75,7 @@ describe('a live connection', () => {
     expect(await refusal({ token })).toBe('401 session-expired')
   })
 
-  it('opens for no other site’s page and under no other name', async () => {
+  it('rejects foreign origins and unknown host names', async () => {
     const { token } = await open()
     const origin = (value: string) => refusal({ token, headers: { origin: value } })
     expect(await origin('https://evil.example')).toBe('403 foreign-origin')
@@ -84,7 +84,7 @@ describe('a live connection', () => {
     expect(await refusal({ token, headers: { host: 'evil.example' } })).toBe('421 foreign-host')
   })
 
-  it('answers what fails by its code, and stays', async () => {
+  it('replies to a failure with its error code, and stays open', async () => {
     const { token } = await open()
     using live = await connect({ token })
     live.send('echo', { fail: 'named' }, 1)
@@ -99,14 +99,14 @@ describe('a live connection', () => {
     expect(await live.next()).toMatchObject({ type: 'echo' })
   })
 
-  it('gives a channel only to who has its capability', async () => {
+  it('requires the channel’s capability', async () => {
     const { token } = await open({ live: [echo('write').channel] }, ['read'])
     using live = await connect({ token })
     live.send('echo', {})
     expect(await live.next()).toMatchObject({ type: 'error', payload: { code: 'forbidden' } })
   })
 
-  it('closes on what is no message, in the other encoding or too large', async () => {
+  it('closes on a message that is malformed, wrongly encoded or too large', async () => {
     const { token } = await open()
     const closedBy = async (data: string | Uint8Array) => {
       using live = await connect({ token })
@@ -121,7 +121,7 @@ describe('a live connection', () => {
     expect((await closedBy(' '.repeat(liveMessageBytes + 1))).code).toBe(1009)
   })
 
-  it('closes at once when its session ends or its device is revoked, and takes nothing more', async () => {
+  it('closes immediately when its session ends or its device is revoked, and accepts nothing more', async () => {
     const { account, token, session, gone } = await open()
     using live = await connect({ token })
     live.send('echo', {})
@@ -139,7 +139,7 @@ describe('a live connection', () => {
     expect(await phone.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
 
-  it('is given up where its caller does not read, and others do not notice', async () => {
+  it('is dropped when the client stops reading, without affecting other connections', async () => {
     const { token, links } = await open()
     using slow = await connect({ token })
     slow.send('echo', {})
@@ -158,14 +158,14 @@ describe('a live connection', () => {
     expect(await other.next()).toMatchObject({ id: 5 })
   })
 
-  it('handles one message after the other, in their order', async () => {
+  it('handles messages one at a time, in order', async () => {
     const { token } = await open()
     using live = await connect({ token })
     for (let id = 0; id < 50; id++) live.send('echo', {}, id)
     for (let id = 0; id < 50; id++) expect((await live.next()).id).toBe(id)
   })
 
-  it('is asked every half minute whether it lives, and ended where it does not say so', async () => {
+  it('is pinged every 30 seconds, and closed when it does not respond', async () => {
     const due: (() => void)[] = []
     const after = (milliseconds: number, run: () => void) => {
       if (milliseconds === liveHeartbeat) due.push(run)
@@ -190,7 +190,7 @@ describe('a live connection', () => {
     expect(await well.next()).toMatchObject({ id: 3 })
   })
 
-  it('closes when the time of its session has run out', async () => {
+  it('closes when its session expires', async () => {
     const due: (() => void)[] = []
     const after = (milliseconds: number, run: () => void) => {
       if (milliseconds === liveHeartbeat) due.push(run)
@@ -204,7 +204,7 @@ describe('a live connection', () => {
     expect(await live.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
 
-  it('is one of a bounded number of its session', async () => {
+  it('counts toward a per-session connection limit', async () => {
     const { token } = await open()
     const opened = []
     for (let n = 0; n < 24; n++) opened.push(await connect({ token }))
@@ -215,7 +215,7 @@ describe('a live connection', () => {
     for (const live of opened) live.socket.terminate()
   })
 
-  it('ends with the node', async () => {
+  it('closes when the node stops', async () => {
     const { token } = await open()
     using live = await connect({ token })
     await door.http.close(0)

@@ -24,8 +24,8 @@ async function read(body: string | Uint8Array, { pieces = [7], wanted = () => tr
 const part = (name: string, content: string) =>
   `--b\r\nContent-Disposition: form-data; name="files"; filename="${name}"\r\n\r\n${content}\r\n`
 
-describe('forms of files', () => {
-  it('are read as browsers write them, however the bytes come (property)', async () => {
+describe('multipart file uploads', () => {
+  it('are parsed as browsers write them, at any chunk boundaries (property)', async () => {
     const name = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
       .filter((one) => !/%(22|0D|0A)|\\/.test(one) && one.isWellFormed())
@@ -65,7 +65,7 @@ describe('forms of files', () => {
     expect(received).toBe(3000)
   })
 
-  it('skip what nobody reads', async () => {
+  it('skip parts that are not read', async () => {
     const body = `${part('a/1', 'one')}${part('a/2', 'two\r\n--c')}${part('a/3', '')}--b--\r\n`
     let turn = 0
     expect(await read(body, { wanted: () => turn++ % 2 === 1 })).toEqual([['a/2', 'two\r\n--c']])

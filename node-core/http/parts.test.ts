@@ -42,16 +42,16 @@ describe('ranges', () => {
   ])('%s', (range, expected) => {
     expect(rangeOf(10, 'e', range, undefined)).toEqual(expected)
   })
-  it('that hold nothing cannot be satisfied', () => {
+  it('that are empty cannot be satisfied', () => {
     for (const range of ['bytes=10-', 'bytes=10-12', 'bytes=-0'])
       expect(codeOf(() => rangeOf(10, 'e', range, undefined))).toBe('range-not-satisfiable')
     expect(codeOf(() => rangeOf(0, 'e', 'bytes=0-', undefined))).toBe('range-not-satisfiable')
   })
-  it('hold only while the file is the same', () => {
+  it('apply only while the file is unchanged', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
     expect(rangeOf(10, 'e', 'bytes=1-2', '"f"')).toBeUndefined()
   })
-  it('never leave the file', () => {
+  it('never extend outside the file', () => {
     fc.assert(
       fc.property(
         fc.nat(100),
@@ -124,13 +124,13 @@ describe('hosts and origins', () => {
   ])('%s from %s, encrypted: %s: %s', (host, origin, secure, expected) => {
     expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
   })
-  it('with and without the port that is a scheme’s own', () => {
+  it('match with and without the scheme’s default port', () => {
     const usual = createHosts(443, { names: [], host: '10.0.0.5' })
     expect(codeOf(() => usual.check('10.0.0.5', 'https://10.0.0.5', true))).toBe('none')
     expect(codeOf(() => usual.check('10.0.0.5:443', undefined, true))).toBe('none')
     expect(codeOf(() => usual.check('10.0.0.5:80', undefined, true))).toBe('foreign-host')
   })
-  it('by the word of proxies that were named, and of no others', () => {
+  it('use forwarded headers only from trusted proxies', () => {
     const trusted = addressList(['10.0.0.0/8', '192.0.2.7', 'fd00::/8'])
     const headers = { 'host': '127.0.0.1:4747', 'x-forwarded-host': 'lie.example, node.example', 'x-forwarded-proto': 'https' }
     const plain = { host: '127.0.0.1:4747', secure: false }
@@ -149,12 +149,12 @@ describe('hosts and origins', () => {
     for (const bad of ['', 'proxy', '10.0.0.0/33', '10.0.0.0/8/8', '10.0.0.0/', '10.0.0.0/a'])
       expect(isAddressRange(bad), bad).toBe(false)
   })
-  it('on the user’s own socket: no browser at all', () => {
+  it('reject every browser origin on the local socket', () => {
     expect(codeOf(() => localHosts.check('localhost', undefined))).toBe('none')
     expect(codeOf(() => localHosts.check('localhost', 'http://localhost'))).toBe('foreign-origin')
     expect(codeOf(() => localHosts.check('evil.example', undefined))).toBe('foreign-host')
   })
-  it('knows addresses of this machine', () => {
+  it('recognize this machine’s addresses', () => {
     for (const address of ['127.0.0.1', '127.9.9.9', '::1', '::ffff:127.0.0.1']) expect(isLoopbackAddress(address)).toBe(true)
     for (const address of ['10.0.0.1', '::ffff:10.0.0.1', '1127.0.0.1', undefined]) expect(isLoopbackAddress(address)).toBe(false)
   })
@@ -179,7 +179,7 @@ describe('inputs', () => {
   })
   const parts = (params: unknown, query: unknown, body: unknown) => ({ params, query, body, headers: {} })
 
-  it('come from path and query, whose words become what the schema says', () => {
+  it('are read from path and query, and converted to the schema’s types', () => {
     const read = inputReader(method('GET /api/v1/things/{id}'))
     expect(input.parse(read(parts({ id: 'a' }, { n: '5', on: 'false', list: 'x', text: '7' }, undefined)))).toEqual({
       id: 'a',
@@ -190,7 +190,7 @@ describe('inputs', () => {
     })
     expect(read(parts({ id: 'a' }, { n: '5x', list: ['x', 'y'] }, undefined))).toMatchObject({ n: '5x', list: ['x', 'y'] })
   })
-  it('come from path and body; the path wins, and a prototype is a field like any other', () => {
+  it('are read from path and body, where the path wins and prototype keys are ordinary fields', () => {
     const read = inputReader(method('POST /api/v1/things/{id}'))
     const body: unknown = JSON.parse('{"id": "b", "n": 1, "__proto__": {"on": false}}')
     const merged = read(parts({ id: 'a' }, {}, body))
@@ -199,7 +199,7 @@ describe('inputs', () => {
     expect(codeOf(() => read(parts({ id: 'a' }, {}, [1])))).toBe('bad-request')
     expect(codeOf(() => read(parts({ id: 'a' }, { n: '1' }, {})))).toBe('bad-request')
   })
-  it('survive the way from client to door', () => {
+  it('round-trip from client to server', () => {
     const value = fc.record(
       {
         id: fc.string({ minLength: 1 }),
@@ -229,7 +229,7 @@ describe('inputs', () => {
 })
 
 describe('event streams', () => {
-  it('are read whatever way they are cut', async () => {
+  it('are parsed at any chunk boundaries', async () => {
     const text = ': \n\nid: 7\nevent: changed\ndata: {"a":\ndata: "ä"}\n\ndata: x\n\nevent: none\n\n'
     const bytes = new TextEncoder().encode(text)
     await fc.assert(
@@ -250,7 +250,7 @@ describe('event streams', () => {
 })
 
 describe('file names', () => {
-  it('are offered whole, and can break nothing', () => {
+  it('are sent in full, and cannot break the header', () => {
     expect(attachment('report.pdf')).toBe('attachment; filename="report.pdf"')
     expect(attachment('a"b\r\nset-cookie: x')).toBe(
       'attachment; filename="a_b__set-cookie: x"; filename*=UTF-8\'\'a%22b__set-cookie%3A%20x',
@@ -267,8 +267,8 @@ describe('file names', () => {
   })
 })
 
-describe('problems', () => {
-  it('say nothing of what went wrong inside, to nobody', () => {
+describe('problem documents', () => {
+  it('never reveal details of internal errors', () => {
     const foreign = new TypeError('Unexpected token in “my secret diary”', { cause: new Error('tuppence') })
     const error = toVivimError(foreign)
     expect(error.code).toBe('internal')
@@ -277,21 +277,21 @@ describe('problems', () => {
     expect(logged).toContain('parts.test.ts')
     expect(logged).not.toMatch(/secret|tuppence/)
   })
-  it('keep the catalogue’s errors', () => {
+  it('preserve errors from the error catalogue', () => {
     expect(toVivimError(new VivimError('conflict')).code).toBe('conflict')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400 })).code).toBe('internal')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400, code: 'FST_ERR_BAD_URL' })).code).toBe('bad-request')
   })
 })
 
-describe.skipIf(process.platform === 'win32')('the local socket’s place', () => {
-  it('is the same for all who name the same directory, and never too long', () => {
+describe.skipIf(process.platform === 'win32')('the local socket’s path', () => {
+  it('is the same for every spelling of a directory, and never too long', () => {
     const at = (dataDirectory: string) => localAddress({ dataDirectory, shortDirectory: '/run/user/1', platform: 'linux' })
     expect(at('/home/a/data')).toBe('/home/a/data/run/node.sock')
     expect(at('/home/a/data/../data/')).toBe('/home/a/data/run/node.sock')
     expect(at(`/${'x'.repeat(200)}`)).toMatch(/^\/run\/user\/1\/vivim-[0-9a-f]{16}\/node\.sock$/)
   })
-  it('is its user’s alone', async () => {
+  it('is accessible only to its user', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-local-'))
     try {
       const address = join(directory, 'run', 'node.sock')

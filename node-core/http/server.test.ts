@@ -21,8 +21,8 @@ afterEach(() => door[Symbol.asyncDispose]())
 const _blob = `/api/v1/blobs/bafkrei${'a'.repeat(52)}`
 const conversation = `/api/v1/conversations/${'a'.repeat(26)}`
 
-describe('the open addresses', () => {
-  it('say how the node is', async () => {
+describe('the public routes', () => {
+  it('report the node’s health', async () => {
     await open()
     expect((await door.ask('/healthz')).status).toBe(200)
     expect((await door.ask('/readyz')).status).toBe(200)
@@ -31,7 +31,7 @@ describe('the open addresses', () => {
     expect((await door.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
     expect((await door.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
   })
-  it('say whose keys are here, as did:web of the host that is asked', async () => {
+  it('publish the node’s keys as the did:web of the requested host', async () => {
     const { account } = await open()
     const headers = { host: 'Node.example.org' }
     const own = (await door.ask('/.well-known/did.json', { headers })).json()
@@ -47,7 +47,7 @@ describe('the open addresses', () => {
     for (const nobody of [door.nodeKey.did, 'did:web:node.example.org', 'x'])
       expect((await door.ask(`/actor/${nobody}/did.json`)).status, nobody).toBe(404)
   })
-  it('give figures to this machine, not through a proxy on it', async () => {
+  it('serve metrics to local requests, but not through a local proxy', async () => {
     await open({ config: { metricsToken: 'figures' } })
     await door.ask('/healthz')
     expect((await door.ask('/metrics')).text).toContain('vivim_http_requests_total{method="healthz",status="200"} 1')
@@ -59,8 +59,8 @@ describe('the open addresses', () => {
   })
 })
 
-describe('addresses that are no method’s', () => {
-  it('are unknown to whoever has no session', async () => {
+describe('routes that match no method', () => {
+  it('are not revealed to callers without a session', async () => {
     const { token } = await open()
     for (const path of ['/api', '/api/v1/nothing', '/api/v2/status', '/api/v1/../status']) {
       expect((await door.ask(path)).status, path).toBe(401)
@@ -74,7 +74,7 @@ describe('addresses that are no method’s', () => {
 })
 
 describe('the page', () => {
-  it('is served from plain files alone', async () => {
+  it('is served only from regular files', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-page-'))
     try {
       await mkdir(join(directory, 'page', 'assets'), { recursive: true })
@@ -119,7 +119,7 @@ describe('the page', () => {
 })
 
 describe('JSON methods', () => {
-  it('send what is encoded already, and nothing when it is known', async () => {
+  it('send pre-encoded responses as they are, and no body when the ETag matches', async () => {
     const { token } = await open({ handlers: { 'facets.get': async () => new Encoded('{"made": "ä"}', 'v1') } })
     const first = await door.ask('/api/v1/facets', { token })
     expect(first).toMatchObject({ status: 200, text: '{"made": "ä"}' })
@@ -138,7 +138,7 @@ describe('JSON methods', () => {
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('14')
   })
-  it('name the fields that are wrong, never what stood in them', async () => {
+  it('name invalid fields without quoting their values', async () => {
     const { token } = await open()
     const answer = await door.ask('/api/v1/search?q=tuppence&limit=1000&order=tuppence&tuppence=1', { token })
     expect(answer.status).toBe(400)
@@ -164,7 +164,7 @@ describe('JSON methods', () => {
     expect(JSON.stringify(door.logged)).toContain('facets.get')
     expect(JSON.stringify(door.logged)).not.toContain('tuppence')
   })
-  it('are logged by their name, never by what was asked', async () => {
+  it('are logged by method name, never with their input', async () => {
     const { token } = await open()
     await door.ask('/api/v1/search?q=tuppence', { token })
     await door.ask(conversation, { token })
@@ -172,7 +172,7 @@ describe('JSON methods', () => {
     expect(logged).toContain('"method":"search.find","status":200')
     expect(logged).not.toMatch(/tuppence|aaaa|Bearer|did:key/)
   })
-  it('break off when nobody listens any more', async () => {
+  it('are aborted when the client disconnects', async () => {
     const reached = Promise.withResolvers<AbortSignal>()
     const { token } = await open({
       handlers: {
@@ -195,19 +195,19 @@ describe('JSON methods', () => {
   })
 })
 
-describe.skipIf(process.platform === 'win32')('the user’s own socket', () => {
+describe.skipIf(process.platform === 'win32')('the local socket', () => {
   it('can be opened by its user alone', async () => {
     await open()
     expect((await stat(door.socketPath)).mode & 0o777).toBe(0o600)
     expect((await stat(join(door.socketPath, '..'))).mode & 0o777).toBe(0o700)
   })
-  it('takes a token as less than its user', async () => {
+  it('limits a request with a token to that token’s capabilities', async () => {
     const { account } = await open()
     const { accessToken } = await door.signIn(account, ['read'])
     expect((await door.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
     expect((await door.askLocal('/api/v1/accounts')).status).toBe(200)
   })
-  it('needs no account for what is about the node, and says when there is none', async () => {
+  it('needs no account for node-level methods, and reports when there is no account', async () => {
     await open()
     door.accounts.length = 0
     expect((await door.askLocal('/api/v1/accounts')).status).toBe(200)

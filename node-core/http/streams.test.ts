@@ -37,13 +37,13 @@ describe('uploads', () => {
       expect([413, 'ECONNRESET', 'EPIPE']).toContain(large.status)
     }
   })
-  it('take the file itself, nothing around it', async () => {
+  it('reject multipart and compressed bodies', async () => {
     const { token } = await open()
     for (const headers of [{ 'content-type': 'multipart/form-data; boundary=x' }, { 'content-encoding': 'gzip' }]) {
       expect((await door.ask(path, { method: 'POST', token, body: new Uint8Array(1), headers })).status).toBe(415)
     }
   })
-  it('that break off are told so', async () => {
+  it('that are interrupted fail with an error', async () => {
     const failed = Promise.withResolvers<unknown>()
     const { token } = await open({
       handlers: {
@@ -67,7 +67,7 @@ describe('uploads', () => {
     request.write('some', () => request.destroy())
     expect(await failed.promise).toMatchObject({ code: 'cancelled' })
   })
-  it('without a session are refused before a byte was sent', async () => {
+  it('without a session are refused before the body is sent', async () => {
     await open()
     const answer = await new Promise<string>((resolve, reject) => {
       const socket = createConnection(door.port, '127.0.0.1')
@@ -101,7 +101,7 @@ describe('downloads', () => {
       },
     }),
   })
-  it('take ranges, and can do nothing as a page', async () => {
+  it('support ranges, and cannot run as a page', async () => {
     const { token } = await open({ handlers: handlers() })
     const whole = await door.ask(blob, { token })
     expect(whole).toMatchObject({ status: 200, text: '0123456789' })
@@ -127,14 +127,14 @@ describe('downloads', () => {
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('10')
   })
-  it('that fail at once are problems', async () => {
+  it('that fail immediately return a problem document', async () => {
     const { token } = await open({ handlers: handlers(0) })
     const { status, headers, text } = await door.ask(blob, { token })
     expect({ status, code: JSON.parse(text).code }).toEqual({ status: 500, code: 'seal-broken' })
     expect(headers['content-type']).toBe('application/problem+json')
     expect(headers.etag ?? headers['content-disposition']).toBeUndefined()
   })
-  it('that fail later are cut off, never passed for whole', async () => {
+  it('that fail midway are aborted, so they never look complete', async () => {
     const { token } = await open({ handlers: handlers(5) })
     await expect(door.ask(blob, { token })).rejects.toThrow()
     expect((await door.ask('/healthz')).status).toBe(200)
@@ -181,7 +181,7 @@ describe('event streams', () => {
     await new Promise((resolve) => signal.addEventListener('abort', resolve))
   }
 
-  it('send events, beat while it is quiet, and end with their session', async () => {
+  it('send events and heartbeats, and end with their session', async () => {
     const time = timers()
     const { account, token, session } = await open({
       after: time.after,
@@ -194,7 +194,7 @@ describe('event streams', () => {
     await door.sessions.end(account, session)
     expect(await end).toMatch(/event: error\ndata: .*session-expired.*\n\n$/)
   })
-  it('are cut off where somebody who does not read keeps them from ending', async () => {
+  it('are disconnected when a client that does not read keeps them from ending', async () => {
     const time = timers()
     const { account, token, session } = await open({
       after: time.after,
@@ -220,12 +220,12 @@ describe('event streams', () => {
       })(),
     ).rejects.toMatchObject({ code: 'ECONNRESET' })
   })
-  it('resume behind Last-Event-ID', async () => {
+  it('resume after Last-Event-ID', async () => {
     const { token } = await open()
     const { end } = await stream('/api/v1/events/stream', token, { 'last-event-id': '17' })
     expect(await end).toContain('"input":{"lastEventId":"17"}')
   })
-  it('that fail at once are problems, later an event', async () => {
+  it('report an immediate failure as a problem document, and a later one as an event', async () => {
     const { token } = await open({
       handlers: {
         'imports.events': () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new VivimError('not-found')) }) }),
@@ -240,7 +240,7 @@ describe('event streams', () => {
     expect(text).toContain('event: error\ndata: {"type":"urn:vivim:error:internal"')
     expect(text).not.toContain('tuppence')
   })
-  it('are bounded for each session, and free their place when they end', async () => {
+  it('are limited per session, and free their slot when they end', async () => {
     const { token } = await open({ handlers: { 'events.stream': (_, { signal }) => quiet(signal) } })
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))

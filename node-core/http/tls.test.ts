@@ -70,7 +70,7 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
 }
 
 describe('with a certificate', () => {
-  it('is spoken to over TLS, and on this machine without it as well', async () => {
+  it('serves TLS, and also plain HTTP to this machine', async () => {
     expect((await get('https', {})).status).toBe(200)
     expect((await get('http', {})).status).toBe(200)
     const local = { servername: 'shelf.local', headers: { host: `shelf.local:${door.port}` } }
@@ -79,7 +79,7 @@ describe('with a certificate', () => {
     await expect(get('https', { ca: makeRoot('other', Date.now(), random).certificate.toString() })).rejects.toThrow()
   })
 
-  it('does not wait for connections that say nothing when it closes', async () => {
+  it('does not wait for idle connections when it closes', async () => {
     const agents = [new SecureAgent({ keepAlive: true }), new PlainAgent({ keepAlive: true })]
     try {
       expect((await get('https', { agent: agents[0] })).status).toBe(200)
@@ -91,7 +91,7 @@ describe('with a certificate', () => {
     }
   })
 
-  it('takes its own pages by their own scheme alone', async () => {
+  it('accepts its own origin only with the connection’s scheme', async () => {
     const path = '/api/v1/account'
     const [account] = door.accounts
     if (!account) throw new Error('an account is needed')
@@ -124,7 +124,7 @@ describe('with a certificate', () => {
     socket.terminate()
   })
 
-  it('serves a new certificate at once, and goes on with open connections', async () => {
+  it('serves a new certificate immediately, and keeps open connections', async () => {
     const before = (await get('https', {})).peer
     const next = pairFor('127.0.0.1')
     changed(next)
@@ -134,7 +134,7 @@ describe('with a certificate', () => {
     expect((await get('https', {})).status).toBe(200)
   })
 
-  it('ends what is neither, and closes with connections open', async () => {
+  it('drops connections that are neither HTTP nor TLS, and closes with connections open', async () => {
     const say = async (bytes: string) => {
       const socket = connect(door.port, '127.0.0.1')
       let text = ''
@@ -156,7 +156,7 @@ describe('with a certificate', () => {
   })
 })
 
-describe('what machines of the network get without TLS', () => {
+describe('plain HTTP from other machines on the network', () => {
   const at = '192.168.7.8:4747'
   const known = ['shelf.local:4747', at]
   const server = newSetupServer({
@@ -170,7 +170,7 @@ describe('what machines of the network get without TLS', () => {
     return get('http', { port: typeof address === 'object' && address ? address.port : 0, path, ...options })
   }
 
-  it('gives the root certificate and how it is installed, and nothing else at all', async () => {
+  it('serves only the root certificate and its installation instructions', async () => {
     const page = await plain('/', { headers: { 'accept-language': 'de-AT,en', 'user-agent': 'Mozilla/5.0 (Linux; Android 15)' } })
     expect(page.status).toBe(200)
     expect(page.headers['content-security-policy']).toMatch(/^default-src 'none'; style-src 'sha256-/)
@@ -206,7 +206,7 @@ describe('what machines of the network get without TLS', () => {
     expect((await plain('/', { headers: { connection: 'upgrade', upgrade: 'websocket' } })).status).not.toBe(101)
   })
 
-  it('says nothing that the request said, and leads to no other machine', async () => {
+  it('reflects nothing from the request, and never points to another host', async () => {
     const { text } = await plain('/?<script>', {
       headers: { 'host': 'evil.example', 'user-agent': '<script>', 'accept-language': '<script>' },
     })
@@ -223,7 +223,7 @@ describe('behind a proxy', () => {
     await using behind = await openDoor({ config: { publicUrl: origin, names: [], ...config } })
     return (await behind.ask('/.well-known/did.json', { headers })).status
   }
-  it('takes the word of one that was named, under the public address', async () => {
+  it('accepts forwarded headers from a trusted proxy, for the public address', async () => {
     const trustedProxies = ['127.0.0.1']
     expect(await statusOf({ trustedProxies }, { ...forwarded, origin })).toBe(200)
     expect(await statusOf({ trustedProxies }, { ...forwarded, 'origin': 'https://evil.example' })).toBe(403)
@@ -231,7 +231,7 @@ describe('behind a proxy', () => {
     expect(await statusOf({ trustedProxies: ['10.0.0.0/8'] }, forwarded)).toBe(421)
     expect(await statusOf({}, forwarded)).toBe(421)
   })
-  it('needs no word where it passes the name on', async () => {
+  it('needs no forwarded headers when the proxy preserves the Host header', async () => {
     expect(await statusOf({}, { host: 'vivim.example.org', origin })).toBe(200)
     expect(
       await statusOf({}, { 'host': 'vivim.example.org', 'x-forwarded-host': '127.0.0.1', 'origin': 'http://127.0.0.1' }),

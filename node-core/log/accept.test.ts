@@ -21,8 +21,8 @@ const problems = async (of = store) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 const count = async () => (await store.events()).length
 
-describe('accepting', () => {
-  it('stores what continues, once, and goes on behind it itself', async () => {
+describe('accepting events', () => {
+  it('stores events that extend a chain once, and the node’s next event follows them', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
@@ -34,7 +34,7 @@ describe('accepting', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('stores many in short transactions, in between others write', async () => {
+  it('stores a large batch in short transactions, so that other writes can interleave', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 600 }, (_, n) => other.make('future.thing', [n]))]
     const done: string[] = []
@@ -48,7 +48,7 @@ describe('accepting', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('stores in one transaction what comes while nobody else writes', async () => {
+  it('uses a single transaction while nothing else is writing', async () => {
     const other = await otherDevice(store, 1)
     const stepsFor = async (count: number) => {
       const events = Array.from({ length: count }, (_, n) => other.make('future.thing', [n]))
@@ -63,7 +63,7 @@ describe('accepting', () => {
     expect(await stepsFor(1000)).toBe(2)
   })
 
-  it('stores in the order in which it was asked, whatever is ready first', async () => {
+  it('stores batches in submission order, whichever is ready first', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 1100 }, (_, n) => other.make('future.thing', [n]))]
     const parts = [events.slice(0, -1), events.slice(-1)]
@@ -71,7 +71,7 @@ describe('accepting', () => {
     expect(outcomes.flat().filter((code) => code !== 'stored')).toEqual([])
   })
 
-  it('keeps an unknown type and derives nothing from it', async () => {
+  it('stores an event of an unknown type without projecting it', async () => {
     const other = await otherDevice(store, 1)
     expect(await codes([other.grant, other.make('future.thing', [{ anything: 1 }])])).toEqual(['stored', 'stored'])
     expect((await store.events()).at(-1)).toBe('future.thing')
@@ -121,7 +121,7 @@ describe('accepting', () => {
         other.forge('library.note-written', [{ note: new Uint8Array(16), target: null, update: new Uint8Array(300_000) }]),
       'event-too-large',
     ],
-  ])('refuses %s, and leaves nothing of it', async (_, forged, code) => {
+  ])('rejects %s, and stores none of it', async (_, forged, code) => {
     const other = await otherDevice(store, 1)
     await accept([other.grant])
     const before = await count()
@@ -132,7 +132,7 @@ describe('accepting', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('takes the neighbours of a bad one, and lets its successors wait', async () => {
+  it('accepts the events around a bad one, and defers those that depend on it', async () => {
     const [one, two] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const missing = tagged(one, 'missing')
     const after = tagged(one, 'after')
@@ -153,7 +153,7 @@ describe('accepting', () => {
     expect(await codes([stranger.forge('library.tagged', tag('x'), { seq: 1, prev: null })])).toEqual(['event-not-granted'])
   })
 
-  it('takes of a revoked device only what others carry, and lets it have no effect', async () => {
+  it('accepts a revoked device’s events only when relayed, and gives them no effect', async () => {
     const other = await otherDevice(store, 1)
     const last = tagged(other, 'counts')
     await accept([other.grant, last])
@@ -178,7 +178,7 @@ describe('accepting', () => {
     expect(await second.writer.outdated(1)).toEqual(['library', 'records'])
   })
 
-  it('keeps to the quota, and to what was stored before it', async () => {
+  it('enforces the quota, counting what is already stored', async () => {
     const other = await otherDevice(store, 1)
     await accept([other.grant])
     await store.storage.transaction((tx) => tx.run('UPDATE account SET quota = 1'))
@@ -188,7 +188,7 @@ describe('accepting', () => {
     expect(await codes(events)).toEqual(['stored'])
   })
 
-  it('lets a part be missing that was deleted, and finds one that was not', async () => {
+  it('allows a deleted part to be missing, and detects any other missing part', async () => {
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)
     const written = other.make('library.note-written', [{ note, target: null, update: new Uint8Array([0, 0]) }])
@@ -200,7 +200,7 @@ describe('accepting', () => {
   })
 })
 
-describe('a copy of a store that goes on writing', () => {
+describe('a store copy that keeps writing', () => {
   const write = (to: TestStore, name: string) =>
     to.writer.append(to.account.id, [
       { type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }] },
@@ -214,7 +214,7 @@ describe('a copy of a store that goes on writing', () => {
     return { second, copy, held }
   }
 
-  it('takes back what its device signed after the copy was made, and goes on behind it', async () => {
+  it('accepts its own device’s events from after the copy, and continues after them', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'later')
     expect(await codes((await eventsOf(second)).slice(held.length), copy)).toEqual(['stored'])
@@ -223,7 +223,7 @@ describe('a copy of a store that goes on writing', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('is told of the fork where it went on before', async () => {
+  it('detects a fork when it has already written its own events', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'here')
     await write(copy, 'there')

@@ -74,7 +74,7 @@ const failingAt = (type: string): Projection => ({
 })
 
 describe('append', () => {
-  it('numbers, chains and clocks without gaps', async () => {
+  it('numbers, chains and timestamps events without gaps', async () => {
     const { log, clock, events } = await bareLog()
     await log.append(1, [tagged('a'), tagged('b')])
     clock.advance(5)
@@ -89,7 +89,7 @@ describe('append', () => {
     expect(second?.envelope.prev).toEqual(first && Uint8Array.from(first.id))
   })
 
-  it('goes on behind what is stored when the machine’s clock goes back', async () => {
+  it('keeps timestamps increasing when the system clock goes back', async () => {
     const { log, clock, events } = await bareLog()
     await log.append(1, [tagged('a')])
     clock.advance(-900)
@@ -100,7 +100,7 @@ describe('append', () => {
     ])
   })
 
-  it('lets appends that wait share a transaction', async () => {
+  it('batches waiting appends into one transaction', async () => {
     const { log, events, transactions } = await bareLog()
     const done = await Promise.all(Array.from({ length: 40 }, (_, n) => log.append(1, [tagged(String(n))])))
     expect(done.map(([one]) => one?.position)).toEqual(Array.from({ length: 40 }, (_, n) => n + 1))
@@ -108,7 +108,7 @@ describe('append', () => {
     expect(transactions()).toBe(1)
   })
 
-  it('does not let a bad one take its neighbours along, nor leave anything of it', async () => {
+  it('rolls back a bad append without affecting the others in its batch', async () => {
     const { log, events, storage } = await bareLog({ projections: [failingAt('imports.undone')] })
     const bad: Change = { type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }
     const results = await Promise.allSettled([
@@ -129,7 +129,7 @@ describe('append', () => {
     expect(used?.used).toBe(used?.stored)
   })
 
-  it('refuses what has not its type’s shape, what is too large, and an account that is not open', async () => {
+  it('rejects malformed or oversized events, and an account that is not open', async () => {
     const { log, events } = await bareLog()
     await expect(
       log.append(1, [{ type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(3) }, tag: 'x', on: true }] }]),
@@ -146,7 +146,7 @@ describe('append', () => {
     expect(await events()).toEqual([])
   })
 
-  it('keeps to the quota', async () => {
+  it('enforces the quota', async () => {
     const { log, events, storage } = await bareLog()
     await storage.transaction((tx) => tx.run('UPDATE account SET quota = 150'))
     await log.append(1, [tagged('a')])
@@ -159,7 +159,7 @@ describe('append', () => {
     await log.append(1, [tagged('b'.repeat(90))])
   })
 
-  it('tells of a commit before it answers', async () => {
+  it('notifies listeners of a commit before it returns', async () => {
     const told: string[] = []
     const { log } = await bareLog({ onCommit: (account) => told.push(`commit ${account}`) })
     await Promise.all([1, 2].map((n) => log.append(1, [tagged(String(n))]).then(() => told.push('answer'))))
@@ -178,7 +178,7 @@ describe('append', () => {
 })
 
 describe('a store on disk', () => {
-  it('goes on with chain and clock after a restart, and a new device after a recovery knows what it follows', async () => {
+  it('continues its chain and clock after a restart, and a recovered device follows the earlier events', async () => {
     const folder = temporaryFolder()
     try {
       const clock = fakeClock()

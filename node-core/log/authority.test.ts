@@ -30,7 +30,7 @@ function begun() {
 }
 
 describe('grants', () => {
-  it('go on from device to device', () => {
+  it('can be delegated from device to device', () => {
     const history = begun()
     history.grant(phone, tablet, { capabilities: ['read'] })
     const { chains, left } = takeAll(history.owner, history.made)
@@ -64,7 +64,7 @@ describe('grants', () => {
     expect(codeOf(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBeUndefined()
   })
 
-  it('need the capability, and to be said before the device begins', () => {
+  it('require the grant capability, and must precede the new device’s first event', () => {
     const history = begun()
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
@@ -75,7 +75,7 @@ describe('grants', () => {
     expect(codeOf(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
-  it('are found wrong where their part has another shape', () => {
+  it('are rejected when their part is malformed', () => {
     const history = begun()
     const chains = history.chains()
     expect(codeOf(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
@@ -86,7 +86,7 @@ describe('grants', () => {
 })
 
 describe('a revocation', () => {
-  it('voids what comes after its cut, before it arrived or later', () => {
+  it('voids events after its cutoff, whether they arrived before or after it', () => {
     const history = begun()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -105,7 +105,7 @@ describe('a revocation', () => {
     expect(cutoffOf(without.authority, didOf(phone))).toEqual(cutoffOf(chains.authority, didOf(phone)))
   })
 
-  it('is seen at once by a log that had looked before', () => {
+  it('takes effect immediately in a log that had already checked the device', () => {
     const history = begun()
     const chains = history.chains()
     take(chains, history.write(phone), false)
@@ -115,7 +115,7 @@ describe('a revocation', () => {
     expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
 
-  it('holds at its lowest, and is final', () => {
+  it('applies the lowest cutoff, and is final', () => {
     const history = begun()
     history.write(phone)
     const low = history.headOf(phone)
@@ -126,7 +126,7 @@ describe('a revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual(low)
   })
 
-  it('goes down the line of grants only: not up, not sideways, not to itself', () => {
+  it('applies only down the grant chain: not to ancestors, siblings or the device itself', () => {
     const history = begun()
     history.grant(laptop, tablet)
     history.revoke(phone, laptop, { seq: 0, id: null })
@@ -137,7 +137,7 @@ describe('a revocation', () => {
     for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
-  it('takes along what the device granted after the cut, and leaves what it granted before', () => {
+  it('also voids grants that the device issued after the cutoff, but not earlier ones', () => {
     const history = begun()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
@@ -163,8 +163,8 @@ describe('a revocation', () => {
   })
 })
 
-describe('a succession', () => {
-  it('outranks what the old root says afterwards, and leaves the devices that it names', () => {
+describe('a root key succession', () => {
+  it('overrides the old root’s later events, and keeps the devices that it names', () => {
     const history = begun()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -186,7 +186,7 @@ describe('a succession', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
-  it('can be followed by the next, and of two of one root one holds whatever came first', () => {
+  it('can be repeated, and two competing successions resolve the same in any order', () => {
     const history = begun()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -200,7 +200,7 @@ describe('a succession', () => {
     expect(rootsOf(back.chains.authority)).toEqual(rootsOf(forth.chains.authority))
   })
 
-  it('is its successor’s alone', () => {
+  it('is accepted only from the designated successor', () => {
     const history = begun()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -218,7 +218,7 @@ describe('a succession', () => {
   })
 })
 
-it('is the same whatever order events come in', () => {
+it('gives the same result for any event order', () => {
   const step = fc.record({
     what: fc.constantFrom('grant', 'write', 'revoke', 'succeed'),
     by: fc.nat(9),

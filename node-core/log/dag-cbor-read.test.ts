@@ -32,7 +32,7 @@ const outcome = (work: () => unknown): unknown => {
 }
 
 describe('reading DAG-CBOR', () => {
-  it('reads what the reference reads', () => {
+  it('decodes the same values as the reference implementation', () => {
     fc.assert(
       fc.property(value, (any) => {
         const bytes = encode(any)
@@ -79,7 +79,7 @@ describe('reading DAG-CBOR', () => {
     expect(CID.asCID(decode<{ prev: unknown }>(encode({ prev: link })).prev)?.equals(link)).toBe(true)
   })
 
-  it('makes no prototype of a key', () => {
+  it('does not let a key set the prototype', () => {
     const read = decode<object>(encode(JSON.parse('{"__proto__": {"a": 1}}')))
     expect(Object.getPrototypeOf(read)).toBe(Object.prototype)
     expect(Object.hasOwn(read, '__proto__')).toBe(true)

@@ -26,7 +26,7 @@ const { value } = fc.letrec((tie) => ({
 }))
 
 describe('DAG-CBOR', () => {
-  it('is what the reference writes', () => {
+  it('encodes the same bytes as the reference implementation', () => {
     fc.assert(
       fc.property(value, (any) => {
         expect(Buffer.from(encode(any)).toString('hex')).toBe(Buffer.from(reference(any)).toString('hex'))
@@ -46,7 +46,7 @@ describe('DAG-CBOR', () => {
     expect(encode([1])).toEqual(Uint8Array.of(0x81, 1))
   })
 
-  it('writes values larger than what it keeps', () => {
+  it('encodes values larger than its reusable buffer', () => {
     const large = { text: 'é'.repeat(400_000), more: Array.from({ length: 1000 }, (_, n) => n) }
     expect(Buffer.compare(encode(large), reference(large))).toBe(0)
     expect(encode('after')).toEqual(reference('after'))

@@ -15,8 +15,8 @@ async function tag(store: TestStore, count: number): Promise<void> {
   }
 }
 
-describe('names', () => {
-  it('are found, however many events came since they were noted last', async () => {
+describe('the digest index', () => {
+  it('finds events and chunks however many were appended since it was last updated', async () => {
     const store = await testStore()
     const { account, storage } = store
     // 600 events and chunks more than the 512 after which an append notes them by itself
@@ -40,7 +40,7 @@ describe('names', () => {
     }
   })
 
-  it('are noted by appends alone before there are many', async () => {
+  it('is updated by appends before the backlog grows large', async () => {
     const store = await testStore()
     await tag(store, 300)
     const row = await store.storage.get<{ named: number; newest: number }>(
@@ -50,8 +50,8 @@ describe('names', () => {
   })
 })
 
-describe('a chunk’s number', () => {
-  it('says where it stands, to the store as well', async () => {
+describe('a chunk’s key', () => {
+  it('encodes the chunk’s position, in code and in SQL', async () => {
     const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration + chunkKeysMigration }] })
     const upTo = (max: number, min = 1) => fc.integer({ min, max })
     const place = fc.oneof(
@@ -77,7 +77,7 @@ describe('a chunk’s number', () => {
     )
   })
 
-  it('is refused where none is left', () => {
+  it('is refused when the key space is exhausted', () => {
     for (const [account, position, part] of [
       [MAX_ACCOUNT + 1, 1, 0],
       [2 ** 13, 2 ** 22, 0],

@@ -49,14 +49,14 @@ const changed = (fields: Record<string, unknown>): Uint8Array => {
 }
 
 describe('parseEnvelope', () => {
-  it('gives back what was signed', () => {
+  it('returns the fields that were signed', () => {
     const parsed = parseEnvelope(sound.bytes)
     expect(parsed.id).toEqual(sound.id)
     expect(verifyEnvelope(parsed)).toBe(true)
     expect(Buffer.compare(signEnvelope(parsed.envelope, device).bytes, sound.bytes)).toBe(0)
   })
 
-  it('takes bytes in one form alone, whatever is changed in them', () => {
+  it('accepts only the canonical encoding, for any change to the bytes', () => {
     const bytes = fc.oneof(
       fc.record({ at: fc.nat(sound.bytes.length - 1), to: fc.nat(255) }).map(({ at, to }) => {
         const other = Uint8Array.from(sound.bytes)
@@ -154,7 +154,7 @@ describe('parseEnvelope', () => {
     expect(codeOf(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')
   })
 
-  it('refuses every other way to write the same', () => {
+  it('rejects non-canonical encodings of the same value', () => {
     const { bytes } = sound
     const spellings: [string, Uint8Array][] = [
       ['bytes behind', Buffer.concat([bytes, Uint8Array.of(0)])],
@@ -180,7 +180,7 @@ describe('parseEnvelope', () => {
       expect([what, codeOf(() => parseEnvelope(wrong))]).toEqual([what, 'event-not-canonical'])
   })
 
-  it('never takes bytes with a flipped bit for sound', () => {
+  it('never accepts bytes with a flipped bit', () => {
     for (let bit = 0; bit < sound.bytes.length * 8; bit++) {
       const wrong = Uint8Array.from(sound.bytes)
       wrong[bit >> 3] = (wrong[bit >> 3] ?? 0) ^ (1 << (bit & 7))
@@ -195,7 +195,7 @@ describe('parseEnvelope', () => {
     }
   })
 
-  it('answers any bytes with a code of the catalogue', () => {
+  it('fails only with catalogued error codes, for any bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), (noise, at) => {
         const spliced = Buffer.from(sound.bytes)
@@ -211,7 +211,7 @@ describe('parseEnvelope', () => {
 })
 
 describe('the hybrid clock', () => {
-  it('only goes on, whatever the machine’s clock shows', () => {
+  it('always advances, whatever the system clock shows', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 5 })), (shown) => {
         let last: Hlc = [0, 0]
@@ -277,7 +277,7 @@ describe('a chain', () => {
   const code = (chains: Chains, made: Envelope, key = device, value?: unknown): ErrorCode | undefined =>
     codeOf(() => checkNext(chains, signEnvelope(made, key), value))
 
-  it('takes what continues it', () => {
+  it('accepts an event that extends it', () => {
     expect(code(going(), next())).toBeUndefined()
     expect(code(going(), next({ deps: [{ device: owner, seq: 1, id: genesis.id }] }))).toBeUndefined()
     expect(code(going(), next({ type: 'something.new' }))).toBeUndefined()
@@ -298,15 +298,15 @@ describe('a chain', () => {
     expect(code(going(), next(fields))).toBe(expected)
   })
 
-  it('refuses a time before its cause’s', () => {
+  it('rejects an event dated before its cause', () => {
     expect(code(begun(), { ...granted, time: [99, 0] }, device, grant)).toBe('event-sequence')
   })
 
-  it('refuses another’s signature', () => {
+  it('rejects a signature by another key', () => {
     expect(code(going(), next(), keyOf(3))).toBe('event-signature')
   })
 
-  it('refuses a device without a grant, with another’s, one of another issuer, or one that does not hold', () => {
+  it('rejects a device whose grant is missing, invalid, for another device or from another issuer', () => {
     const stranger = keyOf(5)
     const foreign: Envelope = { ...granted, device: didOf(stranger) }
     expect(code(begun(), foreign, stranger, undefined)).toBe('event-not-granted')
@@ -321,7 +321,7 @@ describe('a chain', () => {
     expect(code(begun(), foreign, stranger, signGrant(own, root))).toBeUndefined()
   })
 
-  it('refuses what the device may not do, and anything but a genesis of the root', () => {
+  it('rejects events beyond the device’s capabilities, and a first event that is not the root’s genesis', () => {
     const chains = begun()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)

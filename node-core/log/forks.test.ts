@@ -41,7 +41,7 @@ const forksSaid = async (of: TestStore) => (await of.events()).filter((type) => 
 const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
-describe('a chain that was forked', () => {
+describe('a forked chain', () => {
   it('has the same parts, root and state whatever order its events came in', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
@@ -75,7 +75,7 @@ describe('a chain that was forked', () => {
     for (const one of [store, second]) expect(await problems(one)).toEqual([])
   }, 120_000)
 
-  it('has the same rows where both tails say the same at the same time', async () => {
+  it('has the same rows when both branches contain the same change at the same time', async () => {
     const other = await otherDevice(store, 1)
     const tails = [behind(other, other.grant, 'same'), behind(other, other.grant, 'same')]
     await give(store, [other.grant, ...tails])
@@ -83,7 +83,7 @@ describe('a chain that was forked', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('is kept as one event of what its own device gives, which is refused, and whole from others', async () => {
+  it('keeps only one conflicting event from the forked device itself, but the whole branch from other nodes', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -101,7 +101,7 @@ describe('a chain that was forked', () => {
     expect(await problems(store)).toEqual([])
   })
 
-  it('is not taken for one where the other event is a forgery', async () => {
+  it('is not detected when the conflicting event is a forgery', async () => {
     const other = await otherDevice(store, 1)
     await give(store, [other.grant, behind(other, other.grant, 'one')])
     const { envelope, id } = other.grant.signed
@@ -110,7 +110,7 @@ describe('a chain that was forked', () => {
     expect(await isForked(store.reader, 1, other.did)).toBe(false)
   })
 
-  it('is said once, by the first who finds it, with both tails; and before anything else is', async () => {
+  it('is reported once, with both branches, by the first node to find it and before its other events', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])
@@ -125,8 +125,8 @@ describe('a chain that was forked', () => {
   })
 })
 
-describe('a word of a fork', () => {
-  it('counts where both tails are here, and are tails', async () => {
+describe('a fork report', () => {
+  it('takes effect only when both branches are stored and really conflict', async () => {
     const [other, liar] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     const [one, two] = tails.map(({ signed: { id, envelope } }) => ({ first: id, seq: envelope.seq, id }))
@@ -148,7 +148,7 @@ describe('a word of a fork', () => {
 })
 
 describe('a device whose chain was forked', () => {
-  it('is revoked with both tails standing, also where they are equally long', async () => {
+  it('is revoked with both branches kept, even when they are equally long', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])

@@ -36,7 +36,7 @@ async function filled() {
 }
 
 describe('a rebuild', () => {
-  it('applies every event once and is done', async () => {
+  it('applies every event once and finishes', async () => {
     const { store, seen, remake, all } = await filled()
     const projection = seenProjection(1)
     expect(await outdated(store.storage, store.account.id, [projection])).toEqual([projection])
@@ -47,7 +47,7 @@ describe('a rebuild', () => {
     expect(await seen()).toEqual(all)
   })
 
-  it('goes on where it was cut off, also where a person had asked for it', async () => {
+  it('resumes after an interruption, also when the user requested it', async () => {
     for (const again of [false, true]) {
       const { store, seen, remake, all } = await filled()
       const projection = seenProjection(1)
@@ -68,7 +68,7 @@ describe('a rebuild', () => {
     }
   })
 
-  it('begins anew for another version, and needs none where an account is new', async () => {
+  it('restarts for a new projection version, and is not needed for a new account', async () => {
     const { store, seen, remake, all } = await filled()
     await remake(seenProjection(1))
     const later = seenProjection(2)

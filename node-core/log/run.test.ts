@@ -36,8 +36,8 @@ const signed = async (other: Other, of = store) =>
     .filter(({ device }) => device === other.did)
     .map(({ envelope }) => isSigned(envelope))
 
-describe('a run', () => {
-  it('keeps the signature that was looked at and no other, and goes on to further nodes', async () => {
+describe('a run of consecutive events', () => {
+  it('keeps only the signatures that were verified, and still syncs to further nodes', async () => {
     const other = await otherDevice(store, 1)
     const third = await secondNode(store, 'third')
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
@@ -52,7 +52,7 @@ describe('a run', () => {
     expect(await problems(third)).toEqual([])
   })
 
-  it('is proved by its newest signature, whatever stands in those before, of which nothing is kept', async () => {
+  it('is authenticated by its newest signature, and earlier signatures are ignored and dropped', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     expect(await codes([other.grant, spoilt(one), bare(two), three])).toEqual(['stored', 'stored', 'stored', 'stored'])
@@ -60,7 +60,7 @@ describe('a run', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is not proved by an end that is not signed, or not by its device', async () => {
+  it('is not authenticated when its last event is unsigned or signed by another device', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     expect(await codes([other.grant, bare(one), bare(two)])).toEqual(['stored', 'event-signature', 'event-missing-cause'])
@@ -71,7 +71,7 @@ describe('a run', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not prove what its newest event does not name', async () => {
+  it('does not authenticate events that its newest event does not chain to', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant])
     const [one] = several(other, 1) as [MadeEvent]
@@ -83,7 +83,7 @@ describe('a run', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('ends before an event that is refused: only what is stored proves', async () => {
+  it('ends before a rejected event, so only stored events authenticate it', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     const ahead = other.make('library.tagged', tag('ahead'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] })
@@ -93,7 +93,7 @@ describe('a run', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not prove what says who may sign', async () => {
+  it('does not authenticate device management events, which need their own signature', async () => {
     const other = await otherDevice(store, 1, ['read', 'write', 'grant'])
     const renamed = () => other.make('device.renamed', [{ device: other.did, name: 'another' }])
     await codes([other.grant])
@@ -104,7 +104,7 @@ describe('a run', () => {
     expect(await signed(other)).toEqual([true, true, true])
   })
 
-  it('is not cut where it is longer than a transaction, or a page', async () => {
+  it('stays intact when it is longer than a transaction or a page', async () => {
     const other = await otherDevice(store, 1)
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent
@@ -114,7 +114,7 @@ describe('a run', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('is not cut by the clock of who asks', async () => {
+  it('can be read from the middle when the requester already has its start', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 6)])
     const [first] = await eventsOf(store, { [other.did]: 3, [store.account.did]: 1, [store.account.device]: 1 })
@@ -122,7 +122,7 @@ describe('a run', () => {
   })
 })
 
-it('of any events, whatever their signatures are, those are stored that one of their run proves that is stored', async () => {
+it('stores only events authenticated by a stored event of their run, for any signatures', async () => {
   const kinds = ['fine', 'bare', 'spoilt'] as const
   await fc.assert(
     fc.asyncProperty(
@@ -159,7 +159,7 @@ it('of any events, whatever their signatures are, those are stored that one of t
   )
 })
 
-describe('the verification of a log', () => {
+describe('log verification', () => {
   const strip = async (where: string) => {
     const rows = await store.storage.all<{ position: number; envelope: Uint8Array }>(
       `SELECT position, envelope FROM event WHERE ${where}`,
@@ -171,14 +171,14 @@ describe('the verification of a log', () => {
     expect(rows.length).toBe(1)
   }
 
-  it('finds events that no signature proves', async () => {
+  it('detects events that no signature authenticates', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`position = (SELECT max(position) FROM event)`)
     expect(await problems()).toEqual(['event-signature'])
   })
 
-  it('finds a grant without its own', async () => {
+  it('detects a grant without its own signature', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`type = 'device.granted' AND device = (SELECT id FROM device WHERE did = '${other.did}')`)

@@ -44,7 +44,7 @@ const problems = async () =>
   (await verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)).problems
 
 describe('a store', () => {
-  it('tells from the events alone who may sign', async () => {
+  it('derives the authorized signers from the events alone', async () => {
     const phone = didOf(privateKeyOf(new Uint8Array(32).fill(7)))
     const grant: Grant = signGrant(
       {
@@ -76,7 +76,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('leaves void events out of what is read and derived, and still verifies', async () => {
+  it('excludes void events from reads and projections, and still verifies', async () => {
     await edit('kept')
     const cut = await head()
     await edit('void')
@@ -90,7 +90,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('has nothing to make anew where the cut takes nothing away, and takes no more of that device', async () => {
+  it('needs no rebuild when a revocation voids nothing, and accepts no more events from that device', async () => {
     await edit('kept')
     await revokeByRoot(await head())
     expect(await store.writer.outdated(store.account.id)).toEqual([])
@@ -103,7 +103,7 @@ describe('a store', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('voids what it holds under the number of a cut that names another event', async () => {
+  it('voids the stored event at a cutoff whose id names a different event', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

@@ -16,7 +16,7 @@ async function followed() {
 }
 
 describe('follow', () => {
-  it('gives what is there, then what comes, in order and once', async () => {
+  it('yields existing events, then new ones, in order and once', async () => {
     const { tail, append } = await followed()
     const stop = new AbortController()
     await append('a')
@@ -33,7 +33,7 @@ describe('follow', () => {
     expect(seen).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('does not sleep over a commit that comes between its looking and its sleeping', async () => {
+  it('does not miss a commit between its read and its wait', async () => {
     const { store, wakeups, tail, append } = await followed()
     const stop = new AbortController()
     // commits right after each look that found nothing
@@ -55,7 +55,7 @@ describe('follow', () => {
     expect(seen).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('ends when it is told to, asleep or awake, and leaves nothing waiting', async () => {
+  it('stops when aborted, waiting or not, and leaves no waiter behind', async () => {
     const { tail, wakeups } = await followed()
     const stop = new AbortController()
     const seen: number[] = []

@@ -25,13 +25,13 @@ const owner = vectors.owner as Did
 const { events } = vectors
 
 describe('the vectors of envelope.json', () => {
-  it('are of the account of keys.json', () => {
+  it('belong to the account in keys.json', () => {
     expect(owner).toBe(keys.account.did)
     expect(didOf(root)).toBe(owner)
     expect(didOf(device)).toBe(vectors.device)
   })
 
-  it('give the grant', () => {
+  it('match the grant', () => {
     const { fields, signature, unsigned, bytes: whole } = vectors.grant
     const { encryption: _e, ...rest } = fields
     const grant: Omit<Grant, 'sig'> = {
@@ -49,7 +49,7 @@ describe('the vectors of envelope.json', () => {
     expect(verifyGrant({ ...parsed, capabilities: ['read', 'write'] })).toBe(false)
   })
 
-  it('give the chunks: 16 random bytes, then the value', () => {
+  it('match the chunks: 16 random bytes, then the value', () => {
     const [genesis, grant] = events
     const successor = digestOf(publicBytesOf(privateKeyOf(deriveSeed(seedOf(keys.account.phrase), 'successor'))))
     expect(hex(chunkOf(encodeValue({ successor }), labelled('genesis')))).toBe(genesis?.chunk)
@@ -61,7 +61,7 @@ describe('the vectors of envelope.json', () => {
     }
   })
 
-  it('give the envelopes, their ids and signatures', () => {
+  it('match the envelopes, their ids and signatures', () => {
     const chains = emptyChains(owner)
     let prev: Uint8Array | null = null
     for (const { label, seq, time, type, chunkDigest, id, digest, signature, envelope, chunk } of events) {

@@ -31,13 +31,13 @@ describe('verifying a log', () => {
   const verify = () => verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)
   const codes = async () => (await verify()).problems.map(({ position, code }) => [position, code])
 
-  it('finds nothing in a sound one, nor where a tombstone names what is missing', async () => {
+  it('finds no problem in an intact log, or when a tombstone explains a missing part', async () => {
     expect(await verify()).toEqual({ events: 5, chunks: 6, dropped: 0, problems: [] })
     await store.call('conversations.delete', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }) })
     expect(await verify()).toEqual({ events: 6, chunks: 7, dropped: 2, problems: [] })
   })
 
-  it('needs nothing of what is void, whose tombstones it may never see', async () => {
+  it('does not require the parts of void events, whose tombstones may never arrive', async () => {
     const { account } = store
     const key = privateKeyOf(new Uint8Array(32).fill(7))
     const device = didOf(key)

@@ -10,7 +10,7 @@ const changed = (text: string, edits: ReturnType<typeof differences>): string =>
   )
 
 describe('the difference of two texts', () => {
-  it('leads from one to the other and splits no character', () => {
+  it('transforms one text into the other without splitting a character', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '.', '\n', '👩‍💻', '🔥', '🔦', '語', '木'), maxLength: 25 })
     fc.assert(
       fc.property(text, text, (before, after) => {
@@ -24,7 +24,7 @@ describe('the difference of two texts', () => {
     )
   })
 
-  it('is a change for each word that is another, in any script', () => {
+  it('has one change per changed word, in any script', () => {
     const wordsOf = (before: string, after: string) =>
       differences(before, after).map(({ from, to, insert }) => [before.slice(from, to), insert])
     expect(wordsOf('rye needs more water, says Ann', 'oats needs more milk, says Ann')).toEqual([
@@ -38,7 +38,7 @@ describe('the difference of two texts', () => {
     expect(wordsOf('one two', 'one new two')).toEqual([['', 'new ']])
   })
 
-  it('is one change of everything between where texts have little in common', () => {
+  it('is a single replacement when the texts have little in common', () => {
     const [before, after] = ['a', 'b'].map(
       (letter) => `same ${Array.from({ length: 30_000 }, (_, n) => letter + n).join(' ')} end`,
     )

@@ -25,7 +25,7 @@ describe('htmlToMarkdown', () => {
     ['a<hr>b', 'a\n\n---\n\nb'],
     ['line one\nline two', 'line one\nline two'],
     ['', ''],
-  ])('writes %j', (html, markdown) => {
+  ])('converts %j', (html, markdown) => {
     expect(htmlToMarkdown(html)).toBe(markdown)
   })
 
@@ -39,11 +39,11 @@ describe('htmlToMarkdown', () => {
     '<a href=" java\nscript:alert(1)">ok</a>',
     '<a href="data:text/html,x">ok</a>',
     '<p onclick="x()">ok</p>',
-  ])('keeps nothing active of %j', (html) => {
+  ])('removes active content from %j', (html) => {
     expect(htmlToMarkdown(html)).toBe('ok')
   })
 
-  it('answers for any tags in any order, and never with a tag', () => {
+  it('handles any tags in any order, and never outputs a tag', () => {
     const tag = fc.constantFrom(
       'p',
       'b',
@@ -75,7 +75,7 @@ describe('htmlToMarkdown', () => {
     )
   })
 
-  it('does work in proportion to hostile HTML', () => {
+  it('converts malicious HTML in linear time', () => {
     // Output stays proportional to input despite deeply nested line prefixes.
     const nested = '<blockquote><ul><li>a'.repeat(20_000)
     expect(htmlToMarkdown(nested).length).toBeLessThan(nested.length * 4)

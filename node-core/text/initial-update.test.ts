@@ -20,8 +20,8 @@ function textOf(updates: readonly Uint8Array[]): string {
   return doc.getText(textName).toString()
 }
 
-describe('what a text begins with', () => {
-  it('is what Yjs writes', () => {
+describe('a text’s initial update', () => {
+  it('matches what Yjs encodes', () => {
     fc.assert(
       fc.property(client, fc.string({ unit: 'binary', maxLength: 300 }), (who, words) => {
         const doc = new Y.Doc()
@@ -32,7 +32,7 @@ describe('what a text begins with', () => {
     )
   })
 
-  it('is one text where two devices begin the same note, in whatever order it meets and whatever was written since', () => {
+  it('merges into one text when two devices create the same note, in any order and after any edits', () => {
     fc.assert(
       fc.property(note, text, fc.infiniteStream(fc.nat()), fc.string({ maxLength: 20 }), (id, words, chance, more) => {
         const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]
@@ -51,7 +51,7 @@ describe('what a text begins with', () => {
     )
   })
 
-  it('is by another client where the words or the note are others, so that neither stands in the other’s place', () => {
+  it('uses a different client id for different text or a different note, so they never collide', () => {
     fc.assert(
       fc.property(note, note, (id, other) => {
         expect(firstClient(id, 'a')).not.toBe(firstClient(id, 'ab'))

@@ -48,7 +48,7 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('updates of a text', () => {
-  it('are taken as Yjs writes them, merged or one by one', () => {
+  it('are accepted as Yjs encodes them, merged or one by one', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const updates = updatesOf(all)
@@ -62,7 +62,7 @@ describe('updates of a text', () => {
     )
   })
 
-  it('say the same in any order, however often', () => {
+  it('give the same text regardless of order and repetition', () => {
     fc.assert(
       fc.property(steps, fc.infiniteStream(fc.nat()), (all, chance) => {
         const updates = updatesOf(all)
@@ -76,7 +76,7 @@ describe('updates of a text', () => {
     )
   })
 
-  it('whatever they are, neither hold reading up nor break what Yjs does with those that are taken', () => {
+  it('never stall the parser, and those accepted never break Yjs', () => {
     fc.assert(
       fc.property(steps, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }), (all, changes) => {
         const updates = updatesOf(all)
@@ -94,7 +94,7 @@ describe('updates of a text', () => {
     )
   })
 
-  it('are refused where they hold anything that a text does not', () => {
+  it('are rejected when they contain anything but text', () => {
     const update = (write: (doc: Y.Doc) => void): Uint8Array => {
       const doc = new Y.Doc()
       write(doc)
@@ -118,7 +118,7 @@ describe('updates of a text', () => {
     expect(isTextUpdate(new Uint8Array(updateLimits.bytes + 1))).toBe(false)
   })
 
-  it('of any size are cut into ones that are taken, and say the same together', () => {
+  it('of any size are split into valid updates with the same combined effect', () => {
     fc.assert(
       fc.property(steps, fc.constantFrom('語', 'abc', '\ud83d\udd25'), fc.nat(2), (all, letter, shift) => {
         const doc = new Y.Doc({ gc: false })
@@ -135,7 +135,7 @@ describe('updates of a text', () => {
     )
   })
 
-  it('by more writers than one may name are cut too', () => {
+  it('are also split when they have too many writers', () => {
     const doc = new Y.Doc()
     for (let client = 1; client <= updateLimits.clients + 20; client++) {
       doc.clientID = client

@@ -75,7 +75,7 @@ const essence = (state: ConversationState) => ({
 })
 
 describe('merging contributions', () => {
-  it('gives the same in any order, and however often one comes', () => {
+  it('is independent of order and repetition', () => {
     fc.assert(
       fc.property(
         contributions.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all.slice(0, 2)]))),
@@ -89,7 +89,7 @@ describe('merging contributions', () => {
     )
   })
 
-  it('never lets what is older take anything back, nor what is absent', () => {
+  it('never lets older or absent values override newer ones', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const newest = all.reduce((best, one) => (one.stamp.updated >= best.stamp.updated ? one : best))
@@ -110,7 +110,7 @@ describe('merging contributions', () => {
     )
   })
 
-  it('numbers documents anew only for what changed, and says which are no longer true', () => {
+  it('renumbers only changed search documents, and reports the obsolete ones', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')
@@ -135,7 +135,7 @@ describe('merging contributions', () => {
     )
   })
 
-  it('takes the first of two messages of one id in one contribution', () => {
+  it('keeps the first of two messages with the same id in one contribution', () => {
     const one: IncomingEntry = {
       id: hex(1),
       parent: null,
@@ -179,7 +179,7 @@ describe('merging edits', () => {
     for (const { edits: some, time, device } of all) mergeEdit(state, some, time, device)
     return state.edits
   }
-  it('gives the last word of each field, in any order and however often it comes', () => {
+  it('keeps the latest value of each field, regardless of order and repetition', () => {
     fc.assert(
       fc.property(
         edits.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all]))),
@@ -195,7 +195,7 @@ describe('merging edits', () => {
     )
   })
 
-  it('shows a person’s value over the imported one, and gives it back', () => {
+  it('shows the user’s value over the imported one, and restores the imported one on reset', () => {
     const state = fold([
       { n: 0, stamp: { updated: 9, time: [1, 0], device: 'a', import: '' }, fields: { title: 'theirs' }, blobs: {}, entries: [] },
     ])
@@ -206,8 +206,8 @@ describe('merging edits', () => {
   })
 })
 
-describe('two things said at once by one device', () => {
-  it('come to the same whichever came first', () => {
+describe('two simultaneous events from one device', () => {
+  it('give the same result in either order', () => {
     const time = [5, 0] as const
     const edits = [
       { title: 'a', starred: true },

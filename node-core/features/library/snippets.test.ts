@@ -18,7 +18,7 @@ const textOf = async (conversation: string) => {
 }
 
 describe('a snippet', () => {
-  it('is a conversation of one message by the person, found, tagged, listed, and deleted like any other', async () => {
+  it('is a one-message conversation that can be searched, tagged, listed and deleted', async () => {
     const text = 'The shuttle needs **new bobbins** before Friday.\n'
     const kept = await store.call('library.capture', { text, title: 'Errands', tags: ['loom', 'shopping'] })
     expect(kept).toMatchObject({
@@ -47,7 +47,7 @@ describe('a snippet', () => {
     expect((await store.call('search.find', { q: 'bobbins' })).total).toBe(0)
   })
 
-  it('is kept once, however often it is sent under one key, and not again once it was deleted', async () => {
+  it('is stored once per idempotency key, and not recreated after deletion', async () => {
     const key = toBase32(store.random(16))
     const first = await store.call('library.capture', { text: 'once', key })
     const events = await store.events()
@@ -59,7 +59,7 @@ describe('a snippet', () => {
     await expect(store.call('library.capture', { text: 'once', key })).rejects.toMatchObject({ code: 'conflict' })
   })
 
-  it('goes into an export and comes back as it was', async () => {
+  it('survives an export and re-import unchanged', async () => {
     const kept = await store.call('library.capture', { text: 'a *snippet*', title: 'Errands', tags: ['loom'] })
     await store.call('library.capture', { text: 'without a title' })
     const { library, accountOf, blobs, clock, account } = store
@@ -82,7 +82,7 @@ describe('a snippet', () => {
     await other[Symbol.asyncDispose]()
   })
 
-  it('refuses what is empty or too long', async () => {
+  it('rejects empty or overlong text', async () => {
     for (const input of [
       { text: '' },
       { text: ' \n\t' },
@@ -94,7 +94,7 @@ describe('a snippet', () => {
     expect(await store.call('library.capture', { text: '語'.repeat(MAX_SNIPPET_LENGTH) })).toMatchObject({ messages: 1 })
   })
 
-  it('says what was written, character by character, whatever that is', async () => {
+  it('preserves any text exactly', async () => {
     const any = fc.string({ unit: 'binary', minLength: 1, maxLength: 300 }).filter((text) => text.trim() !== '')
     await fc.assert(
       fc.asyncProperty(any, fc.option(any, { nil: undefined }), async (text, title) => {

@@ -17,7 +17,7 @@ const labelled = (label: string) => (length: number) =>
   Uint8Array.from(createHash('sha256').update(label).digest().subarray(0, length))
 
 describe('the vectors of ids.json', () => {
-  it('give ids of conversations, messages and units', () => {
+  it('match the ids of conversations, messages and units', () => {
     for (const { source, key, bytes, id } of vectors.conversations) {
       const made = conversationIdFor(owner, source as Source, key)
       expect(Buffer.from(made).toString('hex')).toBe(bytes)
@@ -34,13 +34,13 @@ describe('the vectors of ids.json', () => {
     expect(unitIdOf(made, index)).toBe(id)
   })
 
-  it('give what a new note begins with', () => {
+  it('match the initial update of a new note', () => {
     const { id, text, client, update } = vectors.note
     expect(firstClient(id, text)).toBe(client)
     expect(initialNoteUpdates(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
   })
 
-  it('give no two owners the same id', () => {
+  it('give different owners different ids', () => {
     const other = 'did:key:z6MkjdtgAQB5ZEd1a5AvDc2pM45mKm5G9mFD8EnXc1TJRDt3' as Did
     expect(toBase32(conversationIdFor(other, 'chatgpt', 'a'))).not.toBe(toBase32(conversationIdFor(owner, 'chatgpt', 'a')))
   })
@@ -49,7 +49,7 @@ describe('the vectors of ids.json', () => {
 describe('the contribution of envelope.json', () => {
   const written = envelope.events.find(({ label }) => label === 'contribution')
 
-  it('is what the conversation is encoded as', async () => {
+  it('matches the encoded conversation', async () => {
     const conversation = envelope.conversation as Conversation
     const encoded = await encodeConversation(conversation, async () => 'none')
     const meta = {
@@ -65,7 +65,7 @@ describe('the contribution of envelope.json', () => {
     expect(Buffer.from(chunkOf(part?.value ?? new Uint8Array(), labelled('contribution'))).toString('hex')).toBe(written?.chunk)
   })
 
-  it('reads back as it was said', async () => {
+  it('decodes to the original conversation', async () => {
     const conversation = envelope.conversation as Conversation
     const encoded = await encodeConversation(conversation, async () => 'none')
     const said = contributionOf(decodeChunk(Buffer.from(written?.chunk ?? '', 'hex')))

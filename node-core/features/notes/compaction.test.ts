@@ -38,7 +38,7 @@ async function act(
   }
 }
 
-it('end alike, keep what was written, and verify, whatever was compacted where', async () => {
+it('replicas converge, keep all edits and verify, wherever notes were compacted', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
       const first = await testStore({ seed: 'one' })

@@ -33,10 +33,10 @@ it('lists the tags of one target, and with “within” those inside it', async 
   expect(await tags({ target: conversation, within: true, tag: 'unit' })).toEqual(['unit'])
 })
 
-describe('a note under an id of its writer’s choice', () => {
+describe('a note with a client-chosen id', () => {
   const id = 'abcdefghijklmnopqrstuvwxya' as NoteId
 
-  it('is there once, however often it is sent, as it is by then; and not again once it was deleted', async () => {
+  it('is created once, returns its current text on a repeat, and is not recreated after deletion', async () => {
     const store = await testStore()
     const first = await store.call('notes.create', { id, text: 'once' })
     expect(first).toMatchObject({ id, text: 'once' })
@@ -52,7 +52,7 @@ describe('a note under an id of its writer’s choice', () => {
       await expect(store.call('notes.create', { id: bad as NoteId, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('is one text where two nodes were given it, whoever is asked first', async () => {
+  it('merges into one text when it is created on two nodes', async () => {
     const first = await testStore({ seed: 'one' })
     const second = await secondNode(first, 'two', first.clock)
     for (const store of [first, second]) await store.call('notes.create', { id, text: 'Ask the baker' })

@@ -45,7 +45,7 @@ const typed = (text: string): string => {
 }
 
 describe('notes over live connections', () => {
-  it('bring the document, then what others change, as one object for all of them', async () => {
+  it('send the document, then others’ changes, sharing one message object between subscribers', async () => {
     const { note, connect, settled, store } = await opened()
     const [writer, one, two] = [connect(), connect(['read']), connect(['read'])]
     for (const each of [writer, one, two]) await each.say({ do: 'follow', note })
@@ -62,7 +62,7 @@ describe('notes over live connections', () => {
     expect((await store.call('notes.get', { note })).text).toMatch(/more /)
   })
 
-  it('are left by a word and by going away', async () => {
+  it('are unsubscribed by a leave message or by disconnecting', async () => {
     const { note, connect, settled } = await opened()
     const [one, two, three] = [connect(), connect(), connect()]
     for (const each of [one, two, three]) await each.say({ do: 'follow', note })
@@ -76,7 +76,7 @@ describe('notes over live connections', () => {
     expect(two.sent.at(-1)?.payload).toMatchObject({ event: 'opened', data: { others: [{ name: 'a browser' }] } })
   })
 
-  it('take no change from who may only read, of a note that is not open, or in another form', async () => {
+  it('reject changes that are malformed, from a read-only session, or to a note that is not open', async () => {
     const { note, connect } = await opened()
     const [reader, writer] = [connect(['read']), connect()]
     await reader.say({ do: 'follow', note })

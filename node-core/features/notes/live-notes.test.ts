@@ -32,7 +32,7 @@ async function opened(given: Partial<Parameters<typeof createLiveNotes>[0]> = {}
 const written = async (store: TestStore) => (await store.events()).filter((type) => type === 'library.note-written').length
 
 describe('a note that is open on several devices', () => {
-  it('is the same on all of them at once, and in the log as one event a writer after a rest', async () => {
+  it('updates all devices immediately, and logs one event per writer after a pause', async () => {
     const { store, live, time, note } = await opened()
     const [one, two] = [await notePage(store, live, note.id, 1), await notePage(store, live, note.id, 2)]
     for (const letter of 'hello ') one.shared.insert(one.shared.length - 5, letter)
@@ -50,7 +50,7 @@ describe('a note that is open on several devices', () => {
     expect(one.heard.at(-1)).toEqual({ event: 'saved', data: { count: 7 } })
   })
 
-  it('is in the log while one writes without a rest', async () => {
+  it('is saved to the log during continuous typing', async () => {
     const { store, live, time, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     for (let n = 0; n < 25; n++) {
@@ -62,7 +62,7 @@ describe('a note that is open on several devices', () => {
     expect(await written(store)).toBe(1 + 2)
   })
 
-  it('holds what came by another way, and tells of it', async () => {
+  it('merges and broadcasts changes that arrive by another route', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'mine ')
@@ -75,7 +75,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('mine begin theirs')
   })
 
-  it('is over for all when it is deleted, and cannot be opened again', async () => {
+  it('closes for everyone when it is deleted, and cannot be opened again', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'late ')
@@ -88,7 +88,7 @@ describe('a note that is open on several devices', () => {
     await expect(notePage(store, live, note.id, 2)).rejects.toMatchObject({ code: 'not-found' })
   })
 
-  it('stays open while the library is made anew, and opens for nobody until that is done', async () => {
+  it('stays open during a library rebuild, but cannot be newly opened until the rebuild ends', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const other = await store.call('notes.create', { text: 'closed' })
@@ -110,7 +110,7 @@ describe('a note that is open on several devices', () => {
     await notePage(store, live, other.id, 2)
   })
 
-  it('is written whole where a revocation took from the log what it began with', async () => {
+  it('is saved in full when a revocation removed its earlier updates from the log', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'my ')
@@ -123,7 +123,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('all my begin')
   })
 
-  it('says where the others are in it, and that they left', async () => {
+  it('reports the other editors’ cursors and their departure', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const caret = { anchor: 'AAA', head: 'AAB' }
@@ -136,7 +136,7 @@ describe('a note that is open on several devices', () => {
     expect(two.heard.at(-1)).toEqual({ event: 'left', data: { peer } })
   })
 
-  it('keeps what the log did not take, says so, and tries again', async () => {
+  it('keeps changes that could not be saved, reports the failure, and retries', async () => {
     let full = true
     const { store, live, time, note, errors } = await opened()
     const failing = createLiveNotes({
@@ -166,7 +166,7 @@ describe('a note that is open on several devices', () => {
     expect(errors.length).toBeGreaterThan(0)
   })
 
-  it('takes no update of anything else, and none whose beginning is missing', async () => {
+  it('rejects updates that are not text or that depend on a missing update', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const map = new Y.Doc()
@@ -181,7 +181,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('begin')
   })
 
-  it('ends the same everywhere, whoever was away and whenever it was saved', async () => {
+  it('converges on all devices regardless of disconnections and save times', async () => {
     const step = fc.record({
       who: fc.nat(2),
       what: fc.constantFrom('write', 'write', 'write', 'delete', 'away', 'back', 'wait', 'by the way'),

@@ -112,7 +112,7 @@ function seenBy({ heard }: Page) {
 }
 
 describe('a note that is open at two nodes', () => {
-  it('is one text at once, and in the log by those alone who wrote', async () => {
+  it('updates both nodes immediately, and only the node that made an edit logs it', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -137,7 +137,7 @@ describe('a note that is open at two nodes', () => {
     expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
   })
 
-  it('shows at each where somebody at the other is, and that they left', async () => {
+  it('shows cursors from the other node, and their departure', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -152,7 +152,7 @@ describe('a note that is open at two nodes', () => {
     await expect.poll(() => seenBy(there)).toEqual([])
   })
 
-  it('is followed anew, ever later, where the other refuses it', async () => {
+  it('resubscribes with increasing delays when the other node refuses', async () => {
     const { note, nodes } = await openNodes(1)
     const [one] = nodes as [Node]
     const said: { do: string; id: number | undefined }[] = []
@@ -179,7 +179,7 @@ describe('a note that is open at two nodes', () => {
     expect(follows()).toEqual([1, 2, 3])
   })
 
-  it('is cut off from who is signed out, at once', async () => {
+  it('disconnects a signed-out peer immediately', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -196,7 +196,7 @@ describe('a note that is open at two nodes', () => {
   })
 })
 
-it('goes by a node between two others, and never round', async () => {
+it('is relayed through an intermediate node without looping', async () => {
   const { note, nodes } = await openNodes(3)
   const [one, two, three] = nodes as [Node, Node, Node]
   await two.follow(one)

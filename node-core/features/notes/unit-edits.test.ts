@@ -30,8 +30,8 @@ async function opened(store: TestStore): Promise<{ conversation: ConversationId;
 }
 const versions = async (store: TestStore, target: UnitId) => (await store.call('notes.list', { target })).items
 
-describe('a person’s version of a unit', () => {
-  it('begins as what is shown, is found, is changed, and gives the original back when it is deleted', async () => {
+describe('the user’s edit of a unit', () => {
+  it('starts from the displayed text, is searchable and editable, and restores the original when deleted', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
     const { unit, tool } = await opened(store)
@@ -49,7 +49,7 @@ describe('a person’s version of a unit', () => {
     await expect(store.call('units.edit', { unit: tool, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('is one text where two devices begin it without each other', async () => {
+  it('merges into one text when two devices start it independently', async () => {
     const first = await testStore({ seed: 'one' })
     await first.import([talk('Use less yeast.')])
     const second = await secondNode(first, 'two', first.clock)
@@ -75,7 +75,7 @@ describe('a person’s version of a unit', () => {
 })
 
 describe('an export', () => {
-  it('keeps a person’s version, which is gone on with where it is imported', async () => {
+  it('keeps the user’s edit, which stays editable after import', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
     const { unit } = await opened(store)
@@ -89,8 +89,8 @@ describe('an export', () => {
   })
 })
 
-describe('carrying a change over', () => {
-  it('keeps both changes where they are apart, and the person’s where they are not', () => {
+describe('rebasing an edit', () => {
+  it('keeps both changes when they do not overlap, and the user’s when they do', () => {
     expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
     expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
     expect(rebaseEdits('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')

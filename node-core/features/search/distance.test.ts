@@ -20,7 +20,7 @@ function plainDistance(a: readonly string[], b: readonly string[]): number {
 const codes = (word: readonly string[]) => word.map((letter) => letter.charCodeAt(0))
 const anyWord = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 9, size: 'max' })
 
-describe('the distance of two words', () => {
+describe('the edit distance of two words', () => {
   it('is exact up to its limit', () => {
     fc.assert(
       fc.property(anyWord, anyWord, fc.integer({ min: 1, max: 3 }), (a, b, limit) => {
@@ -30,7 +30,7 @@ describe('the distance of two words', () => {
     )
   })
 
-  it('is the same for a word after word', () => {
+  it('gives the same results when reused for successive words', () => {
     fc.assert(
       fc.property(anyWord, fc.array(anyWord, { maxLength: 40 }), fc.integer({ min: 1, max: 3 }), (word, others, limit) => {
         const distances = new Distances(codes(word), limit)

@@ -18,7 +18,7 @@ const found = async (store: TestStore, input: object): Promise<string[]> =>
     .map(({ conversation: about, kind, role }) => [about?.title ?? 'alone', role ?? kind].join(' '))
     .sort()
 
-it('finds titles, messages or notes alone, and within what the library filters by', async () => {
+it('restricts results to titles, messages or notes, and applies the library filters', async () => {
   const store = await testStore()
   const first = conversation('a', 'Quince jam', 'How long does quince boil?')
   const { id } = await store.import([first])

@@ -53,7 +53,7 @@ function failing(n: number): Transactor {
 }
 
 describe('a merge', () => {
-  it('makes many segments one, and leaves nothing of them', async () => {
+  it('combines many segments into one and deletes the originals', async () => {
     await appendMany(200)
     expect(await merge()).toBe(true)
     expect(await count('search_segment')).toBe(1)
@@ -62,7 +62,7 @@ describe('a merge', () => {
     expect(await merge()).toBe(false)
   })
 
-  it('lets others on its thread have their turn between any few steps', async () => {
+  it('yields to other work on its thread every few steps', async () => {
     await appendMany(400)
     let turn = 0
     let ticking = true
@@ -87,7 +87,7 @@ describe('a merge', () => {
     expect(await count('search_segment')).toBe(1)
   })
 
-  it('that is cut off anywhere changes nothing; the next one removes what it left', async () => {
+  it('changes nothing when interrupted, and the next merge removes its leftovers', async () => {
     await appendMany(20)
     let cuts = 0
     for (; ; cuts++) {
@@ -106,13 +106,13 @@ describe('a merge', () => {
     expect(await count('search_block')).toBe(1)
   })
 
-  it('ends when it is told to', async () => {
+  it('stops when it is cancelled', async () => {
     await appendMany(5)
     await expect(merge(storage, AbortSignal.abort())).rejects.toThrow('aborted')
     expect(await found('fugue')).toHaveLength(5)
   })
 
-  it('gives way to a clearing that comes between', async () => {
+  it('is abandoned when the index is cleared during it', async () => {
     await appendMany(5)
     const clearing: Transactor = {
       ...failing(Number.POSITIVE_INFINITY),
@@ -146,7 +146,7 @@ describe('a merge', () => {
     expect(await found('fugue')).toEqual([0, 1, 2, 4])
   })
 
-  it('may replace segments under a search, which then begins again', async () => {
+  it('restarts a running search whose segments it replaces', async () => {
     await appendMany(5)
     let merged = false
     const reader: Reader = {
@@ -164,7 +164,7 @@ describe('a merge', () => {
     expect(merged).toBe(true)
   })
 
-  it('takes deleted words off the disk when it is asked to', async () => {
+  it('removes deleted words from disk on request', async () => {
     const words = async () => {
       const rows = await storage.all<{ segment: Uint8Array; n: number; sealed: Uint8Array }>(
         'SELECT segment, n, sealed FROM search_block',
@@ -191,7 +191,7 @@ describe('a merge', () => {
   })
 })
 
-describe('the plan of merging', () => {
+describe('the merge plan', () => {
   const rows = (...sizes: number[]) =>
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
@@ -200,13 +200,13 @@ describe('the plan of merging', () => {
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
   })
-  it('takes the smaller ones along and leaves the larger ones', () => {
+  it('includes smaller segments and excludes larger ones', () => {
     expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), defaultMergePolicy))).toEqual([
       7,
       ...Array.from({ length: 8 }, () => 1000),
     ])
   })
-  it('takes no more than fits its memory', () => {
+  it('stays within its memory budget', () => {
     const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), defaultMergePolicy)
     expect(chosen.length).toBeGreaterThan(8)
     expect(chosen.length * 256 * 1024).toBeLessThanOrEqual(32 * 1024 * 1024)

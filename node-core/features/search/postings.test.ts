@@ -10,7 +10,7 @@ function placesOf(documents: Uint32Array, wanted: Uint32Array): number[] {
   return keys
 }
 
-it('collects the places in exactly the documents that are wanted', () => {
+it('collects term positions for exactly the requested documents', () => {
   const some = fc.uniqueArray(fc.nat(400), { maxLength: 300, size: 'max' }).map((all) => Uint32Array.from(all).sort())
   fc.assert(
     fc.property(some, some, (documents, wanted) => {
@@ -20,7 +20,7 @@ it('collects the places in exactly the documents that are wanted', () => {
   )
 })
 
-it('looks at few of the wanted documents for a rare word', () => {
+it('examines few of the requested documents for a rare word', () => {
   let looks = 0
   const all = Uint32Array.from({ length: 100_000 }, (_, n) => n)
   const wanted = new Proxy(all, {

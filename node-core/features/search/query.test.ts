@@ -14,7 +14,7 @@ const phrase = (...parts: string[]) => ({
   parts: parts.map((part, offset) => ({ term: part.replace('*', ''), offset, prefix: part.endsWith('*') })),
 })
 
-describe('what a person typed', () => {
+describe('query parsing', () => {
   it.each([
     ['café of Lisbon', [word('cafe', { typos: 1 }), word('of'), word('lisbon', { typos: 1 })], []],
     ['photosynthesis 2024', [word('photosynthesis', { typos: 2 }), word('2024')], []],
@@ -38,7 +38,7 @@ describe('what a person typed', () => {
     expect(parseQuery(text)).toEqual({ required, excluded })
   })
 
-  it('takes the word at the end as unfinished where asked, until a space follows', () => {
+  it('optionally treats the last word as a prefix until a space follows', () => {
     const typing = { lastIsPrefix: true }
     expect(parseQuery('the data', typing).required).toEqual([word('the'), word('data', { prefix: true, typos: 1 })])
     expect(parseQuery('the data ', typing).required).toEqual([word('the'), word('data', { typos: 1 })])
@@ -48,7 +48,7 @@ describe('what a person typed', () => {
     expect(parseQuery('cat -do', typing).excluded).toEqual([word('do')])
   })
 
-  it('looks for emoji as they are, whatever the tone of skin', () => {
+  it('matches emoji regardless of skin tone', () => {
     const typing = { lastIsPrefix: true }
     expect(parseQuery('👍🏽').required).toEqual([word('👍')])
     expect(parseQuery('👨‍👩‍👧‍👦').required).toEqual([word('👨‍👩‍👧‍👦')])
@@ -56,7 +56,7 @@ describe('what a person typed', () => {
     expect(parseQuery('"🔥 done"').required).toEqual([phrase('🔥', 'done')])
   })
 
-  it('is always a query', () => {
+  it('returns a query for any input', () => {
     fc.assert(
       fc.property(
         fc.string({

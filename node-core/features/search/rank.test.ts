@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TopHits } from './rank.ts'
 
-describe('the best of many', () => {
-  it('are the first of all in order, equal scores by document', () => {
+describe('top result selection', () => {
+  it('matches a full sort, with ties ordered by document', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60, size: 'max' }),

@@ -65,7 +65,7 @@ const eachInNewStore = (work: () => Promise<void>) => async () => {
 }
 
 describe('a search', () => {
-  it('finds emoji: alone, in sequences, and begun', async () => {
+  it('finds emoji alone, in sequences and by prefix', async () => {
     await append(storage, [
       document(1, 0, 'All tests green 🎉🎉'),
       document(2, 0, 'Pair with 👩🏽‍💻 on it, ❤️'),
@@ -81,7 +81,7 @@ describe('a search', () => {
     expect((await search('🐛')).hits).toEqual([])
   })
 
-  it('finds what a scan of every document finds, in the same order, however the documents are cut into segments', async () => {
+  it('matches a full scan in results and order, however the documents are split into segments', async () => {
     await fc.assert(
       fc.asyncProperty(anyDocuments, anySizes, anyQuery, anyFilter, fc.boolean(), (documents, sizes, text, filter, typing) =>
         eachInNewStore(async () => {
@@ -96,7 +96,7 @@ describe('a search', () => {
     )
   })
 
-  it('pages through the same order', async () => {
+  it('keeps the same order across pages', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyDocuments,
@@ -136,7 +136,7 @@ describe('a search', () => {
     ])
   })
 
-  it('never shows what was deleted, before and after merging, and shows what was put in its place', async () => {
+  it('hides deleted documents before and after merging, and finds their replacements', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyDocuments,
@@ -167,7 +167,7 @@ describe('a search', () => {
     )
   })
 
-  it('finds the same after merges in any grouping', async () => {
+  it('gives the same results after merges in any grouping', async () => {
     await fc.assert(
       fc.asyncProperty(anyDocuments, anySizes, anyQuery, fc.integer({ min: 2, max: 6 }), (documents, sizes, text, smallCount) =>
         eachInNewStore(async () => {
@@ -183,7 +183,7 @@ describe('a search', () => {
     )
   })
 
-  it('finds the same in segments of many blocks, shifted, mixed and thinned out by merges', async () => {
+  it('gives the same results in multi-block segments that merges have shifted, mixed and thinned', async () => {
     const next = countingBytes()
     const number = (below: number) => new DataView(next(4).buffer).getUint32(0) % below
     // Frequent and rare words alike: the smaller, the likelier.
@@ -226,7 +226,7 @@ describe('a search', () => {
     await check(left)
   })
 
-  it('forgives slips of typing, below what is spelt as asked', async () => {
+  it('tolerates typos, and ranks those matches below exact ones', async () => {
     await append(storage, [
       document(1, 0, 'The sourdough rises'),
       document(1, 1, 'sourdouhg sourdouhg'),
@@ -238,7 +238,7 @@ describe('a search', () => {
     expect(names((await search('sourd0ugh')).hits)).toEqual([])
   })
 
-  it('sees an append at once, and nothing of other accounts', async () => {
+  it('sees an appended document immediately, and nothing from other accounts', async () => {
     expect((await search('fugue')).hits).toEqual([])
     await append(storage, [document(1, 0, 'a fugue')])
     expect(names((await search('fugue')).hits)).toEqual(['1/0'])
@@ -246,7 +246,7 @@ describe('a search', () => {
     expect((await other.search(parseQuery('fugue'), { limit: 5 })).hits).toEqual([])
   })
 
-  it('finds again after its memory was let go', async () => {
+  it('gives the same results after its memory is released', async () => {
     await append(storage, [document(1, 0, 'a fugue'), document(1, 1, 'a sonnet')])
     await remove(storage, 1, [0])
     expect(names((await search('a')).hits)).toEqual(['1/1'])
@@ -254,14 +254,14 @@ describe('a search', () => {
     expect(names((await search('a')).hits)).toEqual(['1/1'])
   })
 
-  it('ends when it is told to', async () => {
+  it('stops when it is cancelled', async () => {
     await append(storage, [document(1, 0, 'a fugue')])
     await expect(index.search(parseQuery('fugue'), { limit: 5 }, AbortSignal.abort())).rejects.toThrow('aborted')
   })
 })
 
-describe('what lies on the disk', () => {
-  it('is refused when any bit of it is another', async () => {
+describe('the search index on disk', () => {
+  it('rejects a block with any bit flipped', async () => {
     await append(storage, [document(1, 0, 'a fugue for two'), document(1, 1, 'counterpoint')])
     const row = await storage.get<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')
     const sealed = row?.sealed ?? new Uint8Array()
@@ -275,7 +275,7 @@ describe('what lies on the disk', () => {
     }
   })
 
-  it('is refused when a block stands in for another', async () => {
+  it('rejects a block that was swapped with another', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await append(storage, [document(1, 1, 'sonnet')])
     const [first] = await storage.all<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')
@@ -283,7 +283,7 @@ describe('what lies on the disk', () => {
     await expect(search('fugue')).rejects.toMatchObject({ code: 'seal-broken' })
   })
 
-  it('is reported where a block is missing', async () => {
+  it('reports a missing block', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await storage.transaction((tx) => tx.run('DELETE FROM search_block'))
     await expect(search('fugue')).rejects.toMatchObject({ code: 'storage-corrupt' })

@@ -37,11 +37,11 @@ describe('a snippet', () => {
     ['nothing here', 'absent', 'nothing here'],
     ['plain -without words', 'plain -words', '[plain] -without words'],
     ['', 'word', ''],
-  ])('of %j for %j', (text, query, expected) => {
+  ])('is built from %j for the query %j', (text, query, expected) => {
     expect(shown(text, query)).toBe(expected)
   })
 
-  it('shows where the words stand closest', () => {
+  it('shows the passage where the query words are closest together', () => {
     const text = `${filler}fugue ${filler}a fugue in counterpoint ${filler}counterpoint`
     const found = snippet(text, parseQuery('fugue counterpoint'))
     expect(found.text).toContain('a fugue in counterpoint')
@@ -49,14 +49,14 @@ describe('a snippet', () => {
     expect(found.marks).toHaveLength(2)
   })
 
-  it('begins and ends between words where it can', () => {
+  it('starts and ends at word boundaries when possible', () => {
     expect(shown(`${filler}fugue ${filler}`, 'fugue', 60)).toMatch(
       /^(lorem|ipsum|dolor|sit|amet)( [a-z]+)* \[fugue\]( (lorem|ipsum|dolor|sit|amet))+$/,
     )
     expect(shown('x'.repeat(500), 'none', 60)).toBe('x'.repeat(60))
   })
 
-  it('is a piece of the text no longer than asked, its marks in order inside it', () => {
+  it('is a substring within the length limit, with ordered highlights inside it', () => {
     fc.assert(
       fc.property(anyText, anyQuery, fc.integer({ min: 1, max: 80 }), (text, query, length) => {
         const found = snippet(text, parseQuery(query, { lastIsPrefix: true }), { length })

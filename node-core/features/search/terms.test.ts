@@ -9,7 +9,7 @@ const anyTerm = fc.oneof(
 )
 
 describe('a table of terms', () => {
-  it('numbers equal terms alike, counts them, and sorts them by their bytes', () => {
+  it('gives equal terms the same number, counts them, and sorts them by their bytes', () => {
     fc.assert(
       fc.property(fc.array(anyTerm, { maxLength: 400, size: 'max' }), (terms) => {
         const table = new TermTable()

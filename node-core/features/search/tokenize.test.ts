@@ -26,7 +26,7 @@ function tokens(text: string, asked = false): Token[] {
 }
 const terms = (text: string, asked = false) => tokens(text, asked).map(({ term }) => term)
 
-describe('a text’s terms', () => {
+describe('tokenizing', () => {
   it.each([
     ['Hello, World 42!', ['hello', 'world', '42']],
     ['naïve CAFÉ Ångström', ['naive', 'cafe', 'angstrom']],
@@ -73,7 +73,7 @@ describe('a text’s terms', () => {
     expect(terms('crème brûlée'.normalize('NFD'))).toEqual(terms('crème brûlée'))
   })
 
-  it('adds the parts of identifiers at their place', () => {
+  it('adds the parts of an identifier at the identifier’s position', () => {
     expect(tokens('let getUserName2 = HTTPServer').map(({ term, position, source }) => [term, position, source])).toEqual([
       ['let', 0, 'let'],
       ['getusername2', 1, 'getUserName2'],
@@ -90,7 +90,7 @@ describe('a text’s terms', () => {
     expect(terms('aBcDeFgHiJkLmNoPqRsTuVwXyZ')).toEqual(['abcdefghijklmnopqrstuvwxyz'])
   })
 
-  it('cuts what is too long for a word, at a letter', () => {
+  it('cuts an overlong word at a character boundary', () => {
     for (const letter of ['x', 'é', 'я', 'न', '𝒜', '𐐨']) {
       const [term = ''] = terms(letter.repeat(500))
       expect(new TextEncoder().encode(term).length).toBeLessThanOrEqual(termBytes)
@@ -98,7 +98,7 @@ describe('a text’s terms', () => {
     }
   })
 
-  it('reads any text to its end, each term from its own place', () => {
+  it('processes any text to its end, with the right offset for each term', () => {
     const anyText = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       fc.string({ unit: 'grapheme', maxLength: 200 }),
@@ -120,7 +120,7 @@ describe('a text’s terms', () => {
     )
   })
 
-  it('reads long texts in batches without a seam', () => {
+  it('gives the same terms across batch boundaries in long texts', () => {
     const text = 'one twoThree 東京 '.repeat(2000)
     expect(terms(text)).toEqual(Array.from({ length: 2000 }, () => terms('one twoThree 東京 ')).flat())
     expect(tokens(text).at(-1)?.position).toBe(2000 * 4 - 1)

@@ -120,7 +120,7 @@ describe('sign-in links', () => {
     })
     expect(await codeOf(() => at.sessions.redeemLink(secret, undefined, undefined))).toBe('link-invalid')
   })
-  it('end after five minutes, and when their account is closed', async () => {
+  it('expire after five minutes, or when their account is closed', async () => {
     const late = secretOf(at.sessions.createLink(alice, ['read']).link)
     at.clock.advance(linkLifetime)
     expect(await codeOf(() => at.sessions.redeemLink(late, undefined, undefined))).toBe('link-invalid')
@@ -128,12 +128,12 @@ describe('sign-in links', () => {
     await at.sessions.endAccount(alice)
     expect(await codeOf(() => at.sessions.redeemLink(closed, undefined, undefined))).toBe('link-invalid')
   })
-  it('are bounded: the oldest makes room', async () => {
+  it('are limited in number, evicting the oldest', async () => {
     const secrets = Array.from({ length: 51 }, () => secretOf(at.sessions.createLink(alice, ['read']).link))
     expect(await codeOf(() => at.sessions.redeemLink(secrets[0] ?? '', undefined, undefined))).toBe('link-invalid')
     expect(await codeOf(() => at.sessions.redeemLink(secrets[1] ?? '', undefined, undefined))).toBe('none')
   })
-  it('let somebody in while the disk is full, until the node ends', async () => {
+  it('still work on a full disk, with a session that lasts until the node stops', async () => {
     const before = await signIn()
     at.disk.full = true
     const { accessToken, session, prove } = await signIn()
@@ -145,7 +145,7 @@ describe('sign-in links', () => {
     expect(await codeOf(() => again.verify(renewed.accessToken))).toBe('session-expired')
     expect(await codeOf(() => again.verify(before.accessToken))).toBe('none')
   })
-  it('are not used up by a key that is none', async () => {
+  it('are not consumed by an attempt with an invalid key', async () => {
     const secret = secretOf(at.sessions.createLink(alice, ['read']).link)
     const wrong = { kty: 'EC', crv: 'P-256', x: 'A'.repeat(43), y: 'A'.repeat(43) } as const
     expect(await codeOf(() => at.sessions.redeemLink(secret, wrong, undefined))).toBe('bad-request')
@@ -154,7 +154,7 @@ describe('sign-in links', () => {
 })
 
 describe('renewal', () => {
-  it.each(['P-256', 'Ed25519'] as const)('is by proof of the session’s %s key, once per challenge', async (curve) => {
+  it.each(['P-256', 'Ed25519'] as const)('requires proof of the session’s %s key, once per challenge', async (curve) => {
     const { session, prove } = await signIn(alice, curve)
     at.clock.advance(tokenLifetime)
     const { challenge } = at.sessions.challenge(session)
@@ -179,7 +179,7 @@ describe('renewal', () => {
     expect(await attempt(right, other.session)).toBe('unauthenticated')
     expect(await attempt(right, session, challengeLifetime)).toBe('unauthenticated')
   })
-  it('is not for sessions without a key', async () => {
+  it('is refused for sessions without a key', async () => {
     const { link } = at.sessions.createLink(alice, ['read'])
     const { session } = await at.sessions.redeemLink(secretOf(link), undefined, undefined)
     const { challenge } = at.sessions.challenge(session)
@@ -200,7 +200,7 @@ describe('tokens', () => {
       .setExpirationTime(now + 600)
       .sign(key)
   }
-  it('hold until they expire, seen before or not', async () => {
+  it('are valid until they expire, whether cached or not', async () => {
     const { accessToken, session } = await signIn()
     const second = await at.open()
     at.clock.advance(tokenLifetime - 1000)
@@ -229,11 +229,11 @@ describe('tokens', () => {
     ]
     for (const token of forged) expect(await codeOf(() => at.sessions.verify(token)), token).toBe('unauthenticated')
   })
-  it('are refused for a session that never was', async () => {
+  it('are refused for a session that never existed', async () => {
     const token = await forge()
     expect(await codeOf(() => at.sessions.verify(token))).toBe('session-expired')
   })
-  it('stop at once when the session or the account ends, and say so to open streams', async () => {
+  it('become invalid as soon as the session or account ends, and open streams are notified', async () => {
     for (const end of [(session: SessionId) => at.sessions.end(alice, session), () => at.sessions.endAccount(alice)]) {
       const { accessToken, session } = await signIn()
       const { ended } = await at.sessions.verify(accessToken)
@@ -247,7 +247,7 @@ describe('tokens', () => {
 })
 
 describe('sessions', () => {
-  it('outlive the node, their name sealed', async () => {
+  it('survive a node restart, with their names encrypted', async () => {
     const { accessToken, session, prove } = await signIn()
     const [row] = await at.storage.all<{ name: Uint8Array }>('SELECT name FROM session')
     expect(Buffer.from(row?.name ?? []).toString('latin1')).not.toContain('tuppence')
@@ -257,7 +257,7 @@ describe('sessions', () => {
     const { challenge } = again.challenge(session)
     expect(await codeOf(() => again.renew(session, challenge, prove(proofBytes(challenge, nodeKey.did, session))))).toBe('none')
   })
-  it('that have run out end the streams that they have open', async () => {
+  it('close their open streams when they expire', async () => {
     const { accessToken: kept } = await signIn()
     const { link } = at.sessions.createLink(alice, ['read'])
     const { accessToken: keyless } = await at.sessions.redeemLink(secretOf(link), undefined, undefined)
@@ -271,7 +271,7 @@ describe('sessions', () => {
     expect(await over(1)).toEqual([false, true])
     expect(await over(sessionLifetime)).toEqual([true, true])
   })
-  it('end after ninety days without use, and are forgotten', async () => {
+  it('expire after ninety days without use, and are deleted', async () => {
     const { session } = await signIn()
     at.clock.advance(sessionLifetime)
     expect(at.sessions.list(alice)).toEqual([])
@@ -280,7 +280,7 @@ describe('sessions', () => {
     await at.open()
     expect(await at.storage.all('SELECT id FROM session')).toEqual([])
   })
-  it('that a full disk cannot forget are ended, say so each time, and are forgotten once there is room', async () => {
+  it('are ended on a full disk, report each failed deletion, and are deleted once there is room', async () => {
     const { session, accessToken } = await signIn()
     at.disk.full = true
     const ends = [
@@ -296,13 +296,13 @@ describe('sessions', () => {
     expect(await codeOf(() => at.sessions.end(alice, session))).toBe('not-found')
     expect((await at.open()).list(alice)).toEqual([])
   })
-  it('that have run out keep no node with a full disk from starting', async () => {
+  it('that have expired do not stop a node with a full disk from starting', async () => {
     await signIn()
     at.clock.advance(sessionLifetime)
     at.disk.full = true
     expect((await at.open()).list(alice)).toEqual([])
   })
-  it('of one account are nothing to another', async () => {
+  it('of one account are inaccessible to another', async () => {
     const { session, accessToken } = await signIn(alice)
     expect(at.sessions.list(bob)).toEqual([])
     expect(await codeOf(() => at.sessions.end(bob, session))).toBe('not-found')
@@ -321,7 +321,7 @@ describe('a device', () => {
   }
   const signInDevice = () => at.sessions.signInDevice(proof())
 
-  it('signs in by its key, with what its grant gives now', async () => {
+  it('signs in with its key, and gets the capabilities of its current grant', async () => {
     grant()
     const token = await signInDevice()
     expect(token).toMatchObject({ account: alice, device: phone, capabilities: ['read', 'write'], instance: nodeKey.did })
@@ -331,7 +331,7 @@ describe('a device', () => {
     expect(at.sessions.list(alice)).toMatchObject([{ device: { did: phone } }])
   })
 
-  it('is refused with a proof that does not hold, or without a grant', async () => {
+  it('is refused with an invalid proof, or without a grant', async () => {
     expect(await codeOf(signInDevice)).toBe('unauthenticated')
     grant()
     const right = proof()
@@ -358,21 +358,21 @@ describe('a device', () => {
     expect(await codeOf(() => restarted.signInDevice(elsewhere))).toBe('unauthenticated')
   })
 
-  it('is told that its key was in use twice, and nobody without that key is', async () => {
+  it('is told that its key has forked only after proving that it holds the key', async () => {
     at.forked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-forked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('is told that it was revoked, and nobody without its key is', async () => {
+  it('is told that it was revoked only after proving that it holds its key', async () => {
     at.revoked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-revoked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('goes on by refresh tokens that each work once; a second use ends the session', async () => {
+  it('uses single-use refresh tokens, and reusing one ends the session', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -387,7 +387,7 @@ describe('a device', () => {
     expect(await codeOf(async () => at.sessions.verify(third.accessToken))).toBe('session-expired')
   })
 
-  it('takes one of two that use a token at once', async () => {
+  it('gets only one success from two concurrent uses of a refresh token', async () => {
     grant()
     const { refreshToken } = await signInDevice()
     const codes = await Promise.all([0, 1].map(() => codeOf(() => at.sessions.refreshDevice(refreshToken))))
@@ -395,7 +395,7 @@ describe('a device', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('goes on after a restart, and a token used before it is still known', async () => {
+  it('stays signed in after a restart, and reuse of an earlier token is still detected', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -406,7 +406,7 @@ describe('a device', () => {
     expect(row).toBeUndefined()
   })
 
-  it('of an account whose keys are missing, or that is damaged, keeps nobody else out', async () => {
+  it('whose account is damaged or has no keys does not block other accounts’ sessions', async () => {
     grant()
     const device = await signInDevice()
     const browser = await signIn()
@@ -427,7 +427,7 @@ describe('a device', () => {
     expect(await codeOf(async () => damaged.verify(browser.accessToken))).toBe('session-expired')
   })
 
-  it('has nothing left once its grant is gone', async () => {
+  it('loses all access once its grant is gone', async () => {
     grant()
     const { accessToken, refreshToken } = await signInDevice()
     const { ended } = await at.sessions.verify(accessToken)
@@ -438,7 +438,7 @@ describe('a device', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('has a few sessions at most, and takes none of others away', async () => {
+  it('has a limited number of sessions, and never evicts another device’s', async () => {
     grant()
     const browser = await signIn()
     const tokens = []

@@ -8,7 +8,7 @@ import { createAcknowledged } from './acknowledged.ts'
 
 const signal = new AbortController().signal
 
-describe('what devices acknowledge', () => {
+describe('sync acknowledgements', () => {
   const writes: Promise<void>[] = []
   const open = (store: TestStore) =>
     createAcknowledged({
@@ -21,7 +21,7 @@ describe('what devices acknowledge', () => {
       },
     })
 
-  it('is noted by each exchange, and kept', async () => {
+  it('are recorded at each exchange and persisted', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     const acknowledged = open(store)
@@ -57,7 +57,7 @@ describe('what devices acknowledge', () => {
     expect(await open(store).synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
   })
 
-  it('is the same where not everything was asked for: every event is held, and what parts it left out is not said', async () => {
+  it('cover every event in a scoped sync too, without listing the omitted parts', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     await store.import([1, 2, 3].map((n) => ({ source: 'chatgpt', key: `c${n}`, title: `${n}`, updated: n, messages: [] })))
@@ -84,7 +84,7 @@ describe('what devices acknowledge', () => {
     await acknowledged.close()
   })
 
-  it('is never what a session without a device says', async () => {
+  it('are not recorded for a session without a device', async () => {
     await using store = await testStore()
     const acknowledged = open(store)
     const handlers = handlersOf(store, acknowledged)

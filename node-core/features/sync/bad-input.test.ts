@@ -117,7 +117,7 @@ const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
 ]
 
 describe.each(rows)('%s', (_, make, code) => {
-  it('is refused by a node that is given it, alone', async () => {
+  it('is rejected on its own when pushed to a node', async () => {
     const held = await eventsOf(first)
     const bad = asSent(make())
     const fine = other.make('library.tagged', tag('fine'))
@@ -128,7 +128,7 @@ describe.each(rows)('%s', (_, make, code) => {
     await same()
   })
 
-  it('is refused by a node that fetches it, which goes on', async () => {
+  it('is rejected by a node that fetches it, and the sync continues', async () => {
     await first.writer.append(1, [{ type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }])
     const report = await syncOnce(outboundOf(second, giving(first, [make()])), unknownPeer(), signal)
     expect(new Set(report.refused.map((one) => `${one.by} ${one.code}`))).toEqual(new Set([`here ${code}`]))
@@ -137,10 +137,10 @@ describe.each(rows)('%s', (_, make, code) => {
   })
 })
 
-describe('what a network does', () => {
+describe('network and peer faults', () => {
   const several = () => [1, 2, 3].map((n) => other.make('library.tagged', tag(`t${n}`)))
 
-  it('reordering: what comes too early is asked for again', async () => {
+  it('an event that arrives out of order is requested again', async () => {
     const [one, two, three] = several().map(asSent)
     const { rejected, vectorClock } = await ask(first, { changes: [three, one, two] })
     expect(rejected).toMatchObject([{ change: 0, code: 'event-missing-cause', retryable: true }])
@@ -148,14 +148,14 @@ describe('what a network does', () => {
     expect((await ask(first, { changes: [three] })).rejected).toEqual([])
   })
 
-  it('repeating: nothing is stored twice', async () => {
+  it('a repeated event is not stored twice', async () => {
     const events = several().map(asSent)
     for (let n = 0; n < 3; n++) expect((await ask(first, { changes: [...events, ...events] })).rejected).toEqual([])
     expect((await ask(first, {})).vectorClock[other.did]).toBe(4)
     await sound()
   })
 
-  it('cutting an answer: it is asked for again', async () => {
+  it('a truncated response is requested again', async () => {
     await first.writer.accept(1, several(), 'any')
     for (const part of [0, 0.3, 0.9]) {
       const cut: PeerTransport = {
@@ -170,7 +170,7 @@ describe('what a network does', () => {
     await same()
   })
 
-  it('a cursor of another node, or of before a restore: the clock counts', async () => {
+  it('a cursor from another node or from before a restore falls back to the vector clock', async () => {
     await first.writer.accept(1, several(), 'any')
     const whole = await ask(first, {})
     for (const cursor of [
@@ -181,7 +181,7 @@ describe('what a network does', () => {
   })
 })
 
-it('a full disk is said, and what was taken before stays and is not asked for again', async () => {
+it('a full disk is reported, and events already stored are kept and not requested again', async () => {
   const pages = async (most: number) => first.storage.transaction((tx) => tx.get(`PRAGMA max_page_count = ${most}`))
   const { page_count: used } = (await first.storage.get<{ page_count: number }>('PRAGMA page_count')) ?? { page_count: 0 }
   await pages(used + 300)
@@ -198,7 +198,7 @@ it('a full disk is said, and what was taken before stays and is not asked for ag
   await same()
 })
 
-it('a device that was revoked and goes on pushing is refused, and nothing else is', async () => {
+it('pushes from a revoked device are refused without affecting other events', async () => {
   const fine = other.make('library.tagged', tag('fine'))
   await first.writer.accept(1, [fine], 'any')
   const { id, envelope } = fine.signed
@@ -211,7 +211,7 @@ it('a device that was revoked and goes on pushing is refused, and nothing else i
   await same()
 })
 
-it('a second event of one number: it is told so, is no more than a proof, and others’ events go on', async () => {
+it('a second event with the same sequence number is reported as a fork and kept only as proof, and other devices still sync', async () => {
   const one = other.forge('library.tagged', tag('one'))
   const [first1, second1] = [one, other.forge('library.tagged', tag('another'))]
   expect((await ask(first, { changes: [asSent(first1)] })).rejected).toEqual([])
@@ -230,7 +230,7 @@ it('a second event of one number: it is told so, is no more than a proof, and ot
   await same()
 })
 
-it('a store of an old backup that goes on with the old key is told of the fork; both tails are on both sides, and others go on', async () => {
+it('a store restored with its old key is told of the fork, both sides keep both branches, and other devices still sync', async () => {
   const copy = await secondNode(first, 'second')
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -46,8 +46,8 @@ const same = async () => {
     expect((await verifyLog(store.reader, store.account, store.keys.sealer, signal)).problems).toEqual([])
 }
 
-describe('what a node wrote while its clock was ahead', () => {
-  it('reaches the others as soon as one of them is asked, with what it wrote since', async () => {
+describe('events written while a node’s clock was ahead', () => {
+  it('reach other nodes with its later events when it starts a sync', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
@@ -59,13 +59,13 @@ describe('what a node wrote while its clock was ahead', () => {
     expect((await second.call('search.find', { q: 'quinces' })).items).toHaveLength(1)
   })
 
-  it('reaches them as well when they ask', async () => {
+  it('also reach other nodes when they start the sync', async () => {
     await ahead(() => first.import([conversation('b')]))
     expect(await sync()).toMatchObject({ equal: true, refused: [] })
     await same()
   })
 
-  it('does not win over what is written later elsewhere', async () => {
+  it('do not override later writes on other nodes', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.call('conversations.edit', { conversation: idOf('a'), title: 'Tomorrow' }))
     await sync()
@@ -76,7 +76,7 @@ describe('what a node wrote while its clock was ahead', () => {
     expect(await titleAt(first, 'a')).toBe('Later')
   })
 
-  it('keeps what imports say of each other, and what was deleted stays so', async () => {
+  it('keep the effects of imports, undos and deletions', async () => {
     await ahead(async () => {
       const { id } = await first.import([conversation('a', 'apples'), conversation('b')])
       await first.import([conversation('a', 'apples'), conversation('c')])
@@ -89,10 +89,10 @@ describe('what a node wrote while its clock was ahead', () => {
   })
 })
 
-describe('what another device gave a node while its clock was ahead', () => {
+describe('events accepted from another device while the node’s clock was ahead', () => {
   const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
 
-  it('is said by the node, for the device may never come again', async () => {
+  it('are reissued by the node, since the device may never reconnect', async () => {
     const phone = await otherDevice(first, 1)
     await first.writer.accept(1, [phone.grant, phone.make('library.tagged', [tag('before')])], 'any')
     await ahead(() => first.writer.accept(1, [phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -103,7 +103,7 @@ describe('what another device gave a node while its clock was ahead', () => {
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 
-  it('can be told apart from what the device had signed before, in one run with it', async () => {
+  it('are separated from the device’s earlier events in the same batch', async () => {
     const phone = await otherDevice(first, 1)
     const before = [phone.grant, phone.make('library.tagged', [tag('before')])]
     await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -114,7 +114,7 @@ describe('what another device gave a node while its clock was ahead', () => {
   })
 })
 
-it('throws a device out everywhere while the clock of the node that says so is still ahead', async () => {
+it('still revoke a device everywhere while the revoking node’s clock is ahead', async () => {
   const phone = await otherDevice(first, 1)
   await first.writer.accept(1, [phone.grant], 'any')
   await sync()
@@ -130,7 +130,7 @@ it('throws a device out everywhere while the clock of the node that says so is s
 })
 
 describe('a clock', () => {
-  it('that is behind now changes nothing: another node holds what it takes for the future', async () => {
+  it('that is now behind does not re-date events that another node already holds', async () => {
     await first.import([conversation('a')])
     await sync()
     const before = await rootOf(first)
@@ -139,7 +139,7 @@ describe('a clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('that is ahead still changes nothing, and is said', async () => {
+  it('that is still ahead re-dates nothing, and is reported', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

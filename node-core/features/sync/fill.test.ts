@@ -83,7 +83,7 @@ const same = async () => {
 }
 
 describe('files', () => {
-  it('come after the events that name them, over HTTP, and are found and shown from then on', async () => {
+  it('download over HTTP after the events that reference them, and are then available', async () => {
     const [small, large] = [await put(first, noise(5000)), await put(first, noise(3_500_000))]
     await first.import([conversation('a', long, [small, large]), conversation('b', 'plain')])
     await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did], checkOutputs: true })
@@ -122,7 +122,7 @@ describe('files', () => {
     await same()
   })
 
-  it('go to a node that asks nobody, as well', async () => {
+  it('are also pushed to a node that never starts a sync', async () => {
     const picture = await put(second, noise(2_200_000))
     await second.import([conversation('a', long, [picture])])
     expect(await sync()).toMatchObject({ equal: true, lacks: 2 })
@@ -132,7 +132,7 @@ describe('files', () => {
     await same()
   })
 
-  it('are fetched on from where they broke off', async () => {
+  it('resume downloading from where they were interrupted', async () => {
     const large = await put(first, noise(4_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
@@ -153,7 +153,7 @@ describe('files', () => {
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(4_500_000)))
   })
 
-  it('are asked for anew where the pieces that had come are gone', async () => {
+  it('download from the start when the partial data is lost', async () => {
     const large = await put(first, noise(2_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
@@ -166,7 +166,7 @@ describe('files', () => {
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_500_000)))
   })
 
-  it('are never what was not asked for', async () => {
+  it('are rejected when their content is not what was requested', async () => {
     const [small, large] = [await put(first, noise(100)), await put(first, noise(2_000_000))]
     await first.import([conversation('a', 'a', [small, large])])
     await sync()
@@ -191,7 +191,7 @@ describe('files', () => {
     expect(answer.given.blobs).toEqual([])
   })
 
-  it('keep to the quota, and hold up no event', async () => {
+  it('respect the quota without delaying events', async () => {
     const large = await put(first, noise(500_000))
     await first.import([conversation('a', 'quince', [large])])
     const { used } = (await second.reader.get<{ used: number }>('SELECT sum(used) AS used FROM device')) ?? { used: 0 }
@@ -203,7 +203,7 @@ describe('files', () => {
     expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
-  it('are given only by who may write, and to who may read', async () => {
+  it('need write access to upload and read access to download', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
@@ -211,7 +211,7 @@ describe('files', () => {
     await expect(backfillOnce(fillOf(second, doorOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('go from both nodes when what uses them is deleted', async () => {
+  it('are removed from both nodes when the content that uses them is deleted', async () => {
     const picture = await put(first, noise(10))
     await first.import([conversation('a', long, [picture])])
     await sync()
@@ -234,7 +234,7 @@ describe('parts', () => {
   }
   const tags = async (store: TestStore) => (await store.storage.all('SELECT name FROM tagging WHERE is_on = 1')).length
 
-  it('that came without their bytes are awaited, and given by another node', async () => {
+  it('that arrived without their bytes are fetched later from another node', async () => {
     const { other, made, bare } = await noted()
     await first.writer.accept(1, [other.grant, made], 'any')
     expect((await second.writer.accept(1, [other.grant, bare], 'none')).map(({ code }) => code)).toEqual([undefined, undefined])
@@ -253,7 +253,7 @@ describe('parts', () => {
     await same()
   })
 
-  it('are given to a node that lacks them by one that asks it', async () => {
+  it('are pushed to a node that lacks them by the node that starts the sync', async () => {
     const { other, made, bare } = await noted()
     await first.writer.accept(1, [other.grant, bare], 'any')
     await second.writer.accept(1, [other.grant, made], 'none')
@@ -270,7 +270,7 @@ describe('parts', () => {
     })
   })
 
-  it('of what says who may sign are never missing', async () => {
+  it('of authorization events can never be omitted or erased', async () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
@@ -284,7 +284,7 @@ describe('parts', () => {
     await same()
   })
 
-  it('wait for nothing once a tombstone names them', async () => {
+  it('are no longer awaited once a tombstone names them', async () => {
     const { other, made, bare } = await noted()
     const named = other.make('library.conversation-deleted', [
       { conversation: new Uint8Array(16).fill(7), incarnation: 0, chunks: made.signed.envelope.chunks },
@@ -300,7 +300,7 @@ describe('parts', () => {
   })
 })
 
-describe('what is deleted', () => {
+describe('deletion', () => {
   const id = () => first.idOf({ source: 'chatgpt', key: 'a' })
   /** Bytes of all payload but tombstones. */
   const kept = async (store: TestStore) =>
@@ -342,7 +342,7 @@ describe('what is deleted', () => {
     }
   })
 
-  it('goes with what was written in a note while it was deleted', async () => {
+  it('also removes edits made to a note while it was being deleted', async () => {
     const note = await first.call('notes.create', { text: 'hazel' })
     await sync()
     await second.call('notes.update', { note: note.id, text: 'almond' })
@@ -356,7 +356,7 @@ describe('what is deleted', () => {
   })
 })
 
-describe('an import that is erased while another vouches for it', () => {
+describe('an import that is erased while another import includes the same content', () => {
   /** One node erases what the other one found again meanwhile. */
   const torn = async () => {
     const { id } = await first.import([conversation('a', 'quince')])
@@ -370,7 +370,7 @@ describe('an import that is erased while another vouches for it', () => {
       await store.writer.append(store.account.id, [{ type: 'imports.erased', parts: [{ import: of, chunks }] }])
   }
 
-  it('stays, and its parts come back to who had dropped them', async () => {
+  it('keeps the content, and restores its parts on nodes that had dropped them', async () => {
     const { id } = await first.import([conversation('a', 'quince')])
     await sync()
     await second.import([conversation('a', 'quince')])
@@ -389,7 +389,7 @@ describe('an import that is erased while another vouches for it', () => {
     await same()
   })
 
-  it('goes everywhere when both are erased, in whichever order', async () => {
+  it('is removed everywhere when both imports are erased, in either order', async () => {
     const { id } = await first.import([conversation('a', 'quince')])
     await sync()
     const again = await second.import([conversation('a', 'quince')])
@@ -411,7 +411,7 @@ describe('an import that is erased while another vouches for it', () => {
     await same()
   })
 
-  it('begins anew where it was hidden before it was found again', async () => {
+  it('starts fresh when the content was hidden before it was imported again', async () => {
     const id = await torn()
     await second.import([conversation('a', 'quince')])
     await erase(first)

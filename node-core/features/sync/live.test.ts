@@ -29,7 +29,7 @@ afterEach(async () => {
 })
 
 describe('sync over a live connection', () => {
-  it('answers an exchange, and then says what is new, once each', async () => {
+  it('answers an exchange, then pushes each new event once', async () => {
     using live = await node.connect()
     live.send('sync', {}, 1)
     const first = await live.next()
@@ -55,7 +55,7 @@ describe('sync over a live connection', () => {
     expect(await live.next()).toMatchObject({ id: 2 })
   })
 
-  it('does not give back what it was given, and takes it from who may write alone', async () => {
+  it('does not echo received events, and accepts them only with write access', async () => {
     const other = await otherDevice(store, 1)
     const changes = [other.grant, other.make('future.thing', ['x'])].map(asJson)
     using reader = await node.connect(['read'])
@@ -75,7 +75,7 @@ describe('sync over a live connection', () => {
     expect(pushed.payload.vectorClock[other.did]).toBe(3)
   })
 
-  it('pushes nothing to who is far behind, until it has asked for everything', async () => {
+  it('pushes nothing to a client that is far behind until it has caught up', async () => {
     for (let n = 0; n < 30; n++) await store.import([conversation(`c${n}`, `${n} `.repeat(30_000))])
     using live = await node.connect()
     live.send('sync', {}, 0)
@@ -93,7 +93,7 @@ describe('sync over a live connection', () => {
     expect((await live.next()).payload.events.length).toBeGreaterThan(0)
   })
 
-  it('says of what is too large for a message only that it is there', async () => {
+  it('only announces an event that is too large for a message', async () => {
     using live = await node.connect()
     live.send('sync', {}, 1)
     await live.next()
@@ -114,7 +114,7 @@ describe('sync over a live connection', () => {
     expect(await live.next()).toMatchObject({ id: 3, payload: { code: 'too-large' } })
   })
 
-  it('refuses what is no exchange', async () => {
+  it('rejects a message that is not a valid exchange', async () => {
     using live = await node.connect()
     for (const payload of [null, 'x', { cursor: 1 }, { vectorClock: { x: 1 } }, { changes: [{}] }, { more: 1 }]) {
       live.send('sync', payload, 1)

@@ -19,7 +19,7 @@ const roots = [
 ]
 
 describe('the tree hash', () => {
-  it.each(roots.map((root, size) => [size, root] as const))('of %i leaves is that of RFC 6962', (size, root) => {
+  it.each(roots.map((root, size) => [size, root] as const))('of %i leaves matches RFC 6962', (size, root) => {
     expect(hex(treeHash(leaves.slice(0, size)))).toBe(root)
   })
 })

@@ -40,7 +40,7 @@ const tokens = (instance = door.nodeKey.did, meets?: PeerIdentity['meets']) => {
 const sessionsOf = () => door.sessions.list(account).length
 
 describe('a node that signs in at another', () => {
-  it('keeps one session: it renews its token before it ends, and when it is refused', async () => {
+  it('keeps one session, renewing its token before expiry and after a rejection', async () => {
     const { next, peer } = tokens()
     const first = await next()
     expect(await next()).toBe(first)
@@ -56,7 +56,7 @@ describe('a node that signs in at another', () => {
     expect(sessionsOf()).toBe(1)
   })
 
-  it('signs in anew where its session was ended', async () => {
+  it('signs in again when its session was ended', async () => {
     const { next, peer } = tokens()
     const first = await next()
     for (const { id } of door.sessions.list(account)) await door.sessions.end(account, id)
@@ -64,12 +64,12 @@ describe('a node that signs in at another', () => {
     expect(await next()).not.toBe(first)
   })
 
-  it('signs nothing for another node than the one that it was paired with', async () => {
+  it('signs nothing for a node other than the one it was paired with', async () => {
     await expect(tokens(newDid()).next()).rejects.toMatchObject({ code: 'other-node' })
     expect(sessionsOf()).toBe(0)
   })
 
-  it('says nothing to a node that shows another’s device, nor to one that it is not to meet', async () => {
+  it('refuses a node that presents the wrong device or is revoked', async () => {
     const met: Did[] = []
     await tokens(undefined, async (device) => void met.push(device)).next()
     expect(met).toEqual([host.device])
@@ -79,7 +79,7 @@ describe('a node that signs in at another', () => {
     await expect(tokens().next()).rejects.toMatchObject({ code: 'other-node' })
   })
 
-  it('is nobody without a grant', async () => {
+  it('cannot sign in without a grant', async () => {
     door.grants.delete(device)
     await expect(tokens().next()).rejects.toMatchObject({ code: 'unauthenticated' })
   })

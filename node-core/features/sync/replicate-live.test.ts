@@ -104,7 +104,7 @@ async function follow() {
 }
 
 describe('two nodes', () => {
-  it('tell each other what is new, without asking', async () => {
+  it('push new events to each other without polling', async () => {
     await first.import([conversation('before')])
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
@@ -125,7 +125,7 @@ describe('two nodes', () => {
     expect(following.errors).toEqual([])
   })
 
-  it('go on where a broken connection left them', async () => {
+  it('resume after a broken connection', async () => {
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
     for (const { id } of node.sessions.list(first.account.did)) await node.sessions.end(first.account.did, id)
@@ -135,7 +135,7 @@ describe('two nodes', () => {
     expect(await dumpShown(second)).toEqual(await dumpShown(first))
   })
 
-  it('bring what is too large for a message by a request', async () => {
+  it('fetch an event that is too large for a message with a separate request', async () => {
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
     const other = await otherDevice(first, 1)
@@ -160,7 +160,7 @@ describe('two nodes', () => {
     expect(following.counts.opened).toBe(1)
   })
 
-  it('do not run in circles where one refuses what the other has', async () => {
+  it('do not loop when one refuses the other’s events', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, other.make('future.thing', ['x'])]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

@@ -74,7 +74,7 @@ const conversation = (key: string, blobs: string[] = []) => ({
   ],
 })
 
-it('asks nobody while it is paused, says so, and has everything as soon as it goes on', async () => {
+it('contacts no node while paused, reports the pause, and catches up on resume', async () => {
   const { workPolicy, asked, errors, of, titles, sync } = await follow()
   await first.import([conversation('one')])
   await sync()
@@ -94,7 +94,7 @@ it('asks nobody while it is paused, says so, and has everything as soon as it go
   expect(errors).toEqual([])
 })
 
-it('brings events and no files while it saves, and the files afterwards', async () => {
+it('syncs events but not files in saving mode, and the files afterwards', async () => {
   const { workPolicy, asked, titles, errors, sync } = await follow()
   await sync()
   workPolicy.set({ level: 'saving', sync: true })
@@ -117,7 +117,7 @@ it('brings events and no files while it saves, and the files afterwards', async 
   expect(errors).toEqual([])
 })
 
-it('asks again at once after a sleep, however long it would have waited', async () => {
+it('retries immediately after system sleep, regardless of its back-off', async () => {
   const { workPolicy, asked, reach, of, titles, sync } = await follow()
   await sync()
   reach.there = false

@@ -110,7 +110,7 @@ const action = fc.oneof(
 )
 
 describe('a scope', () => {
-  it('brings every event and of imports its own parts alone; all of it asked for, it is as if there had been none', async () => {
+  it('syncs every event but only its own import parts, and widening it to everything equals a full sync', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
@@ -152,7 +152,7 @@ describe('a scope', () => {
     )
   }, 120_000)
 
-  it('is brought at once to who has nothing yet', async () => {
+  it('is delivered immediately to an empty node', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 1), conversation(2, 2), conversation(3, 3)])
     await first.call('conversations.edit', { conversation: idOf(first, 1) as never, starred: true })
@@ -166,7 +166,7 @@ describe('a scope', () => {
     expect(conversationsIn(none.events)).toEqual(new Set())
   })
 
-  it('holds for what a live connection tells as well', async () => {
+  it('also applies to events pushed over a live connection', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const node = await liveDoor(first)
@@ -194,7 +194,7 @@ describe('a scope', () => {
     }
   })
 
-  it('is looked up only where something is lacking', async () => {
+  it('is looked up only when the client lacks events', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

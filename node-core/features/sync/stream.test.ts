@@ -62,8 +62,8 @@ const append = async (...keys: string[]) => {
   node.tell()
 }
 
-describe('new events as a stream', () => {
-  it('come themselves, behind where it began, as an exchange gives them', async () => {
+describe('the stream of new events', () => {
+  it('sends events after its start position, in the same form as an exchange', async () => {
     const before = await all()
     using stream = await listen()
     const first = await stream.next()
@@ -79,7 +79,7 @@ describe('new events as a stream', () => {
     expect([...before, ...got]).toEqual(await all())
   })
 
-  it('go on where a cut left them: none is lost, none comes twice', async () => {
+  it('resumes after a disconnection without losing or repeating events', async () => {
     let run = 0
     const steps = fc.array(fc.constantFrom('write', 'write', 'read', 'cut'), { minLength: 3, maxLength: 14 })
     await fc.assert(
@@ -113,7 +113,7 @@ describe('new events as a stream', () => {
     )
   })
 
-  it('go on behind an exchange', async () => {
+  it('resumes from the cursor of an exchange', async () => {
     const { newCursor } = await exchange({})
     await append('meanwhile')
     using stream = await listen(undefined, `?lastEventId=${newCursor.epoch}.${newCursor.seq}`)
@@ -121,7 +121,7 @@ describe('new events as a stream', () => {
     expect((await stream.next())?.data.events).toEqual(events)
   })
 
-  it('send who comes from elsewhere to an exchange first, and go on behind it', async () => {
+  it('tells a client with an unknown cursor to run an exchange first, then resumes after it', async () => {
     const { newCursor } = await exchange({})
     for (const last of [`${'A'.repeat(22)}.1`, `${newCursor.epoch}.${newCursor.seq + 1000}`]) {
       using stream = await listen(last)
@@ -136,7 +136,7 @@ describe('new events as a stream', () => {
     await expect(listen('17')).rejects.toThrow('bad-request')
   })
 
-  it('leave what is too large for a message to an exchange', async () => {
+  it('leaves an event that is too large for a message to an exchange', async () => {
     using stream = await listen()
     await stream.next()
     const other = await otherDevice(store, 1)
@@ -150,7 +150,7 @@ describe('new events as a stream', () => {
     expect((await stream.next())?.event).toBe('events')
   })
 
-  it('hold the parts of a scope alone, where one is named', async () => {
+  it('includes only a scope’s parts when a scope is given', async () => {
     using whole = await listen()
     using scoped = await listen(undefined, '?recent=0')
     for (const one of [whole, scoped]) await one.next()
@@ -163,7 +163,7 @@ describe('new events as a stream', () => {
     expect(await partsOf(scoped)).toContain(null)
   })
 
-  it('end at once for a device that is thrown out', async () => {
+  it('ends immediately when the device is revoked', async () => {
     const { did } = store.account
     const device = await node.signInDevice(did, ['read'])
     using stream = await listen(undefined, '', device.accessToken)
@@ -174,7 +174,7 @@ describe('new events as a stream', () => {
   })
 })
 
-describe('who does not read', () => {
+describe('a client that stops reading', () => {
   const BATCHES = 10
   /** Connects and reads nothing. */
   const connect = async (): Promise<IncomingMessage> => {
@@ -194,7 +194,7 @@ describe('who does not read', () => {
     node.tell()
   }
 
-  it('is waited for with a page or two, and gets all of it when it reads', async () => {
+  it('has only a page or two buffered, and receives everything when it reads again', async () => {
     const answer = await connect()
     await fill()
     // the node has time for all of it, had it not waited

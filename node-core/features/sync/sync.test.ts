@@ -48,7 +48,7 @@ const same = async () => {
 }
 
 describe('two nodes', () => {
-  it('come to the same state from changes on both sides, and then have nothing to say', async () => {
+  it('converge after changes on both sides, and then exchange nothing', async () => {
     await first.import([conversation('a', 'apples'), conversation('b')])
     await second.import([conversation('b', 'pears'), conversation('c')])
     await first.call('conversations.edit', { conversation: first.idOf({ source: 'chatgpt', key: 'b' }), title: 'Mine' })
@@ -86,7 +86,7 @@ describe('two nodes', () => {
     expect(Math.max(...asked)).toBeLessThan(2_500_000)
   })
 
-  it('speak JSON as well', async () => {
+  it('can also sync with JSON', async () => {
     await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did] })
     const { accessToken: token } = await door.signIn(first.account.did)
     const [event] = await eventsOf(first)
@@ -124,7 +124,7 @@ describe('two nodes', () => {
     expect(cbor.status).toBe(400)
   })
 
-  it('show the same where one undid an import that the other found again', async () => {
+  it('converge when one undoes an import that the other imports again', async () => {
     const parts = outboundOf(second, doorOf(first))
     const { id } = await first.import([conversation('a', 'apples')])
     await first.import([{ ...conversation('a'), messages: [message('other', 'pears')] }])
@@ -136,15 +136,15 @@ describe('two nodes', () => {
     expect((await first.call('search.find', { q: 'apples' })).items).toHaveLength(1)
   })
 
-  it('take pushes only from who may write', async () => {
+  it('accept pushes only with write access', async () => {
     await second.import([conversation('own')])
     const report = syncOnce(outboundOf(second, doorOf(first, ['read'])), unknownPeer(), signal)
     await expect(report).rejects.toMatchObject({ code: 'forbidden' })
   })
 })
 
-describe('a node asked', () => {
-  it('goes by the clock where the cursor is another node’s, or from the future', async () => {
+describe('a node that receives a sync request', () => {
+  it('uses the vector clock when the cursor is another node’s or from the future', async () => {
     await first.import([conversation('a')])
     const door = doorOf(first)
     const whole = await answerOf(door, {})
@@ -163,7 +163,7 @@ describe('a node asked', () => {
     expect((await answerOf(door, { vectorClock: partly })).events).toEqual(whole.events.slice(2))
   })
 
-  it('gives causes first, whatever of it is named already', async () => {
+  it('sends events in causal order', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     for (let n = 0; n < 300; n++) {
@@ -185,7 +185,7 @@ describe('a node asked', () => {
     expect(told(some)).toEqual(told(all).filter((one) => wanted.has(one)))
   })
 
-  it('answers for each change', async () => {
+  it('returns a result for each change', async () => {
     const other = await otherDevice(first, 1)
     const fine = other.make('future.thing', [1])
     const changes = [
@@ -201,8 +201,8 @@ describe('a node asked', () => {
   })
 })
 
-describe('a sync that goes wrong', () => {
-  it('goes on where a broken answer left it, and loses nothing that was taken', async () => {
+describe('a failing sync', () => {
+  it('resumes after a broken response without losing accepted events', async () => {
     await second.import([conversation('a')])
     await first.import([conversation('b')])
     const whole = doorOf(first)
@@ -227,7 +227,7 @@ describe('a sync that goes wrong', () => {
     return other.did
   }
 
-  it('gives nothing again that was taken before the other broke off between two pages', async () => {
+  it('does not resend accepted events after the peer disconnects between two pages', async () => {
     const state = unknownPeer()
     await syncOnce(outboundOf(second, doorOf(first)), state, signal)
     const did = await fillPages()
@@ -250,7 +250,7 @@ describe('a sync that goes wrong', () => {
     await same()
   })
 
-  it('says that the disk is full, and leaves nothing at the store behind it', async () => {
+  it('reports a full disk, and leaves no write pending', async () => {
     await fillPages()
     const parts = outboundOf(second, doorOf(first))
     const { peer } = parts
@@ -279,7 +279,7 @@ describe('a sync that goes wrong', () => {
     expect(await failed).toMatchObject({ error: { code: 'storage-full' }, waiting: 0 })
   })
 
-  it('asks again for what it could not take yet', async () => {
+  it('requests again the events that it could not accept yet', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     first.clock.advance(200_000)
@@ -295,7 +295,7 @@ describe('a sync that goes wrong', () => {
     expect(await syncOnce(parts, state, signal)).toMatchObject({ equal: true, pulled: 1, refused: [] })
   })
 
-  it('names the device and the number where two chains part, and brings both tails to both', async () => {
+  it('reports the device and sequence number of a fork, and gives both nodes both branches', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, ...[1, 2, 3, 4].map((n) => other.make('future.thing', [n]))]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')
@@ -309,7 +309,7 @@ describe('a sync that goes wrong', () => {
 })
 
 describe('following another node', () => {
-  it('waits ever longer while it cannot be reached, and syncs at each change once it can', async () => {
+  it('backs off while the node is unreachable, and syncs on each change once it is reachable', async () => {
     const wakeups = createWakeups()
     const ended = new AbortController()
     const waits: number[] = []

@@ -30,7 +30,7 @@ const withPicture = (key: string, blob: string, fields: Partial<Conversation> = 
   ...fields,
 })
 
-describe('what is deleted', () => {
+describe('deleted content', () => {
   let store: TestStore
   let picture: string
   const at = (key: string) => store.idOf({ source: 'chatgpt', key })
@@ -54,7 +54,7 @@ describe('what is deleted', () => {
     ).id
   })
 
-  it('goes from every event that holds the same part', async () => {
+  it('is removed from every event that holds the same part', async () => {
     await store.import([withPicture('a', picture)])
     const { account, keys } = store
     const other = await otherDevice(store, 1)
@@ -71,7 +71,7 @@ describe('what is deleted', () => {
     expect(await leftoverTombstones(store.reader, account.id, keys)).toEqual([])
   })
 
-  it('goes with everything that was said of it, and gives its room back', async () => {
+  it('is removed with all its annotations, and frees its quota', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -114,7 +114,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('shrinks the store, and not only what its rows hold', async () => {
+  it('shrinks the database file, not only its rows', async () => {
     const keys = Array.from({ length: 100 }, (_, n) => `k${n}`)
     const noise = () => Buffer.from(store.random(1500)).toString('base64')
     await store.import(keys.map((key) => withPicture(key, picture, { title: `Quince ${noise()}` })))
@@ -127,7 +127,7 @@ describe('what is deleted', () => {
       expect([name, (after.get(name) ?? 0) / bytes]).toEqual([name, expect.toSatisfy((part: number) => part < 0.3)])
   })
 
-  it('keeps what others use as well', async () => {
+  it('keeps data that other items also use', async () => {
     await store.import([withPicture('a', picture), withPicture('b', picture)])
     await store.call('conversations.delete', { conversation: at('a') })
     expect(await orphans()).toEqual([])
@@ -140,7 +140,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('stays deleted until it is imported again, and then begins anew', async () => {
+  it('stays deleted until it is imported again, and then starts fresh', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -164,7 +164,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('names what came while it was being deleted', async () => {
+  it('includes data that arrived during the deletion', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     const { append } = store.writer
@@ -185,7 +185,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('is a note with all its revisions', async () => {
+  it('includes every revision of a deleted note', async () => {
     const { id } = await store.call('notes.create', { text: 'walnut' })
     await store.call('notes.update', { note: id, text: 'walnut and hazel' })
     await store.call('notes.delete', { note: id })
@@ -200,7 +200,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('is erased of an undone import only where no other import brought or held it, and after its time', async () => {
+  it('of an undone import is erased after the retention period, unless another import also contains it', async () => {
     const other = withPicture('b', picture)
     const first = await store.import([withPicture('a', picture), other])
     const second = await store.import([other])
@@ -241,7 +241,7 @@ describe('what is deleted', () => {
     await sound()
   })
 
-  it('is not erased where an import came to vouch for it meanwhile', async () => {
+  it('is not erased when another import includes it in the meantime', async () => {
     const one = withPicture('a', picture)
     const first = await store.import([one])
     await store.undo(first.id)

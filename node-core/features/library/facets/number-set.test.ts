@@ -10,7 +10,7 @@ const setOf = (list: readonly number[]): NumberSet => {
 }
 
 describe('NumberSet', () => {
-  it('holds what a Set holds, in order', () => {
+  it('holds the same numbers as a Set, in order', () => {
     fc.assert(
       fc.property(numbers, numbers, numbers, (added, removed, others) => {
         const model = new Set(added)

@@ -17,7 +17,7 @@ async function filled(...given: Conversation[]): Promise<{ store: TestStore; ids
 }
 
 describe('a tag', () => {
-  it('is answered with the time that is stored', async () => {
+  it('is returned with its stored time', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     store.clock.advance(1)
@@ -30,7 +30,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items).toEqual([again])
   })
 
-  it('whose words a tombstone took is not shown, and nothing else fails', async () => {
+  it('is hidden without errors when a tombstone erased its text', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     for (const tag of ['fruit', 'bread']) await store.call('tags.add', { target: ids[0], tag })
@@ -45,7 +45,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items.map(({ tag }) => tag).sort()).toEqual(['Bread', 'Fruit'])
   })
 
-  it('has a name that an event can hold, and no longer one', async () => {
+  it('is limited to the name length that an event can hold', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     const add = (tag: string) => store.call('tags.add', { target: ids[0], tag })
@@ -54,7 +54,7 @@ describe('a tag', () => {
     await expect(add('  ')).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('is the same in another case, and looks as it was written last', async () => {
+  it('is case-insensitive, and shows its most recent spelling', async () => {
     const { store, ids } = await filled(conversation('a'), conversation('b', ['bread', 'Rye']))
     await using _ = store
     const [a, b] = ids
@@ -85,7 +85,7 @@ describe('a tag', () => {
     expect(await listed('BREAD')).toEqual([b])
   })
 
-  it('is kept once of those that fold alike (property)', () => {
+  it('is stored once for all names with the same case folding (property)', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme', maxLength: 3 }), { maxLength: 8 }), (tags) => {
         const kept = distinctTags(tags)

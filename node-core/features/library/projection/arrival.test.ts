@@ -167,7 +167,7 @@ async function outcomeOf(steps: readonly Step[], order: readonly number[]) {
   return { rows, shown }
 }
 
-describe('events of other devices', () => {
+describe('events from other devices', () => {
   it('give the same library in any order', async () => {
     const histories = fc.array(step, { minLength: 2, maxLength: 9 })
     await fc.assert(

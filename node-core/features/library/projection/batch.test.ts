@@ -81,7 +81,7 @@ async function shown({ storage, account, keys }: TestStore) {
   }
 }
 
-it('of whatever history (property)', async () => {
+it('applying events in a batch equals applying them one by one, for any history (property)', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 14 }), async (steps) => {
       const [one, all] = [await made(steps), await made(steps)]

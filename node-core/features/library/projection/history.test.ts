@@ -102,7 +102,7 @@ const parameters = (numRuns: number) => ({
 })
 
 describe('after any history', () => {
-  it('shows what the imports that count say, later exports over earlier ones, and the person’s word over theirs', async () => {
+  it('shows the active imports, with later exports overriding earlier ones and user edits overriding both', async () => {
     await fc.assert(
       fc.asyncProperty(histories, async (steps) => {
         const { store, model, picture } = await play(steps)
@@ -144,7 +144,7 @@ describe('after any history', () => {
     )
   })
 
-  it('a library made anew from the log is the one that grew with it, and the log is sound', async () => {
+  it('a library rebuilt from the log equals the incrementally built one, and the log verifies', async () => {
     await fc.assert(
       fc.asyncProperty(histories, async (steps) => {
         const { store } = await play(steps)

@@ -3,7 +3,7 @@ import type { Json } from '../../../contract/content.ts'
 import { citationsOf } from './citations.ts'
 
 describe('citations', () => {
-  it('are read from every provider’s words', () => {
+  it('are parsed from every provider’s format', () => {
     const text = 'Soil holds water.\ue200cite\ue202turn0\ue201 Rain helps【3†source】 and sun.'
     const marker = '\ue200cite\ue202turn0\ue201'
     const chatgpt: Json[] = [
@@ -34,7 +34,7 @@ describe('citations', () => {
     ])
   })
 
-  it('never have a place outside the text, nor an address that is no web address', () => {
+  it('never have a position outside the text or a non-web URL', () => {
     const hostile: Json[] = [
       { start_index: -1, end_index: 1e9, url: 'javascript:alert(1)', title: 'J' },
       { start_index: 3, end_index: 1, url: 'https://a.example/' },

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { testStore } from '../../../../tests/kit/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 
-describe('a conversation as it is shown', () => {
-  it('has the provider’s own ids and what it says beside, however much', async () => {
+describe('conversation details', () => {
+  it('include the provider’s ids and extra fields of any size', async () => {
     await using store = await testStore()
     const extra = { gizmo: 'g-1', nested: { safe: ['a'] }, long: 'x'.repeat(400_000) }
     const given: Conversation = {

@@ -18,41 +18,41 @@ async function filled(from: number, to: number): Promise<PageCache> {
   return cache
 }
 
-describe('a cache of pages', () => {
-  it('answers what was put in, however often', async () => {
+describe('the page cache', () => {
+  it('returns a stored page on every read', async () => {
     const cache = await filled(100, 140)
     for (let round = 0; round < 20; round++) for (let n = 100; n < 140; n++) expect(shown(cache, String(n))).toBe(text(n))
     expect(cache.get('100')?.body.etag).toBe('1')
   })
 
-  it('answers what is asked for most without opening it again', async () => {
+  it('returns frequently read pages without decompressing them again', async () => {
     const cache = await filled(100, 110)
     for (let n = 0; n < 8; n++) cache.get('105')
     expect(cache.get('105')?.body.json).toBe(cache.get('105')?.body.json)
     expect(cache.get('104')?.body.json).not.toBe(cache.get('104')?.body.json)
   })
 
-  it('lets the eldest go', async () => {
+  it('evicts the oldest page when the cache is full', async () => {
     const cache = await filled(100, 900)
     expect(shown(cache, '100')).toBeUndefined()
     expect(shown(cache, '899')).toBe(text(899))
   })
 
-  it('keeps many more pages that are like each other than fit as they are', async () => {
+  it('compresses similar pages to hold many more than would fit uncompressed', async () => {
     const cache = await filled(100, 900)
     const kept = Array.from({ length: 800 }, (_, n) => n + 100).filter((n) => shown(cache, String(n)) === text(n))
     expect(kept.length).toBeGreaterThan(120)
     expect(kept.at(-1)).toBe(899)
   })
 
-  it('remembers until when a page is known to hold', async () => {
+  it('keeps the generation at which a page was last known to be valid', async () => {
     const cache = await filled(100, 110)
     const page = cache.get('105')
     if (page) page.about.generation = 7
     for (let n = 0; n < 20; n++) expect(cache.get('105')?.about.generation).toBe(7)
   })
 
-  it('never answers an older version than the last, not even one that is still being compressed', async () => {
+  it('never returns a stale version, even one that is still being compressed', async () => {
     const cache = await filled(100, 110)
     for (let n = 0; n < 8; n++) cache.get('105')
     cache.set('105', facts(2), text(2))
@@ -62,7 +62,7 @@ describe('a cache of pages', () => {
     for (let n = 0; n < 20; n++) expect([cache.get('105')?.about.version, shown(cache, '105')]).toEqual([3, text(3)])
   })
 
-  it('forgets what comes faster than it can be compressed', async () => {
+  it('drops pages that arrive faster than they can be compressed', async () => {
     const cache = createPageCache(room)
     for (let n = 100; n < 200; n++) cache.set(String(n), facts(), text(n))
     await cache.settled()

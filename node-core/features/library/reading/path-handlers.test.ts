@@ -50,7 +50,7 @@ async function walked<Name extends keyof typeof conversations>(
 }
 
 describe('pages of units', () => {
-  it('say where they stand, and begin where they are asked to', async () => {
+  it('report their position, and start at the requested one', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const all = await store.call('conversations.units', { conversation: id })
@@ -69,7 +69,7 @@ describe('pages of units', () => {
     }
   })
 
-  it('count what the path has, whatever its messages (property)', async () => {
+  it('count the units of the path correctly for any messages (property)', async () => {
     const text = fc
       .array(fc.constantFrom('# a', 'b', '- c', '```\nd\n```', ''), { maxLength: 5 })
       .map((lines) => lines.join('\n\n'))
@@ -98,7 +98,7 @@ describe('pages of units', () => {
 })
 
 describe('the outline', () => {
-  it('has the questions and the headings of what is shown, with their places', async () => {
+  it('lists the visible questions and headings with their positions', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const { items, next } = await store.call('conversations.outline', { conversation: id })

@@ -28,12 +28,12 @@ describe('a note written once', () => {
   })
 })
 
-describe('a note that two change at once', () => {
+describe('a note edited concurrently by two writers', () => {
   /** What one of them makes of a word: another one, and more beside it. */
   const edit = { becomes: fc.boolean(), before: fc.boolean(), behind: fc.boolean() }
   const edits = fc.array(fc.record({ who: fc.constantFrom('ann', 'ben'), ...edit }), { minLength: 1, maxLength: 12 })
 
-  it('holds what both made of its words, each word whole', () => {
+  it('merges both edits without splitting words', () => {
     fc.assert(
       fc.property(edits, (words) => {
         const textOf = (...who: string[]): string =>
@@ -65,7 +65,7 @@ describe('a note that two change at once', () => {
 })
 
 describe('a long note', () => {
-  it('is written in updates that each fit into a part, and comes back whole', () => {
+  it('is split into updates that each fit a part, and reads back intact', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'é', '語', '👩‍💻', '\ud83d\udd25'), { minLength: 1, maxLength: 5 }),
@@ -84,7 +84,7 @@ describe('a long note', () => {
     )
   })
 
-  it('of the longest kind is taken in any script, changed, and found', async () => {
+  it('of the maximum length can be stored, edited and searched in any script', async () => {
     const store = await testStore()
     const text = `${'語'.repeat(99_990)}薔薇園`
     const note = await store.call('notes.create', { text })
@@ -109,7 +109,7 @@ describe('a note of many edits', () => {
       [account.id],
     )
 
-  it('is said again in one part, reads as before, and its log still verifies', async () => {
+  it('is compacted into one part with the same text, and its log still verifies', async () => {
     const store = await testStore()
     const parts = { reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }
     let note = await store.call('notes.create', { text: 'begin' })
@@ -132,7 +132,7 @@ describe('a note of many edits', () => {
     expect((await verified()).problems).toEqual([])
   })
 
-  it('that another device made one part of while this one wrote on holds both', async () => {
+  it('keeps both sides when another device compacts it during a local edit', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'a' })
     for (let n = 0; n < 40; n++) await first.call('notes.update', { note: note.id, text: `a${'b'.repeat(n + 1)}` })
@@ -153,7 +153,7 @@ describe('a note of many edits', () => {
     expect(await second.call('notes.get', { note: note.id })).toEqual(await first.call('notes.get', { note: note.id }))
   })
 
-  it('leaves nothing where it was deleted on one device while another wrote', async () => {
+  it('leaves no data when one device deletes it while another edits it', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'secret' })
     const second = await secondNode(first, 'two', first.clock)
@@ -182,7 +182,7 @@ describe('a note of many edits', () => {
 })
 
 describe('a revision', () => {
-  it('tells what its writer had read, with deletions before and after it', async () => {
+  it('identifies the text that its writer had read, despite deletions before and after', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })
@@ -190,7 +190,7 @@ describe('a revision', () => {
     expect((await store.call('notes.update', { note: one.id, text: 'zaXc', revision: two.revision })).text).toBe('zaX')
   })
 
-  it('fits into the interface after any number of writers', async () => {
+  it('fits the API’s size limit after any number of writers', async () => {
     const store = await testStore()
     let note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 200; n++)

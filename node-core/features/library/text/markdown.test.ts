@@ -11,19 +11,19 @@ function split(text: string): [string, string][] {
 const kinds = (text: string) => split(text).map(([kind]) => kind)
 
 describe('blocksOf', () => {
-  it('keeps paragraphs apart and gives blank lines to the one before', () => {
+  it('separates paragraphs and attaches blank lines to the preceding one', () => {
     expect(split('\n\none\nmore\n\n\ntwo\n')).toEqual([
       ['prose', '\n\none\nmore\n\n\n'],
       ['prose', 'two\n'],
     ])
   })
 
-  it('gives one block of an empty and of a blank text', () => {
+  it('returns one block for empty or blank text', () => {
     expect(split('')).toEqual([['prose', '']])
     expect(split(' \n\n')).toEqual([['prose', ' \n\n']])
   })
 
-  it('knows every kind', () => {
+  it('recognizes every block kind', () => {
     const text = [
       '# Title',
       'Intro\nline.',
@@ -67,7 +67,7 @@ describe('blocksOf', () => {
         .filter((block) => block.kind === 'code')
         .map((block) => [block.language, block.code])
 
-    it('is what stands between the fences', () => {
+    it('is the text between the fences', () => {
       expect(code('Look:\n```Python title="x"\n\na\n\n```\nafter')).toEqual([['python', '\na\n']])
       expect(code('~~~\n```\n~~~~\n')).toEqual([[undefined, '```']])
       expect(code('````markdown\n```js\nx\n```\n````')).toEqual([['markdown', '```js\nx\n```']])
@@ -76,7 +76,7 @@ describe('blocksOf', () => {
     it('loses the indentation of its fence', () => {
       expect(code('  ```c++\n  a\n    b\nc\n  ```')).toEqual([['c++', 'a\n  b\nc']])
     })
-    it('goes to the end where it is never closed', () => {
+    it('runs to the end of the text when the fence is not closed', () => {
       expect(code('```js\na\n\nb')).toEqual([['js', 'a\n\nb']])
       expect(code('```js')).toEqual([['js', '']])
     })
@@ -112,7 +112,7 @@ describe('blocksOf', () => {
     })
   })
 
-  it('takes a table from the last line of a paragraph, and only with as many columns', () => {
+  it('starts a table at a paragraph’s last line only when the column counts match', () => {
     expect(kinds('So:\n| a | b |\n|---|---|\n| 1 | 2 |\n\nafter')).toEqual(['prose', 'table', 'prose'])
     expect(kinds('a | b\n--|--\n1 | 2\n# x')).toEqual(['table', 'heading'])
     expect(kinds('| a | b |\n|---|\nx')).toEqual(['prose'])
@@ -120,14 +120,14 @@ describe('blocksOf', () => {
     expect(kinds('| a |\n| x |')).toEqual(['prose'])
   })
 
-  it('takes a formula only when it has lines of its own', () => {
+  it('treats a formula as a block only when it is on its own lines', () => {
     expect(kinds('$$a$$ and $$b$$')).toEqual(['prose'])
     expect(kinds('costs $$ 5\n\nand no more')).toEqual(['prose', 'prose'])
     expect(kinds('So\n$$ a\n\nb $$\nthen')).toEqual(['prose', 'math', 'prose'])
     expect(kinds('\\[1\\] says\n\n\\[1\\]')).toEqual(['prose', 'math'])
   })
 
-  it('takes a paragraph for an image only when it is nothing else', () => {
+  it('treats a paragraph as an image only when it contains nothing else', () => {
     expect(kinds('![a](b) and text')).toEqual(['prose'])
     expect(kinds('![a](b) ![c](d)')).toEqual(['prose'])
     expect(kinds('![a (x)](b_(1).png)\n')).toEqual(['image'])
@@ -135,7 +135,7 @@ describe('blocksOf', () => {
     expect(kinds('[![a](b) x](c)')).toEqual(['prose'])
   })
 
-  it('lets HTML end as its kind does', () => {
+  it('ends an HTML block by the rule for its kind', () => {
     expect(kinds('<!-- a\n\nb -->\nafter')).toEqual(['html', 'prose'])
     expect(kinds('<details>\n<summary>x</summary>\n\n```js\ny\n```\n\n</details>')).toEqual(['html', 'code', 'html'])
     expect(kinds('<https://example.org>\n\n<b>x</b>\n\n<thinking>\nx')).toEqual(['prose', 'prose', 'html'])
@@ -146,7 +146,7 @@ describe('blocksOf', () => {
     expect(kinds('> a\nlazy\n> ```\n> x\n> ```\n\n> b\n# c')).toEqual(['quote', 'quote', 'heading'])
   })
 
-  it('rebuilds any text and always cuts it the same', () => {
+  it('splits any text losslessly and deterministically', () => {
     const piece = fc.constantFrom(
       '```',
       '~~~',
@@ -203,13 +203,13 @@ describe('blocksOf', () => {
     )
   })
 
-  it('reads each block again as what it is', () => {
+  it('parses each block alone as the same kind', () => {
     // A block that is shared alone must look as it did in its message.
     const text = '# a\n\ntext\n\n```js\nx\n```\n\n- a\n  - b\n\n> q\n\n| a |\n|---|\n| 1 |\n\n$$\nx\n$$\n'
     for (const [kind, slice] of split(text)) expect(split(slice)).toEqual([[kind, slice]])
   })
 
-  it('looks at no character of hostile text more than a few times', () => {
+  it('parses malicious text in linear time', () => {
     const size = 20_000
     const hostile = [
       '`',

@@ -19,7 +19,7 @@ const every: Part[] = [
 ]
 
 describe('unitsOf', () => {
-  it('cuts text parts and keeps every other part whole', () => {
+  it('splits text parts and keeps every other part whole', () => {
     const units = unitsOf(message(...every))
     expect(units.map((unit) => [unit.index, unit.part, unit.kind, unit.text])).toEqual([
       [0, 0, 'prose', 'Look:\n\n'],
@@ -38,11 +38,11 @@ describe('unitsOf', () => {
     expect(units.map((unit) => unit.language).filter((language) => language !== undefined)).toEqual(['js', 'python', 'html'])
   })
 
-  it('has none for a message without parts', () => {
+  it('returns no units for a message without parts', () => {
     expect(unitsOf(message())).toEqual([])
   })
 
-  it('rebuilds every text part, with indexes in a row', () => {
+  it('splits every text part losslessly, with consecutive indexes', () => {
     const text = fc
       .array(fc.constantFrom('a', '\n', '```', '- ', '| a |\n|-|\n', '$$', ' '), { maxLength: 30 })
       .map((all) => all.join(''))
@@ -67,7 +67,7 @@ describe('unitsOf', () => {
 })
 
 describe('searchTextOf', () => {
-  it('has the words of every part, and no data', () => {
+  it('includes the words of every part, but no raw data', () => {
     expect(searchTextOf(message(...every)).split('\n')).toEqual([
       'Look:',
       '',
@@ -93,7 +93,7 @@ describe('searchTextOf', () => {
     ])
   })
 
-  it('takes only the beginning of what a tool says, never half a character', () => {
+  it('truncates tool output at a character boundary', () => {
     const long = searchTextOf(message({ type: 'tool-result', text: `x${'😀'.repeat(20_000)}` }))
     expect(long.length).toBe(32 * 1024 - 1)
     expect(long.isWellFormed()).toBe(true)
@@ -101,7 +101,7 @@ describe('searchTextOf', () => {
     expect(searchTextOf(message({ type: 'unknown', kind: 'x', raw: many })).length).toBe(32 * 1024)
   })
 
-  it('bears input that is nested deeper than the stack', () => {
+  it('handles input nested deeper than the call stack', () => {
     let deep: Json = 'bottom'
     for (let n = 0; n < 100_000; n++) deep = [deep]
     expect(searchTextOf(message({ type: 'tool-call', name: 'dig', input: deep }))).toBe('dig\nbottom')

@@ -6,7 +6,7 @@ import { dropNode, parseNodeAddress, putNode, readNodes } from './known-nodes.ts
 const secret = 'A'.repeat(43)
 
 describe('the address of a node', () => {
-  it('is scheme, host and port, and a pairing link’s secret', () => {
+  it('is parsed into scheme, host, port and a pairing link’s secret', () => {
     expect(parseNodeAddress('192.168.1.5:4747')).toEqual({ url: 'http://192.168.1.5:4747', secret: undefined })
     expect(parseNodeAddress('https://vivim.example.org/')).toEqual({ url: 'https://vivim.example.org', secret: undefined })
     expect(parseNodeAddress(`http://[::1]:4747/#pair=${secret}`)).toEqual({ url: 'http://[::1]:4747', secret })
@@ -22,13 +22,13 @@ describe('the address of a node', () => {
     'http://host/?a=1',
     `http://host/#link=${secret}`,
     'http://host/#pair=short',
-  ])('is not %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(() => parseNodeAddress(text)).toThrow(expect.objectContaining({ code: 'bad-request' }))
   })
 })
 
 describe('known nodes', () => {
-  it('rest sealed, each account’s apart', async () => {
+  it('are stored encrypted, separately for each account', async () => {
     await using store = await testStore()
     const account = { id: store.account.id, sealer: store.keys.sealer }
     const node = { id: toBase32(store.random(16)), url: 'https://secret.example.org', instance: store.account.did, added: 7 }
