@@ -13,7 +13,7 @@ import {
 
 const folder = resolve('/home/person')
 
-it('finds the node’s options among others', () => {
+it('picks the node’s options out of the command line', () => {
   expect(optionsOf([], folder)).toEqual({})
   expect(
     optionsOf(['--data', 'notes', '--port=0', '--passphrase-file', resolve('/keys/p'), '--no-sandbox', '--lang=de'], folder),
@@ -24,20 +24,20 @@ it('finds the node’s options among others', () => {
   })
 })
 
-it('says them again as arguments', () => {
+it('converts the options back to arguments', () => {
   const options = { data: resolve('/a b/=c'), port: 0, passphraseFile: resolve('/keys/p') }
   expect(optionsOf(argumentsOf(options), folder)).toEqual(options)
   expect(argumentsOf({})).toEqual([])
 })
 
-it('refuses values that cannot be used', () => {
+it('rejects invalid values', () => {
   for (const port of ['65536', '-1', '1e3', 'x', ''])
     expect(() => optionsOf([`--port=${port}`], folder), port).toThrow(RangeError)
   expect(() => optionsOf(['--data='], folder)).toThrow(RangeError)
   expect(() => optionsOf(['--data'], folder)).toThrow(RangeError)
 })
 
-it('finds what is handed over: files by where they are, links as they are', () => {
+it('resolves file arguments to their paths, and keeps links unchanged', () => {
   const args = ['--data', 'notes', '--lang=de', 'export.zip', 'vivim://open/x', resolve('/tmp/b.json'), '--hidden']
   expect(parseLaunchRequest(args, folder)).toEqual({
     data: resolve('/home/person/notes'),
@@ -48,19 +48,19 @@ it('finds what is handed over: files by where they are, links as they are', () =
   expect(parseLaunchRequest([], folder)).toEqual({ files: [], links: [], show: 'library' })
 })
 
-it('shows no window where the system started it at sign-in', () => {
+it('shows no window when started at system login', () => {
   expect(initialLaunchRequest([], folder, true).show).toBe('nothing')
   expect(initialLaunchRequest(['--hidden'], folder, false).show).toBe('nothing')
   expect(initialLaunchRequest([], folder, false)).toEqual(parseLaunchRequest([], folder))
   expect(initialLaunchRequest(['--capture'], folder, false).show).toBe('capture')
 })
 
-it('takes a file that a launcher names by its URL', () => {
+it('accepts a file that a launcher passes as a URL', () => {
   const path = resolve(folder, 'my export.zip')
   expect(parseLaunchRequest([pathToFileURL(path).href], folder).files).toEqual([path])
 })
 
-it('takes no options, foreign addresses or endless lists for files', () => {
+it('does not treat options, other URLs or overlong lists as files', () => {
   const odd = [
     '--',
     '--data=/etc',
@@ -81,14 +81,14 @@ it('takes no options, foreign addresses or endless lists for files', () => {
   ).toHaveLength(200)
 })
 
-it('takes what another start says of itself, and nothing of one that says nothing', () => {
+it('reads the data that a second instance sends, and ignores an instance that sends none', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
   expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
   for (const said of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
     expect(parseSecondInstance(said)).toEqual({ files: [], links: [], show: 'library' })
 })
 
-it('starts again with the same options and with what came too late, not with what came before', () => {
+it('relaunches with the same options and with late arguments, but not earlier ones', () => {
   const late: LaunchRequest[] = [
     { files: [resolve('/tmp/-a b.zip')], links: [], show: 'library' },
     { files: [], links: ['vivim://open/x'], show: 'nothing' },
@@ -105,7 +105,7 @@ it('starts again with the same options and with what came too late, not with wha
   expect(parseLaunchRequest(relaunchArguments(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
 })
 
-it('keeps what is handed over until somebody takes it', () => {
+it('queues opened files and links until they are consumed', () => {
   const handover = createLaunchQueue()
   const one: LaunchRequest = { files: ['/a'], links: [], show: 'library' }
   const two: LaunchRequest = { files: [], links: ['vivim://x'], show: 'library' }

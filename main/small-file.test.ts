@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 /** Nothing can be written here, not even by who may write everywhere. */
 const nowhere = join(folder, 'missing', 'state.json')
 
-it('writes a file whole, for its owner alone, and says where it could not', () => {
+it('writes a file atomically and owner-only, and reports a failed write', () => {
   const path = join(folder, 'state.json')
   expect(writeSmallFile(path, 'one')).toBe(true)
   expect(writeSmallFile(path, 'two')).toBe(true)
@@ -34,7 +34,7 @@ it('throws and keeps the old content when the new content cannot be written', ()
   expect(readFileSync(path, 'utf8')).toBe('old')
 })
 
-it('goes on where windows and choices cannot be written down', () => {
+it('continues when window state and preferences cannot be saved', () => {
   writeWindows(nowhere, { zoom: 1, windows: [defaultWindowState] })
   expect(readWindows(nowhere).zoom).toBe(0)
   const choices = createComputerSettings(nowhere)
@@ -44,7 +44,7 @@ it('goes on where windows and choices cannot be written down', () => {
   expect([choices.now.toldOfTray, told]).toEqual([true, 1])
 })
 
-it('does not report a key as failed that the keychain has kept', async () => {
+it('does not report a failure for a key that the keychain stored', async () => {
   const keychain = new MemoryKeychain()
   const door = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
   expect(await door.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})

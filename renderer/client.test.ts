@@ -37,7 +37,7 @@ const access = (tokens: string[]): TokenProvider => ({
 })
 
 describe('a call', () => {
-  it('is put together from the contract, and never kept by the browser', async () => {
+  it('is built from the contract, and never cached by the browser', async () => {
     const { fetch, requests } = door([200, { name: 'x', more: 1 }])
     expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
@@ -47,14 +47,14 @@ describe('a call', () => {
     expect(request?.init.body).toBeUndefined()
   })
 
-  it('sends its fields in the body where the method takes them there', async () => {
+  it('sends its fields in the body when the method expects them there', async () => {
     const { fetch, requests } = door([401, { code: 'link-invalid' }])
     await expect(requestJson(fetch, auth['auth.link'], { secret: 's' })).rejects.toMatchObject({ code: 'link-invalid' })
     expect(requests[0]?.init).toMatchObject({ method: 'POST', body: '{"secret":"s"}' })
     expect(requests[0]?.headers.get('authorization')).toBeNull()
   })
 
-  it('fails with the node’s own error, or one that is true where the answer is none', async () => {
+  it('fails with the node’s error, or an accurate one when the response is invalid', async () => {
     const failing = async (status: number, body: unknown) =>
       await requestJson(door([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
     expect(await failing(409, { code: 'conflict', detail: 'Twice.' })).toMatchObject({ code: 'conflict', detail: 'Twice.' })

@@ -8,7 +8,7 @@ function work() {
   return { begun, ask }
 }
 
-it('is done once for all who ask meanwhile, and anew for who comes later', async () => {
+it('runs once for concurrent callers, and again for later ones', async () => {
   const { begun, ask } = work()
   const all = [ask(), ask(new AbortController().signal), ask()]
   expect(begun).toHaveLength(1)
@@ -19,7 +19,7 @@ it('is done once for all who ask meanwhile, and anew for who comes later', async
   expect(await later).toBe(2)
 })
 
-it('goes on for the others where one waits no longer, and ends where none does', async () => {
+it('continues when one caller aborts, and stops when all have aborted', async () => {
   const { begun, ask } = work()
   const [one, other] = [new AbortController(), new AbortController()]
   const asked = [ask(one.signal), ask(other.signal)]

@@ -26,7 +26,7 @@ function system(...others: string[]) {
   }
 }
 
-describe('the shortcut', () => {
+describe('the global shortcut', () => {
   const make = (given: ReturnType<typeof system>, wayland = false) => {
     let count = 0
     const shortcut = createShortcut({
@@ -38,7 +38,7 @@ describe('the shortcut', () => {
     return { shortcut, pressed: () => count }
   }
 
-  it('is off until one is chosen, works, and is there after a restart', () => {
+  it('is off by default, works once chosen, and persists across a restart', () => {
     const first = system()
     const { shortcut, pressed } = make(first)
     expect(shortcut.state()).toEqual({ keys: null, is: 'off' })
@@ -51,7 +51,7 @@ describe('the shortcut', () => {
     expect([...second.held.keys()]).toEqual(['Alt+Shift+V'])
   })
 
-  it('gives one back for another, and for none', () => {
+  it('releases the old shortcut when it is changed or cleared', () => {
     const given = system()
     const { shortcut } = make(given)
     shortcut.choose('Alt+Shift+V')
@@ -61,20 +61,20 @@ describe('the shortcut', () => {
     expect(given.held.size).toBe(0)
   })
 
-  it('says where another program has it, the desktop gives none, or there is no such key', () => {
+  it('reports a shortcut that is taken, unsupported by the desktop, or invalid', () => {
     expect(make(system('Alt+Shift+V')).shortcut.choose('Alt+Shift+V').is).toBe('taken')
     expect(make(system(), true).shortcut.choose('Alt+Shift+V').is).toBe('wayland')
     expect(make(system()).shortcut.choose('Alt+F24').is).toBe('taken')
   })
 
-  it('is off where the file is damaged', () => {
+  it('is off when its settings file is damaged', () => {
     for (const text of ['', '{', '{"keys":"rm -rf"}', '{"keys":7}']) {
       writeFileSync(join(folder, 'capture.json'), text)
       expect(make(system()).shortcut.state()).toEqual({ keys: null, is: 'off' })
     }
   })
 
-  it('is keys that are held with one that is pressed, never a key alone', () => {
+  it('must combine modifiers with a key, never a key alone', () => {
     for (const good of ['CommandOrControl+Shift+Space', 'Alt+F5', 'Super+1'])
       expect(accelerator.safeParse(good).success).toBe(true)
     for (const bad of ['A', 'F5', 'Alt+', 'Alt+Shift', 'Alt+a', 'Hyper+A', 'Alt+A+B', ' Alt+A'])

@@ -13,7 +13,7 @@ let count = 0
 const newFile = () => join(folder, `${count++}.json`)
 const secret = Uint8Array.of(1, 2, 3)
 
-it('hands over at the next start what the node has put there, by name', async () => {
+it('passes the secrets that the node stored to it by name at the next start', async () => {
   const keychain = new MemoryKeychain()
   const file = newFile()
   const first = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))
@@ -38,7 +38,7 @@ it('hands over at the next start what the node has put there, by name', async ()
   expect(await createKeychainProxy(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
 })
 
-it('hands nothing over where the keychain does not open, and says why to who asks', async () => {
+it('passes no secrets when the keychain does not open, and reports why on request', async () => {
   const file = newFile()
   openEntryNames(file, '').add('device:a')
   let locked = true
@@ -65,7 +65,7 @@ it('hands nothing over where the keychain does not open, and says why to who ask
   expect(proxy.trouble).toBeUndefined()
 })
 
-it('acknowledges nothing that the keychain did not keep', async () => {
+it('does not acknowledge a write that the keychain failed to keep', async () => {
   const forgetful = new MemoryKeychain()
   forgetful.set = async () => undefined
   const proxy = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))
@@ -74,7 +74,7 @@ it('acknowledges nothing that the keychain did not keep', async () => {
   })
 })
 
-it('takes a damaged list of names for an empty one', () => {
+it('treats a damaged list of names as empty', () => {
   const file = newFile()
   for (const text of ['', '{', '[]', '{"":[1]}']) {
     writeFileSync(file, text)

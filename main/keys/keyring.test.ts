@@ -86,7 +86,7 @@ async function stage(touch?: (why: string) => Promise<void>) {
   return { keyring, nodes, timers, last, ready, typed, unlock, handlers, shown, show, answer }
 }
 
-it('asks for the passphrase also while the node starts again, and compares it with the one that is held', async () => {
+it('asks for the passphrase even while the node restarts, and checks it against the one in memory', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -101,7 +101,7 @@ it('asks for the passphrase also while the node starts again, and compares it wi
   expect(keyring.locks.state.is).toBe('open')
 })
 
-it('asks the same where the node says why it cannot start', async () => {
+it('also asks for the passphrase when the node has failed to start', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -113,7 +113,7 @@ it('asks the same where the node says why it cannot start', async () => {
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('answers what was asked as the node ends, and starts one that was given up where a person unlocks', async () => {
+it('answers pending requests when the node exits, and restarts an abandoned node on unlock', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -132,7 +132,7 @@ it('answers what was asked as the node ends, and starts one that was given up wh
   expect(nodes.length).toBe(started + 1)
 })
 
-it('asks as much where everything is locked as for the windows, and starts no node before', async () => {
+it('requires the same check for a full lock as for a window lock, before starting the node', async () => {
   const answers: (Error | undefined)[] = []
   let asked = 0
   const { keyring, nodes, last, ready, unlock, handlers } = await stage(async () => {
@@ -156,7 +156,7 @@ it('asks as much where everything is locked as for the windows, and starts no no
   expect([asked, keyring.locks.state.is, nodes.length]).toEqual([2, 'open', 2])
 })
 
-it('opens no lock that closed while another was answered for', async () => {
+it('does not release a lock that engaged while another was being unlocked', async () => {
   let answer = () => {}
   const { keyring, last, ready, unlock } = await stage(() => new Promise((resolve) => (answer = resolve)))
   await ready('os')
@@ -172,7 +172,7 @@ it('opens no lock that closed while another was answered for', async () => {
 
 const phrase = () => new TextEncoder().encode('all my words')
 
-it('shows the words to who gives the passphrase, and takes them off the screen when a lock closes', async () => {
+it('shows the recovery phrase after the passphrase is entered, and hides it when the app locks', async () => {
   const asked: string[] = []
   const { keyring, typed, show, shown, answer, unlock } = await stage(async (why) => void asked.push(why))
   await typed()
@@ -206,7 +206,7 @@ it('shows the words to who gives the passphrase, and takes them off the screen w
   expect(asked).toEqual(['phrase.touch', 'phrase.touch'])
 })
 
-it('asks for them by the system’s own question, and a node that does not run for nothing', async () => {
+it('uses the system prompt before showing the phrase, and sends no request to a stopped node', async () => {
   const asked: string[] = []
   let refuses = true
   const { last, ready, show, shown, answer } = await stage(async (why) => {
@@ -226,7 +226,7 @@ it('asks for them by the system’s own question, and a node that does not run f
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('leaves nobody a node while a library comes back, and asks before everything is locked over it', async () => {
+it('keeps the node unavailable during a restore, and asks before a full lock interrupts it', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const begun = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

@@ -26,7 +26,7 @@ function stage(held: StartKeys['held'] = []) {
 }
 const inFile = { type: 'keys-place', place: { backend: 'file', name: 'passphrase file' } } as const
 
-it('gives a start what it needs, wipes it behind it, and the words only once', async () => {
+it('supplies secrets for a start and then zeroes them, and supplies the recovery phrase only once', async () => {
   const secret = Uint8Array.of(1, 2, 3)
   const { keys, answer } = stage([{ entry: 'device:a', secret }])
   keys.recover('all my words', 'long enough')
@@ -42,7 +42,7 @@ it('gives a start what it needs, wipes it behind it, and the words only once', a
   expect(keys.recovering).toBe(false)
 })
 
-it('forgets a passphrase that was wrong, and everything when it is told to', async () => {
+it('forgets a wrong passphrase, and forgets everything on request', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
@@ -57,7 +57,7 @@ it('forgets a passphrase that was wrong, and everything when it is told to', asy
   expect((await keys.gather()).keys).toEqual({ held: [] })
 })
 
-it('keeps the passphrase that opens the file now', async () => {
+it('keeps the passphrase that currently opens the key file', async () => {
   const { keys, said, answer } = stage()
   keys.give('the old one')
   await keys.gather()
@@ -84,7 +84,7 @@ it('keeps the passphrase that opens the file now', async () => {
   expect((await keys.gather()).keys).toEqual({ held: [] })
 })
 
-it('waits for no answer of a node that has ended', async () => {
+it('stops waiting for a reply when the node has exited', async () => {
   const { keys, answer } = stage()
   await keys.gather()
   await expect(keys.task({ do: 'check', passphrase: Buffer.from('x') })).rejects.toMatchObject({ code: 'unavailable' })
@@ -94,7 +94,7 @@ it('waits for no answer of a node that has ended', async () => {
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('lets no session begin while the windows are locked', () => {
+it('starts no session while the windows are locked', () => {
   const { keys, said, answer, lock } = stage()
   keys.hear({ type: 'session', token: 't', expiresAt: 1 }, answer)
   expect(said).toEqual([])

@@ -26,7 +26,7 @@ function stage(mayStop: () => Promise<boolean> | undefined = () => undefined) {
   return { locks, done, end: () => ended?.() }
 }
 
-it('locks the windows once, and lets them in again', () => {
+it('locks the windows once, and unlocks them again', () => {
   const { locks, done } = stage()
   const seen: string[] = []
   const off = locks.on(({ is }) => void seen.push(is))
@@ -41,13 +41,13 @@ it('locks the windows once, and lets them in again', () => {
   expect(seen).toEqual(['windows', 'open'])
 })
 
-it('leaves everything open where the person would rather have the node finish', async () => {
+it('stays unlocked when the user chooses to let the node finish its work', async () => {
   const { locks, done } = stage(async () => false)
   await locks.lockEverything()
   expect([locks.state.is, done]).toEqual(['open', []])
 })
 
-it('locks everything: the node stops, then its keys are forgotten, and only then it may start again', async () => {
+it('on a full lock stops the node, then forgets its keys, and only then allows a restart', async () => {
   const { locks, done, end } = stage()
   locks.lockWindows()
   const locked = locks.lockEverything()
@@ -61,7 +61,7 @@ it('locks everything: the node stops, then its keys are forgotten, and only then
   expect(done.slice(4)).toEqual(['forget', 'start'])
 })
 
-it('locks with the screen and opens with it, and locks when nobody was there for so long', () => {
+it('locks and unlocks with the screen, and locks after the idle timeout', () => {
   const { locks } = stage()
   let settings: LockSettings = { idleMinutes: 5, withSystem: true }
   const heard = new Map<string, () => void>()
@@ -111,7 +111,7 @@ it('locks with the screen and opens with it, and locks when nobody was there for
   expect(locks.state.is).toBe('open')
 })
 
-it('stays locked over a new start, but for what the screen locked and what a passphrase opens anyway', async () => {
+it('stays locked after a restart, except for a screen lock or when a passphrase is needed anyway', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'vivim-lock-'))
   const begin = (asked = false) => {
     const { locks } = stage()

@@ -73,7 +73,7 @@ const half = { type: 'restoring', done: 1, total: 2 } as const
 const opening = { type: 'restoring', done: 0, total: 0 } as const
 const damaged = { is: 'failed', code: 'storage-corrupt', text: '' } as const
 
-it('checks the words, has a backup chosen, and ends the node before anything comes back', async () => {
+it('checks the recovery phrase, asks for a backup, and stops the node before restoring', async () => {
   const { restore, did, begin, begun, say, become } = stage()
   await begun()
   expect(did).toEqual(['check-phrase', 'choose file', `next: ${words} /media/usb/a.backup`, 'restart'])
@@ -91,7 +91,7 @@ it('checks the words, has a backup chosen, and ends the node before anything com
   await first
 })
 
-it('puts no library aside unasked, and begins nothing that a person did not choose', async () => {
+it('never moves a library aside or starts a restore without the user’s confirmation', async () => {
   const refused = stage({ holds: true, agrees: false })
   await expect(refused.begin('words')).rejects.toMatchObject({ code: 'cancelled' })
   expect(refused.did).toEqual(['check-phrase', 'ask'])
@@ -109,7 +109,7 @@ it('puts no library aside unasked, and begins nothing that a person did not choo
   expect(locked.did).toEqual([])
 })
 
-it('tells the page what it asked wrongly, and every window what failed later', async () => {
+it('reports invalid input to the calling page, and later failures to every window', async () => {
   const { restore, did, begin, begun, say, become } = stage()
   const wrong = begin('file')
   await expect.poll(() => did.at(-1)).toBe('restart')
@@ -124,7 +124,7 @@ it('tells the page what it asked wrongly, and every window what failed later', a
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
 
-it('begins where the library that is here is damaged, and keeps that page until the words are right', async () => {
+it('can start from a damaged library, and stays on that screen until the phrase is correct', async () => {
   const { restore, did, begin, show, say, become } = stage()
   show(damaged)
   const wrong = begin('file')
@@ -137,7 +137,7 @@ it('begins where the library that is here is damaged, and keeps that page until 
   expect(restore.state).toBeUndefined()
 })
 
-it('is called off, and leaves nothing to say', async () => {
+it('shows no message after it is cancelled', async () => {
   const { restore, did, begun, say } = stage()
   await begun()
   void restore.handlers['restore.cancel'](undefined, asker)
@@ -146,7 +146,7 @@ it('is called off, and leaves nothing to say', async () => {
   expect(restore.state).toBeUndefined()
 })
 
-it('says so where the node ended over it', async () => {
+it('reports a node that exited during the restore', async () => {
   const { restore, did, begin, begun, become } = stage()
   await begun()
   become({ state: 'starting' })
@@ -160,7 +160,7 @@ it('says so where the node ended over it', async () => {
   await expect(early).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('asks before the node ends over it, once, and not where nothing would be lost', async () => {
+it('asks once before stopping the node during a restore, and not when nothing would be lost', async () => {
   const { restore, did, begun, say } = stage({ givesUp: false })
   expect(restore.mayStop()).toBeUndefined()
   await begun()

@@ -13,12 +13,12 @@ const facts: KeysFacts = {
 }
 const failed = (code: ErrorCode): KeysFacts['node'] => ({ state: 'failed', error: new VivimError(code), again: false })
 
-it('shows the library where nothing stands before it', () => {
+it('shows the library when nothing blocks it', () => {
   expect(stateOf(facts)).toEqual({ is: 'open' })
   expect(stateOf({ ...facts, node: { state: 'starting' } })).toEqual({ is: 'opening' })
 })
 
-it('shows which lock is closed', () => {
+it('shows which lock is active', () => {
   expect(stateOf({ ...facts, lock: { is: 'windows', by: 'idle' }, how: 'touch' })).toEqual({
     is: 'locked',
     by: 'idle',
@@ -27,7 +27,7 @@ it('shows which lock is closed', () => {
   expect(stateOf({ ...facts, lock: { is: 'closed' }, node: { state: 'stopped' } })).toEqual({ is: 'closed' })
 })
 
-it('tells of a library that is brought back where no lock is closed and the node has no trouble of its own', () => {
+it('shows a restore in progress when the app is unlocked and the node has no error', () => {
   const restore = { is: 'restoring', done: 1, total: 2 } as const
   expect(stateOf({ ...facts, restore })).toEqual(restore)
   expect(stateOf({ ...facts, restore, node: { state: 'starting' } })).toEqual(restore)
@@ -35,7 +35,7 @@ it('tells of a library that is brought back where no lock is closed and the node
   expect(stateOf({ ...facts, restore, node: failed('store-too-new') })).toMatchObject({ is: 'failed' })
 })
 
-it('tells a new store without a keychain from an old one whose keychain is locked, and from one that lost its keys', () => {
+it('distinguishes a new store without a keychain, a locked keychain and lost keys', () => {
   expect(stateOf({ ...facts, node: failed('keychain-absent') })).toEqual({ is: 'choose', trouble: 'none' })
   expect(stateOf({ ...facts, trouble: 'locked', node: failed('keychain-unavailable') })).toEqual({
     is: 'keychain',
@@ -48,7 +48,7 @@ it('tells a new store without a keychain from an old one whose keychain is locke
   expect(stateOf({ ...facts, node: failed('store-too-new') })).toMatchObject({ is: 'failed', code: 'store-too-new' })
 })
 
-it('knows what is the matter with a keychain', () => {
+it('identifies the cause of a keychain failure', () => {
   const because = (message: string) =>
     classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
   expect(because('Platform failure: DBus error: The name org.freedesktop.secrets was not provided by any .service files')).toBe(

@@ -14,14 +14,14 @@ import { createComputerSettings } from './settings.ts'
 const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-describe('after the last window', () => {
-  it('the app stays where it can be seen, and asks where it cannot', () => {
+describe('after the last window closes', () => {
+  it('the app keeps running when it stays visible, and asks otherwise', () => {
     const linux = { platform: 'linux', ordinary: true, whenClosed: 'auto' } as const
     expect(afterLastWindow({ ...linux, tray: true })).toBe('stay')
     expect(afterLastWindow({ ...linux, tray: false })).toBe('ask')
     expect(afterLastWindow({ ...linux, platform: 'darwin', tray: false })).toBe('stay')
   })
-  it('does as the person chose', () => {
+  it('the app follows the user’s choice', () => {
     for (const whenClosed of ['stay', 'quit'] as const)
       for (const tray of [true, false])
         for (const platform of ['linux', 'win32', 'darwin'] as const)
@@ -29,12 +29,12 @@ describe('after the last window', () => {
   })
 })
 
-it('goes on after a window for quick capture alone, whatever is chosen for others', () => {
+it('the app keeps running after a quick capture window, regardless of the setting', () => {
   for (const whenClosed of ['auto', 'stay', 'quit'] as const)
     expect(afterLastWindow({ platform: 'linux', tray: false, ordinary: false, whenClosed })).toBe('stay')
 })
 
-it('quits where something would be lost once the person agrees, and asks again the next time', async () => {
+it('the app asks before quitting would lose work, and asks again the next time', async () => {
   const did: string[] = []
   let quitting = (_: { preventDefault(): void }): void => undefined
   const quit = () => {
@@ -58,7 +58,7 @@ it('quits where something would be lost once the person agrees, and asks again t
   }
 })
 
-describe('starting at sign-in by the system', () => {
+describe('starting at system login', () => {
   const items = () => {
     const asked: object[] = []
     const take = (given: object) => void asked.push(given)
@@ -71,7 +71,7 @@ describe('starting at sign-in by the system', () => {
       setLoginItemSettings: take,
     }
   }
-  it('names the one file of a portable app, and not the copy that runs', () => {
+  it('registers a portable app’s own file, not its running copy', () => {
     const own = items()
     const login = systemLogin(own, [], 'D:\\VIVIM.exe')
     login.set(true)
@@ -86,8 +86,8 @@ describe('starting at sign-in by the system', () => {
   })
 })
 
-describe('what was chosen', () => {
-  it('is kept, each by itself', () => {
+describe('the user’s choices', () => {
+  it('are saved independently of each other', () => {
     const path = join(folder, 'computer.json')
     const choices = createComputerSettings(path)
     expect(choices.now).toEqual({
@@ -129,8 +129,8 @@ function argumentsOf(entry: string): string[] {
   return read
 }
 
-describe('the entry that starts the app at sign-in', () => {
-  it('names any program and any arguments so that they come back as they were', () => {
+describe('the autostart entry', () => {
+  it('quotes any program and arguments so that they parse back unchanged', () => {
     const sign = fc.constantFrom('\\', '"', '`', '$', '%', ' ', '\n', '\r', '\t', 'n', 's', 'é', '=', ';', '#', '💾')
     fc.assert(
       fc.property(fc.array(fc.string({ unit: sign, maxLength: 12 }), { minLength: 1, maxLength: 4 }), (command) => {
@@ -141,7 +141,7 @@ describe('the entry that starts the app at sign-in', () => {
     expect(argumentsOf(desktopEntry(odd))).toEqual(odd)
   })
 
-  it('is written and removed, and is off where the desktop switched it off', () => {
+  it('is written and removed, and counts as off when the desktop disabled it', () => {
     const path = join(folder, 'autostart', 'vivim.desktop')
     const login = entryLogin(path, ['/opt/VIVIM/vivim'])
     expect(login.on).toBe(false)
@@ -157,7 +157,7 @@ describe('the entry that starts the app at sign-in', () => {
   })
 })
 
-it('believes in an AppImage only where the app runs from it', () => {
+it('trusts the AppImage path only when the app runs from it', () => {
   const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
   expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
   // From the terminal of an editor that is an AppImage.
@@ -165,7 +165,7 @@ it('believes in an AppImage only where the app runs from it', () => {
   expect(withoutForeignAppImage({ APPIMAGE: '/a' }, '/opt/VIVIM/vivim-desktop')).toEqual({})
 })
 
-it('starts an AppImage again, with its arguments, once the app has ended', async (test) => {
+it('relaunches an AppImage with its arguments after the app exits', async (test) => {
   await requires(test, 'posix')
   const said = join(folder, 'said')
   const image = join(folder, 'VIVIM 1.AppImage')

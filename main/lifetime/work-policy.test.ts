@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'vivim-pace-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
-describe('how much the node does by itself', () => {
+describe('the node’s background work level', () => {
   const awake = { asleep: false, battery: false, metered: false }
   const usual = { anyNetwork: false, paused: false }
   it.each([
@@ -60,8 +60,8 @@ function stage() {
 }
 const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
-describe('the node is told', () => {
-  it('of sleep and of waking, and to look then', async () => {
+describe('the node is notified', () => {
+  it('of sleep and wake, and told to poll on wake', async () => {
     const { change, said } = stage()
     await settled()
     said()
@@ -71,7 +71,7 @@ describe('the node is told', () => {
     expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('of waking also where the system said nothing of it', async () => {
+  it('of a wake even when the system sent no event', async () => {
     const { change, said, tick } = stage()
     await settled()
     change('suspend')
@@ -82,7 +82,7 @@ describe('the node is told', () => {
     expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('of battery, of networks that cost, of another network, and of what a person chose', async () => {
+  it('of battery power, metered networks, network changes and the user’s choice', async () => {
     const { change, said, tick, machine, choices, pacing } = stage()
     await settled()
     said()

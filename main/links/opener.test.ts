@@ -6,7 +6,7 @@ import type { NodeState } from '../node/node-state.ts'
 import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
-it('takes each file as an import, and an export in parts as one', () => {
+it('opens each file as an import, and a multi-part export as one', () => {
   expect(groupPaths(['/a/x.zip', '/b/y.zip'])).toEqual([['/a/x.zip'], ['/b/y.zip']])
   expect(groupPaths(['/a/manifest-1.json', '/a/part-1.zip'])).toEqual([['/a/manifest-1.json', '/a/part-1.zip']])
   expect(groupPaths(['/manifest-x.json'])).toEqual([['/manifest-x.json']])
@@ -40,7 +40,7 @@ function stage() {
 }
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-it('has the node open paths once it is ready, and tells its answers apart', async () => {
+it('passes paths to the node once it is ready, and matches each reply to its request', async () => {
   const { open, said, ready, answer, hearers, listeners } = stage()
   const one = open(['/a'])
   const two = open(['/b'])
@@ -59,7 +59,7 @@ it('has the node open paths once it is ready, and tells its answers apart', asyn
   expect(hearers.size + listeners.size).toBe(0)
 })
 
-it('waits no longer where the node ends', async () => {
+it('stops waiting when the node exits', async () => {
   const { open, ready, become } = stage()
   const opened = open(['/a'])
   ready()
@@ -68,7 +68,7 @@ it('waits no longer where the node ends', async () => {
   await expect(opened).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('waits for a node that a person has to open first, also where it is stopped again', async () => {
+it('waits for a node that the user must unlock first, even if it is stopped again', async () => {
   const listeners = new Set<(state: NodeState) => void>()
   const become = (state: NodeState) => {
     for (const listener of [...listeners]) listener(state)

@@ -34,13 +34,13 @@ function open(under: Partial<ClickTarget>) {
   return { items, click, names: items.map(({ id, role, type }) => id ?? role ?? type) }
 }
 
-describe('the menu of a right click', () => {
-  it('offers nothing where there is nothing', () => {
+describe('the context menu', () => {
+  it('is empty when nothing applies', () => {
     expect(open({}).items).toEqual([])
     expect(open({ selectionText: ' \n ' }).items).toEqual([])
   })
 
-  it('edits text fields, and corrects what is misspelt', () => {
+  it('offers editing commands and spelling corrections in text fields', () => {
     const { names, items, click } = open({
       isEditable: true,
       misspelledWord: 'teh',
@@ -55,7 +55,7 @@ describe('the menu of a right click', () => {
     expect(open({ isEditable: true, misspelledWord: 'teh', learns: false }).names).not.toContain('learn')
   })
 
-  it('copies what is selected, and looks for it in the library', () => {
+  it('offers to copy the selection or search the library for it', () => {
     const long = `night & day ${'x'.repeat(300)}`
     const { names, items, click } = open({ selectionText: `  ${long}` })
     expect(names).toEqual(['copy', 'separator', 'search'])
@@ -63,7 +63,7 @@ describe('the menu of a right click', () => {
     expect(click('search')).toEqual({ do: 'search', words: long.slice(0, 200) })
   })
 
-  it('opens links of the page in a window, others outside, and dangerous ones not at all', () => {
+  it('opens app links in a window, other links externally, and dangerous links not at all', () => {
     expect(open({ linkURL: 'app://vivim/c/1' }).names).toEqual(['open-window'])
     const { names, click } = open({ linkURL: 'https://example.org/' })
     expect(names).toEqual(['open-outside', 'copy-link'])

@@ -11,7 +11,7 @@ const all = (items: readonly MenuItemConstructorOptions[]): MenuItemConstructorO
   items.flatMap((item) => [item, ...(Array.isArray(item.submenu) ? all(item.submenu) : [])])
 
 describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
-  it('has every command once, with words and its keys', () => {
+  it('lists every command once, with a label and its shortcut', () => {
     const items = all(template(mac))
     for (const { id } of commandTable) {
       const found = items.filter((item) => item.id === id)
@@ -24,7 +24,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
     expect(new Set(keys).size).toBe(keys.length)
   })
 
-  it('offers what can be done now, and says which was chosen', () => {
+  it('enables the available commands, and reports the chosen one', () => {
     const chosen: string[] = []
     const items = all(template(mac, ['import', 'settings-backup'], (id) => chosen.push(id)))
     expect(items.filter(({ enabled, id }) => enabled && id).map(({ id }) => id)).toEqual(['import', 'settings-backup'])
@@ -34,7 +34,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
     expect(items.find(({ id }) => id === 'settings-backup')?.label).toBe('Backup && more')
   })
 
-  it('has the system’s own commands, in the person’s language', () => {
+  it('includes the system’s standard commands in the user’s language', () => {
     const german = all(template(mac, [], undefined, 'de'))
     const roles = german.flatMap(({ role }) => (role ? [role] : []))
     expect(roles).toEqual(
@@ -58,7 +58,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
   })
 })
 
-it('no two commands have the same keys', () => {
+it('no two commands have the same shortcut', () => {
   for (const mac of [true, false]) {
     const keys = commandTable.flatMap(
       (row: { id: CommandId; keys?: string; macKeys?: string }) => (mac && row.macKeys) || row.keys || [],

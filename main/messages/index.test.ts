@@ -8,13 +8,13 @@ import ja from './ja.json' with { type: 'json' }
 
 const places = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort()
 
-describe('the app’s words', () => {
-  it.each(Object.entries({ ar, de, es, ja }))('are all there in %s, with the same places for values', (_, catalogue) => {
+describe('the desktop app’s messages', () => {
+  it.each(Object.entries({ ar, de, es, ja }))('are complete in %s, with the same placeholders', (_, catalogue) => {
     expect(Object.keys(catalogue).sort()).toEqual(Object.keys(en).sort())
     for (const [id, text] of Object.entries(en)) expect(places(Object(catalogue)[id])).toEqual(places(text))
   })
 
-  it('are in the first language that there is', () => {
+  it('use the first supported language', () => {
     expect(wordsFor(['fr-FR', 'de-AT', 'es'])('start.failed')).toBe(de['start.failed'])
     expect(wordsFor(['fr', '__proto__'])('start.failed')).toBe(en['start.failed'])
     expect(wordsFor([])('start.failed')).toBe(en['start.failed'])

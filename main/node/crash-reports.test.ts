@@ -16,7 +16,7 @@ const crash = {
   words: 'Error: EIO, /home/ada/x',
 } as const
 
-it('keeps what a crash says, the newest first, and no more than twenty', () => {
+it('keeps the twenty most recent crash reports, newest first', () => {
   const folder = join(root, 'some')
   const reports = createCrashReports(folder, about)
   expect(reports.list()).toEqual([])
@@ -34,7 +34,7 @@ it('keeps what a crash says, the newest first, and no more than twenty', () => {
   expect(readdirSync(folder)).toEqual([])
 })
 
-it('is not stopped by what else lies in its folder, nor by a folder that cannot be', () => {
+it('tolerates unrelated files in its folder, and a folder that cannot be created', () => {
   const folder = join(root, 'odd')
   const reports = createCrashReports(folder, about)
   reports.write(crash)

@@ -23,7 +23,7 @@ afterAll(() => new Promise((resolve) => server.close(resolve)))
 const node = { address: async () => ({ origin, token: 'secret' }), refused: () => {} }
 
 describe('forwarding to the node', () => {
-  it('adds the session and drops what the page may not set', async () => {
+  it('adds the session token and drops headers that the page may not set', async () => {
     const headers = { 'content-type': 'application/json', 'range': 'bytes=0-1', 'x-other': '1', 'authorization': 'Bearer page' }
     const request = new Request('http://page/', { method: 'POST', body: '{"a":1}', headers })
     const answer = await forward(request, '/api/v1/search?q=a%20b', node, fetch)
@@ -42,7 +42,7 @@ describe('forwarding to the node', () => {
     expect(Object.fromEntries(answer.headers)).toEqual({ 'content-type': 'text/plain', 'content-range': 'bytes 0-1/9' })
   })
 
-  it('answers a problem, without the token, where the node is not there', async () => {
+  it('returns a problem document without the token when the node is unreachable', async () => {
     const gone = async () => ({ origin: 'http://127.0.0.1:1', token: 'secret' })
     const answer = await forward(new Request('http://page/'), '/api/v1/status', { ...node, address: gone }, fetch)
     expect(answer.status).toBe(503)
@@ -51,7 +51,7 @@ describe('forwarding to the node', () => {
     expect(text).not.toContain('secret')
   })
 
-  it('hands on why the node cannot start', async () => {
+  it('passes on the reason that the node cannot start', async () => {
     const failed = async () => {
       throw new VivimError('store-locked')
     }
@@ -59,7 +59,7 @@ describe('forwarding to the node', () => {
     expect(await answer.json()).toMatchObject({ code: 'store-locked', status: 503 })
   })
 
-  it('asks again with the next session where one was ended from elsewhere', async () => {
+  it('retries with a new session when the current one was ended elsewhere', async () => {
     const refused: string[] = []
     const two = {
       address: async () => ({ origin, token: refused.length === 0 ? 'ended' : 'next' }),

@@ -72,7 +72,7 @@ const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 const never = new AbortController().signal
 
 describe('the node’s process', () => {
-  it('waits for a person where only they can open the keychain', async () => {
+  it('waits for the user when only they can unlock the keychain', async () => {
     const { node, child, ready, timers, states } = stage()
     child(0).say({ type: 'failed', code: 'keychain-unavailable', text: 'Unlock it.' })
     child(0).exit()
@@ -84,7 +84,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('starts again where it is asked to while the one that failed is on its way out', async () => {
+  it('restarts on request while the failed process is still exiting', async () => {
     const { node, child, children, ready } = stage()
     child(0).say({ type: 'failed', code: 'keychain-wrong-passphrase', text: '' })
     node.start()
@@ -95,7 +95,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('has no session for windows while they are locked, and tells others what it heard', async () => {
+  it('gives windows no session while they are locked, and forwards the node’s messages to listeners', async () => {
     const { node, child, ready, heard } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
@@ -108,7 +108,7 @@ describe('the node’s process', () => {
     expect(heard).toEqual(['ready', 'session', 'session', 'locked', 'session'])
   })
 
-  it('has the node begin another session where one is refused, and waits for it', async () => {
+  it('requests a new session when one is rejected, and waits for it', async () => {
     const { node, child, ready } = stage()
     ready(0, 'one')
     node.refused('an older one')
@@ -121,7 +121,7 @@ describe('the node’s process', () => {
     expect((await asked).token).toBe('two')
   })
 
-  it('is told how to start, and its address is handed out once it is ready', async () => {
+  it('receives its start options, and its address is available once it is ready', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     await settled()
@@ -132,7 +132,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('two')
   })
 
-  it('ignores what does not have the shape of a message', async () => {
+  it('ignores malformed messages', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'ready', origin: 'http://example.org:80' })
@@ -142,7 +142,7 @@ describe('the node’s process', () => {
     expect((await asked).token).toBe('good')
   })
 
-  it('is started again after longer and longer pauses, and those who wait get the new address', async () => {
+  it('restarts with increasing delays, and waiting callers get the new address', async () => {
     const { node, child, ready, timers, clock } = stage()
     ready(0, 'one')
     child(0).exit()
@@ -161,7 +161,7 @@ describe('the node’s process', () => {
     expect(timers[3]?.milliseconds).toBe(500)
   })
 
-  it('is not started again where that cannot help, and says why', async () => {
+  it('is not restarted when that cannot help, and reports why', async () => {
     const { node, child, timers } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'failed', code: 'store-too-new', text: 'Update the app.' })
@@ -171,7 +171,7 @@ describe('the node’s process', () => {
     expect(timers).toEqual([])
   })
 
-  it('is started again where another process had the store open', async () => {
+  it('is restarted when another process had the store open', async () => {
     const { node, child, ready, timers } = stage()
     child(0).say({ type: 'failed', code: 'store-locked', text: '' })
     child(0).exit()
@@ -198,7 +198,7 @@ describe('the node’s process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
-  it('ends every wait when the app closes or the asker goes away', async () => {
+  it('ends every wait when the app closes or the caller aborts', async () => {
     const { node, child } = stage()
     const gone = new AbortController()
     const cancelled = node.address(gone.signal)
@@ -211,7 +211,7 @@ describe('the node’s process', () => {
     await expect(closing).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('reports each end that nobody asked for, with the last that it said, and gives up after five', async () => {
+  it('reports each unexpected exit with its last output, and gives up after five', async () => {
     const { node, child, ready, timers, crashes, clock, states } = stage()
     ready(0, 'one')
     clock.now += 1000
@@ -237,7 +237,7 @@ describe('the node’s process', () => {
     expect(node.state.state).toBe('starting')
   })
 
-  it('goes on for ever where ends are far apart', () => {
+  it('keeps restarting when crashes are far apart', () => {
     const { node, child, ready, timers, clock } = stage()
     for (let n = 0; n < 20; n++) {
       ready(n, 'x')
@@ -248,7 +248,7 @@ describe('the node’s process', () => {
     }
   })
 
-  it('says why it has no options to start with, and asks for them again', async () => {
+  it('reports why its start options are unavailable, and requests them again', async () => {
     let locked = true
     const { node, child, ready, timers, crashes } = stage(async () => {
       if (locked) throw new VivimError('storage-full')
@@ -266,7 +266,7 @@ describe('the node’s process', () => {
     expect(node.state).toEqual({ state: 'ready' })
   })
 
-  it('is started again when asked, and whoever comes meanwhile waits for the new one', async () => {
+  it('restarts on request, and callers in the meantime wait for the new process', async () => {
     const { node, child, ready, children, states, crashes } = stage()
     ready(0, 'one')
     const both = [node.restart(), node.restart()]
@@ -284,7 +284,7 @@ describe('the node’s process', () => {
     expect([states.at(-1), states.includes('stopped'), crashes]).toEqual(['ready', false, []])
   })
 
-  it('stays ended where the app ends while the node is started again', async () => {
+  it('stays stopped when the app quits during a restart', async () => {
     const { node, child, ready, children } = stage()
     ready(0, 'one')
     const again = node.restart()
@@ -295,7 +295,7 @@ describe('the node’s process', () => {
     expect(node.state).toEqual({ state: 'stopped' })
   })
 
-  it('starts again after it was stopped, once it has ended', async () => {
+  it('can be started again after a stop, once it has exited', async () => {
     const { node, child, ready, children, states } = stage()
     ready(0, 'one')
     const stopped = node.stop()

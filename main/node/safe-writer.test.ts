@@ -2,7 +2,7 @@ import { PassThrough, Writable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { createSafeWriter } from './safe-writer.ts'
 
-it('leaves the source to others where the terminal that it writes to was closed', async () => {
+it('keeps the source stream usable when the output terminal is closed', async () => {
   const closed = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' })
   const terminal = new Writable({ write: (_, __, done) => done(closed) })
   const source = new PassThrough({ encoding: 'utf8' })

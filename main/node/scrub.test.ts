@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { scrub } from './scrub.ts'
 
-it('keeps what is the program’s of a stack, and nothing of the person', () => {
+it('keeps the program’s frames in a stack trace, and removes personal data', () => {
   const words = [
     'VivimError [ERR_X]: cannot read “Grandmother’s recipe” at /home/ada/Letters',
     '    at openStore (file:///home/ada/apps/VIVIM/resources/app.asar/out/node/chunks/store-A1.js:12:34)',
@@ -22,7 +22,7 @@ it('keeps what is the program’s of a stack, and nothing of the person', () => 
   ])
 })
 
-it('keeps of the node’s log its own words, and of an error its name, code and places', () => {
+it('keeps only the node’s own log messages, and an error’s name, code and locations', () => {
   const entry = {
     level: 50,
     msg: 'merging the search index',
@@ -41,7 +41,7 @@ it('keeps of the node’s log its own words, and of an error its name, code and 
   ])
 })
 
-it('keeps why the runtime ended, and only the last lines', () => {
+it('keeps the runtime’s exit reason, and only the last lines', () => {
   const heap = '<--- Last few GCs --->\nFATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory\n'
   expect(scrub(heap)).toEqual(['FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory'])
   const many = Array.from({ length: 100 }, (_, n) => `    at f (/x/out/node/a.js:${n}:1)`).join('\n')
@@ -49,7 +49,7 @@ it('keeps why the runtime ended, and only the last lines', () => {
   expect(scrub(many).at(-1)).toContain(':99:1')
 })
 
-it('takes any text: no planted word comes through, whatever stands around it', () => {
+it('lets no planted word through, in any surrounding text', () => {
   const planted = 'Quetzalcoatl'
   const around = [
     (word: string) => word,

@@ -23,7 +23,7 @@ function stage(platform: NodeJS.Platform) {
   return { app, badge, counts, windows }
 }
 
-it('is a number on macOS and Linux', () => {
+it('shows the badge as a number on macOS and Linux', () => {
   const { badge, counts, windows } = stage('linux')
   badge(3)
   badge(0)
@@ -31,7 +31,7 @@ it('is a number on macOS and Linux', () => {
   expect(windows[0]?.marked).toBe('')
 })
 
-it('is a dot on every window’s button on Windows, also of one that is shown later', () => {
+it('shows the badge on Windows as a dot on every taskbar button, including later windows', () => {
   const { app, badge, windows } = stage('win32')
   badge(2)
   const later = new Window()

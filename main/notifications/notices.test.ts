@@ -4,7 +4,7 @@ import { badgeCount, isBusy, type NodeSnapshot, noticesOf } from './notices.ts'
 const nothing: NodeSnapshot = { imports: [], waiting: [], pairing: false, nodes: [], backupFailed: null }
 const run = (id: string, state: string, conversations = 2) => ({ id, name: `${id}.zip`, state, conversations, format: 'chatgpt' })
 
-it('tells of an import once, when it has ended, and of several as one', () => {
+it('notifies once when an import ends, and combines several into one notification', () => {
   const before: NodeSnapshot = { ...nothing, imports: [run('a', 'importing'), run('b', 'waiting'), run('old', 'done')] }
   expect(noticesOf(undefined, { ...nothing, imports: [run('old', 'done')] })).toEqual([])
   expect(noticesOf(before, before)).toEqual([])
@@ -19,7 +19,7 @@ it('tells of an import once, when it has ended, and of several as one', () => {
   expect(noticesOf(nothing, quick)).toMatchObject([{ kind: 'import-done', count: 2, conversations: 4, path: '/import' }])
 })
 
-it('says nothing of a watched session that has grown', () => {
+it('does not notify when a watched session grows', () => {
   const session = { ...run('a', 'done'), format: 'claude-code' }
   const kindsOf = (one: NodeSnapshot['imports'][number]) =>
     noticesOf(nothing, { ...nothing, imports: [one] }).map(({ kind }) => kind)
@@ -29,13 +29,13 @@ it('says nothing of a watched session that has grown', () => {
   expect(kindsOf({ ...run('download', 'done'), watched: true })).toEqual(['import-done'])
 })
 
-it('tells at once, at the first look too, that a device waits to be let in', () => {
+it('notifies immediately when a device awaits authorization, even on the first check', () => {
   const now: NodeSnapshot = { ...nothing, waiting: [{ pairing: 'p', name: 'phone' }], pairing: true }
   expect(noticesOf(undefined, now)).toMatchObject([{ kind: 'pairing', names: ['phone'], path: '/settings/devices' }])
   expect(noticesOf(now, now)).toEqual([])
 })
 
-it('tells when a node that was fine is in trouble, and when a backup failed anew', () => {
+it('notifies when a healthy node starts failing, and on each new backup failure', () => {
   const fine: NodeSnapshot = { ...nothing, nodes: [{ id: 'n', url: 'https://n', trouble: false }] }
   const bad: NodeSnapshot = { ...fine, nodes: [{ id: 'n', url: 'https://n', trouble: true }], backupFailed: 5 }
   expect(noticesOf(fine, bad).map(({ kind }) => kind)).toEqual(['sync', 'backup'])

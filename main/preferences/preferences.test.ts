@@ -23,7 +23,7 @@ it('keeps preferences in one file', () => {
   expect(readFileSync(path, 'utf8')).toBe('{"theme":"dark","welcomed":true}')
 })
 
-it('keeps what several windows chose, one after the other, and tells them', () => {
+it('saves changes from several windows in order, and notifies the windows', () => {
   const told: string[] = []
   const save = createPreferences(path, (kept) => told.push(kept)).handlers['preferences.save']
   for (const some of ['{"language":"de","theme":"light"}', '{"theme":"dark"}']) save(some, page)
@@ -35,18 +35,18 @@ it('keeps what several windows chose, one after the other, and tells them', () =
   expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ language: 'de', theme: 'dark' })
 })
 
-it('takes nothing of another shape', () => {
+it('rejects malformed values', () => {
   const { input } = shellMethods['preferences.save']
   for (const other of [{ theme: 'light' }, 'no JSON', '[1]', '{"a":{"b":1}}', `{"a":"${'x'.repeat(2001)}"}`, undefined])
     expect(input.safeParse(other).success).toBe(false)
 })
 
-it('answers nothing where the file is damaged', () => {
+it('returns no preferences when the file is damaged', () => {
   writeFileSync(path, '{"theme":')
   expect(createPreferences(path, () => undefined).handlers['preferences.load'](undefined, page)).toBe(null)
 })
 
-it('knows the language that was chosen for the page', () => {
+it('returns the language chosen for the page', () => {
   const preferences = createPreferences(path, () => undefined)
   const heard: (string | undefined)[] = []
   preferences.onLanguage(() => heard.push(preferences.language))

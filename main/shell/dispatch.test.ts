@@ -12,7 +12,7 @@ const some: Partial<ShellHandlers> = {
 // Every other method is refused before its handler would be called.
 const handlers = some as ShellHandlers
 
-it('listens to the app’s own page only, and to no frame inside it', async () => {
+it('accepts calls only from the app’s own page, not from frames inside it', async () => {
   expect(isTrustedSender(page)).toBe(true)
   for (const senderFrame of [
     { url: 'app://vivim/artifact.html', parent: {} },
@@ -25,13 +25,13 @@ it('listens to the app’s own page only, and to no frame inside it', async () =
   }
 })
 
-it('answers with the method’s value', async () => {
+it('returns the method’s result', async () => {
   expect(await dispatchShellCall(handlers, page, 'preferences.load', undefined)).toEqual({ value: null })
   expect(await dispatchShellCall(handlers, page, 'preferences.save', '{"theme":"dark"}')).toEqual({ value: undefined })
   expect(saved).toEqual(['{"theme":"dark"}'])
 })
 
-it('knows the methods of the contract only, and takes only what they take', async () => {
+it('accepts only the contract’s methods, with valid arguments', async () => {
   for (const name of ['preferences', 'constructor', '__proto__', 'toString', 1, undefined, {}])
     expect(await dispatchShellCall(handlers, page, name, undefined)).toMatchObject({ error: { code: 'not-found' } })
   for (const input of [undefined, 1, 'no JSON', { theme: 'dark' }])
@@ -39,7 +39,7 @@ it('knows the methods of the contract only, and takes only what they take', asyn
   expect(saved).toHaveLength(1)
 })
 
-it('says what went wrong in the catalogue’s words, and nothing else of it', async () => {
+it('reports errors with catalogue messages only, without internal details', async () => {
   const failing = (error: unknown): ShellHandlers => ({
     ...handlers,
     'preferences.load': () => {

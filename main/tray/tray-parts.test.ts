@@ -13,7 +13,7 @@ const calm: NodeView = { network: false, importing: false, trouble: false, nodes
 const facts: TrayFacts = { node: { state: 'ready' }, locked: false, paused: false, view: calm, titles: true }
 const failed: NodeState = { state: 'failed', error: new VivimError('store-locked'), again: true }
 
-describe('the tray at a glance', () => {
+describe('the tray summary', () => {
   it.each([
     [{}, 'local', 'on'],
     [{ view: { ...calm, network: true } }, 'network', 'on'],
@@ -36,13 +36,13 @@ describe('the tray at a glance', () => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 
-  it('shows no title while it is locked, while the node does not run, or where none are wanted', () => {
+  it('shows no titles while locked, while the node is stopped, or when titles are turned off', () => {
     expect(trayState(facts).recent).toEqual(calm.recent)
     for (const more of [{ locked: true }, { titles: false }, { node: failed }])
       expect(trayState({ ...facts, ...more }).recent).toEqual([])
   })
 
-  it('has a picture for each state and panel', () => {
+  it('has an icon for each state and panel', () => {
     for (const picture of trayIcons)
       for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)
@@ -55,7 +55,7 @@ describe('the tray’s menu', () => {
     trayMenu(say, trayState({ ...facts, ...more }), parts)
   const ids = (items: ReturnType<typeof menu>) => items.map((item) => item.id ?? '—')
 
-  it('leads to everything', () => {
+  it('has an item for every action', () => {
     expect(ids(menu())).toEqual([
       ...[
         'status',
@@ -83,7 +83,7 @@ describe('the tray’s menu', () => {
     expect(ids(menu({}, { paused: false, syncs: false, lockable: true }))).not.toContain('pause')
   })
 
-  it('shows titles in one short line, as they are', () => {
+  it('shows each title literally, on one short line', () => {
     const title = `Cats &\u202e dogs\n\t${'long '.repeat(40)}`
     const recent = [
       { id, title },
@@ -96,7 +96,7 @@ describe('the tray’s menu', () => {
   })
 })
 
-describe('what is known of the node', () => {
+describe('the node’s status in the tray', () => {
   const status = {
     reach: 'machine',
     imports: { running: 0, waiting: 1 },
@@ -165,7 +165,7 @@ describe('what is known of the node', () => {
     }
   }
 
-  it('is asked for when it is ready, then by events at most every few seconds, and forgotten when it goes', async () => {
+  it('is fetched when the node is ready, refreshed by events at most every few seconds, and cleared when it stops', async () => {
     const { watch, asked, wanted, next, hear, event, changes } = stage()
     expect(watch.view).toBeUndefined()
     hear({ state: 'ready' })

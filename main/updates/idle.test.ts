@@ -18,7 +18,7 @@ function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
   }
 }
 
-it('is idle without a window, a person and an import, and only then', async () => {
+it('is idle only with no window, no user activity and no import', async () => {
   const alone: IdleDeps = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
   expect(await isIdle(alone)).toBe(true)
   expect(await isIdle({ ...alone, windowOpen: () => true })).toBe(false)

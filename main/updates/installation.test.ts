@@ -9,7 +9,7 @@ const image: InstallationFacts = {
   keyed: true,
 }
 
-it('updates itself only where it can replace itself and knows whose signature counts', () => {
+it('self-updates only when it can replace itself and has a trusted signing key', () => {
   expect(updatedByOf(image)).toBe('app')
   expect(updatedByOf({ ...image, platform: 'darwin', environment: {} })).toBe('app')
   expect(updatedByOf({ ...image, platform: 'win32', environment: {} })).toBe('app')
@@ -23,7 +23,7 @@ it('updates itself only where it can replace itself and knows whose signature co
   expect(updatedByOf({ ...image, platform: 'win32', environment: { PORTABLE_EXECUTABLE_DIR: 'D:\\' } })).toBe('portable')
 })
 
-it('reads from the packed manifest where updates are, over TLS or not at all', () => {
+it('reads the update URL from the packaged manifest, and requires TLS', () => {
   const updates = { url: 'https://updates.example/', key: 'k' }
   expect(parseUpdateFeed(JSON.stringify({ name: 'x', updates }))).toEqual(updates)
   for (const text of [

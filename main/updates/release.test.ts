@@ -20,18 +20,18 @@ const of = (change: object, with_: Partial<Installation> = {}) =>
   offerOf(signed(JSON.stringify({ ...release, ...change })), key, { ...installation, ...with_ })
 
 describe('a release', () => {
-  it('is offered where it is signed, newer, and for this installation', () => {
+  it('is offered when it is signed, newer, and for this installation', () => {
     expect(of({})).toEqual({ version: '1.3.0', notes: '**New**', file: release.files[0] })
     expect(of({ files: [{ ...release.files[0], arch: 'universal' }] })?.version).toBe('1.3.0')
     expect(of({ files: [{ ...release.files[0], arch: 'arm64' }] })).toBeUndefined()
   })
 
-  it('is not taken where it is not newer: nobody is brought back to an old hole', () => {
+  it('is refused unless it is newer, which prevents downgrade attacks', () => {
     for (const version of ['1.2.0', '1.1.9', '0.9.0']) expect(of({ version })).toBeUndefined()
     expect(of({ version: '1.2.0-beta.9', channel: 'beta' }, { channel: 'beta' })).toBeUndefined()
   })
 
-  it('is read no further than it can be long, whether or not the server says a length', async () => {
+  it('is read only up to the size limit, whether or not the server declares a length', async () => {
     expect(await releaseText(new Response('äb'))).toBe('äb')
     let pulled = 0
     const endless = new ReadableStream<Uint8Array>({
@@ -65,7 +65,7 @@ describe('a release', () => {
       expect(() => offerOf(one, key, installation), one.slice(0, 80)).toThrow(expect.objectContaining({ why: 'untrusted' }))
   })
 
-  it('is refused where it is truly signed but for others', () => {
+  it('is refused when it is validly signed but for a different installation', () => {
     const refused = expect.objectContaining({ why: 'untrusted' })
     expect(() => of({ channel: 'beta' })).toThrow(refused)
     expect(() => of({ system: 'win32' })).toThrow(refused)
@@ -78,7 +78,7 @@ describe('a release', () => {
     expect(() => of({ html: '<b>' })).toThrow(refused)
   })
 
-  it('of any other bytes is refused and throws nothing else', () => {
+  it('made of arbitrary bytes is refused without any other error', () => {
     fc.assert(
       fc.property(
         fc.oneof(
@@ -95,7 +95,7 @@ describe('a release', () => {
 })
 
 describe('versions', () => {
-  it('are in the order that semantic versioning gives', () => {
+  it('are ordered by semantic versioning', () => {
     // The order of semver.org, rule 11.
     const rising = [
       '0.9.9',

@@ -11,14 +11,14 @@ const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
   takeRestartArguments(path, { platform, args: own, now })
 
-it('hands arguments to the next start alone', () => {
+it('passes arguments to the next start only', () => {
   expect(take(1)).toEqual([])
   saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)
   expect(take(61_000)).toEqual([])
 })
 
-it('hands nothing to a person’s own start, who would see no window', () => {
+it('passes no arguments to a manual start, which would then show no window', () => {
   for (const platform of ['linux', 'win32'] as const) {
     saveRestartArguments(path, args, 1000)
     expect(take(61_000, ['--lang=de'], platform)).toEqual([])
@@ -28,7 +28,7 @@ it('hands nothing to a person’s own start, who would see no window', () => {
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
-it('hands nothing to a start that comes much later, or where the file is damaged', () => {
+it('passes no arguments to a much later start, or when the file is damaged', () => {
   saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])

@@ -70,7 +70,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
   return { updates, done, told, world, pass, settle, file }
 }
 
-it('looks at most daily, and only where that is switched on', async () => {
+it('checks for updates at most daily, and only when enabled', async () => {
   const on = stage({ find: async () => void on.done.push('find') as undefined })
   await on.pass(day / 2)
   expect(on.done).toEqual(['find'])
@@ -82,7 +82,7 @@ it('looks at most daily, and only where that is switched on', async () => {
   expect(JSON.parse(readFileSync(on.file, 'utf8')).looked).toBeGreaterThan(1000 * day)
 })
 
-it('loads what is offered, tells how far it is, and installs it when the app ends', async () => {
+it('downloads an update, reports progress, and installs it when the app quits', async () => {
   const { updates, done, told, pass } = stage()
   await pass(day / 4)
   expect(told.map(({ phase }) => phase.is)).toEqual(['looking', 'loading', 'loading', 'ready'])
@@ -91,7 +91,7 @@ it('loads what is offered, tells how far it is, and installs it when the app end
   expect(done).toEqual(['find stable', 'load', 'install'])
 })
 
-it('says what is new once the version runs that it installed', async () => {
+it('shows the release notes once the installed version runs', async () => {
   const { updates, pass, file } = stage()
   await pass(day / 4)
   updates.ending()
@@ -100,7 +100,7 @@ it('says what is new once the version runs that it installed', async () => {
   expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
-it('says that an update could not be installed, and does not restart for it day after day', async () => {
+it('reports a failed installation, and does not restart for it every day', async () => {
   const kept = { installed: { version: '2.0.0', notes: 'new' } }
   for (const version of ['2.0.0', '2.1.0']) expect(stage({}, { kept, version }).updates.state().phase).toEqual({ is: 'idle' })
   expect(stage({}, { kept: { installed: { version: 'damaged', notes: '' } } }).updates.state().phase).toEqual({ is: 'idle' })
@@ -113,7 +113,7 @@ it('says that an update could not be installed, and does not restart for it day 
   expect(done).toEqual(['find stable', 'load', 'install'])
 })
 
-it('restarts by itself only once nobody would notice, and then without a window', async () => {
+it('restarts automatically only when idle, and then without a window', async () => {
   const { updates, done, pass, world } = stage()
   await pass(day / 4)
   expect(done).not.toContain('quit')
@@ -124,7 +124,7 @@ it('restarts by itself only once nobody would notice, and then without a window'
   expect(done.slice(-2)).toEqual(['next: nothing', 'install and start'])
 })
 
-it('has the installer start the app again for who started it too late', async () => {
+it('has the installer relaunch the app when the user started it during the quit', async () => {
   const late = [{ files: ['/a.zip'], links: [], show: 'library' }] as const
   const { updates, done, pass } = stage()
   expect(updates.startLate(late)).toBe(false)
@@ -137,7 +137,7 @@ it('has the installer start the app again for who started it too late', async ()
   expect(final.updates.startLate(late)).toBe(false)
 })
 
-it('leaves the restart to the system where that does all of it, once the app has closed as at any quit', async () => {
+it('lets the system perform the restart where it can, after a normal shutdown', async () => {
   const { updates, done, pass, world } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   world.idle = true
@@ -149,14 +149,14 @@ it('leaves the restart to the system where that does all of it, once the app has
   expect(done.at(-1)).toBe('quit')
 })
 
-it('has the system start nothing again after a person’s own quit', async () => {
+it('does not have the system relaunch the app after the user quits', async () => {
   const { updates, done, pass } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   updates.end()
   expect(done.slice(-2)).toEqual(['load', 'quit'])
 })
 
-it('does not restart by itself where somebody would have to type a passphrase', async () => {
+it('does not restart automatically when a passphrase would be needed', async () => {
   const { done, pass, world } = stage()
   world.unattended = false
   world.idle = true
@@ -167,7 +167,7 @@ it('does not restart by itself where somebody would have to type a passphrase', 
   expect(done).toContain('quit')
 })
 
-it('does not start again after a later quit where a person stayed at the restart', async () => {
+it('does not relaunch on a later quit when the user cancelled the restart', async () => {
   const { updates, done, pass } = stage()
   await pass(day / 4)
   updates.handlers['updates.restart'](undefined, from)
@@ -186,7 +186,7 @@ it('restarts when asked', async () => {
   expect(done.slice(-3)).toEqual(['quit', 'next: library', 'install and start'])
 })
 
-it('installs nothing that was refused, and says why', async () => {
+it('does not install a rejected update, and reports why', async () => {
   for (const why of ['untrusted', 'damaged', 'refused', 'unreachable'] as const) {
     const load = why === 'untrusted' ? {} : { load: () => Promise.reject(new UpdateRefused(why, '')) }
     const find = why === 'untrusted' ? { find: () => Promise.reject(new UpdateRefused(why, '')) } : {}
@@ -198,7 +198,7 @@ it('installs nothing that was refused, and says why', async () => {
   }
 })
 
-it('drops what it has when a person switches it off or takes another channel, even in the middle of a look', async () => {
+it('discards the update when the user disables updates or changes channel, even during a check', async () => {
   let answer: (offer: Offer) => void = () => undefined
   const slow = stage({ find: () => new Promise((resolve) => (answer = resolve)) })
   await slow.pass(day / 4)
@@ -218,7 +218,7 @@ it('drops what it has when a person switches it off or takes another channel, ev
   expect(ready.done).not.toContain('install')
 })
 
-it('does not say that nothing is installed where the system has the update already', async () => {
+it('does not claim that nothing will be installed when the system already has the update', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)
@@ -236,7 +236,7 @@ it('does not say that nothing is installed where the system has the update alrea
   expect(late.updates.state().phase).toMatchObject({ is: 'ready' })
 })
 
-it('does nothing where others bring the app up to date', async () => {
+it('does nothing when updates are managed externally', async () => {
   const { updates, done, pass } = stage({}, { engine: false })
   await pass(3 * day)
   updates.handlers['updates.look'](undefined, from)
@@ -245,7 +245,7 @@ it('does nothing where others bring the app up to date', async () => {
   expect(done).toEqual([])
 })
 
-it('is off where nothing usable was kept', () => {
+it('is off when no valid settings were saved', () => {
   const file = join(folder, 'damaged.json')
   for (const text of ['', '{', '{"on":"yes"}']) {
     writeFileSync(file, text)

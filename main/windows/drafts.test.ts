@@ -3,7 +3,7 @@ import { createDrafts } from './drafts.ts'
 
 const [window, other] = [{ sender: {} }, { sender: {} }]
 
-it('gives each window its own drafts back, and none while they are locked', () => {
+it('returns each window’s own drafts, and none while the windows are locked', () => {
   let open = true
   const { handlers: drafts, withheld } = createDrafts(() => open)
   drafts['drafts.keep']({ place: 'note', text: 'half a tho' }, window)
@@ -19,7 +19,7 @@ it('gives each window its own drafts back, and none while they are locked', () =
   expect(drafts['drafts.load'](undefined, other)).toEqual({})
 })
 
-it('holds so many and no more', () => {
+it('limits the number of stored drafts', () => {
   const drafts = createDrafts(() => true).handlers
   for (let n = 0; n < 60; n++) drafts['drafts.keep']({ place: `note ${n}`, text: 'x' }, window)
   expect(Object.keys(drafts['drafts.load'](undefined, window))).toEqual(Array.from({ length: 50 }, (_, n) => `note ${n + 10}`))

@@ -48,7 +48,7 @@ describe('the window’s policy', () => {
       expect(isPermissionAllowed('fullscreen', url, true), url).toBe(false)
   })
 
-  it('opens only web and mail addresses outside (case 21)', () => {
+  it('opens only web and mail addresses externally', () => {
     for (const url of ['https://example.org/a?b#c', 'http://example.org', 'mailto:a@example.org'])
       expect(mayOpenOutside(url), url).toBe(true)
     for (const url of [
@@ -77,7 +77,7 @@ describe('the window’s policy', () => {
     expect(routeOf('app://vivim/api/../assets/a.js')).toEqual({ to: 'page', path: 'assets/a.js' })
   })
 
-  it('answers names that could lead out of the folder with nothing', () => {
+  it('serves nothing for paths that could escape the folder', () => {
     for (const path of [
       '..%2f..%2fetc/passwd',
       '%2e%2e/secret%00.js',
@@ -102,7 +102,7 @@ describe('the window’s policy', () => {
     }
   })
 
-  it('serves artifacts as the node’s own door does: apart, and without a network', () => {
+  it('serves artifacts as the node’s HTTP server does: isolated and without network access', () => {
     for (const path of ['artifact-still.html', 'artifact-live.html']) {
       const headers = headersOf(path)
       expect(headers['content-security-policy']).toMatch(/^sandbox allow-scripts; default-src 'none'/)

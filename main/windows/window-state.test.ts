@@ -8,7 +8,7 @@ const folder = mkdtempSync(join(tmpdir(), 'vivim-window-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const screen = { x: 0, y: 0, width: 1920, height: 1080 }
 
-it('keeps the windows’ places and what they showed', () => {
+it('saves each window’s position and screen', () => {
   const file = join(folder, 'windows.json')
   const state = {
     zoom: 0.5,
@@ -21,7 +21,7 @@ it('keeps the windows’ places and what they showed', () => {
   expect(readWindows(file)).toEqual(state)
 })
 
-it('starts with one window of the usual size where nothing usable was kept', () => {
+it('starts with one default-size window when no valid state was saved', () => {
   const damaged = join(folder, 'damaged.json')
   for (const text of [
     '',
@@ -37,7 +37,7 @@ it('starts with one window of the usual size where nothing usable was kept', () 
   expect(readWindows(join(folder, 'none.json'))).toEqual({ zoom: 0, windows: [defaultWindowState] })
 })
 
-it('opens the library in place of an address that is not the page’s', () => {
+it('opens the library instead of a saved address outside the app', () => {
   const odd = join(folder, 'odd.json')
   for (const path of ['//evil.example/', 'https://evil.example/', '/c/a#b', '/c/"', `/${'a'.repeat(600)}`, 7]) {
     writeFileSync(odd, JSON.stringify({ zoom: 'x', windows: [{ ...defaultWindowState, path, mode: 'upside-down' }] }))
@@ -45,12 +45,12 @@ it('opens the library in place of an address that is not the page’s', () => {
   }
 })
 
-it('keeps of an address what is read again', () => {
+it('saves only the parts of an address that are read again', () => {
   expect(pathOf('app://vivim/c/abc?unit=abc-0#x')).toBe('/c/abc?unit=abc-0')
   for (const url of ['app://vivim//evil', 'app://vivim/c/%2f', 'nonsense', '']) expect(pathOf(url)).toBe('/')
 })
 
-it('forgets a position that no screen shows', () => {
+it('discards a position that is off every screen', () => {
   const place = { ...defaultWindowState, x: 2000, y: 100, width: 800, height: 600 }
   const { x: _, y: __, ...without } = place
   expect(onScreen(place, [screen])).toEqual(without)
@@ -59,7 +59,7 @@ it('forgets a position that no screen shows', () => {
   expect(onScreen(without, [screen])).toEqual(without)
 })
 
-it('zooms by steps, between what can be read and what can be hit', () => {
+it('zooms in steps between a minimum and a maximum', () => {
   expect(zoomed(0, 1)).toBe(0.5)
   expect(zoomed(5, 1)).toBe(5)
   expect(zoomed(-3, -1)).toBe(-3)

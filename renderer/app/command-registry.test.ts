@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createRegistry } from './command-registry.ts'
 
-it('does what was put in last, and says what can be done', () => {
+it('runs the most recently registered handler, and lists the available commands', () => {
   const done: string[] = []
   const registry = createRegistry()
   const seen: string[][] = []

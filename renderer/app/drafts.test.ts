@@ -21,7 +21,7 @@ function appWith(held: Record<string, string>) {
 }
 const browser: Pick<Host, 'offers' | 'call'> = { offers: () => false, call: () => Promise.reject(new VivimError('not-found')) }
 
-it('asks before the page goes with something that was not kept', () => {
+it('asks before leaving the page with an unsaved draft', () => {
   const page = new EventTarget()
   const drafts = createDrafts(browser, page)
   const goes = () => page.dispatchEvent(new Event('beforeunload', { cancelable: true }))
@@ -34,7 +34,7 @@ it('asks before the page goes with something that was not kept', () => {
   expect(goes()).toBe(true)
 })
 
-it('leaves what was written while the rest was on its way to the node', () => {
+it('keeps text typed while the earlier text was being sent to the node', () => {
   const drafts = createDrafts(browser, new EventTarget())
   drafts.write('note', 'Buy limes\nand call')
   drafts.markSaved('note', 'Buy limes')
@@ -43,7 +43,7 @@ it('leaves what was written while the rest was on its way to the node', () => {
   expect(drafts.text('note')).toBe('and call')
 })
 
-it('takes back what the app held once it is open, and loses nothing that was begun meanwhile', async () => {
+it('restores the app’s drafts once it is unlocked, without losing drafts started meanwhile', async () => {
   const { app, host } = appWith({ note: 'half a', snippet: 'another' })
   const drafts = createDrafts(host, new EventTarget())
   app.locked = true

@@ -23,7 +23,7 @@ const device = (n: number, fields: Partial<Device> = {}): Device => ({
 })
 const told = (devices: readonly Device[], known: string, own?: Did) => unknownDevices(devices, known, own).map(({ did }) => did)
 
-it('tells of every device that is new, whatever time its grant says', () => {
+it('reports every new device, regardless of its grant’s time', () => {
   const before = [device(1), device(2)]
   const known = withKnown('', [didOf(1), didOf(2)], before)
   expect(told(before, known)).toEqual([])
@@ -32,12 +32,12 @@ it('tells of every device that is new, whatever time its grant says', () => {
   expect(told([device(1, { granted: 0 }), device(2, { state: 'invited', granted: 0 })], '')).toEqual([didOf(1), didOf(2)])
 })
 
-it('tells neither of the own device nor of one that may do nothing', () => {
+it('reports neither this device nor one without capabilities', () => {
   const gone = [device(1, { state: 'revoked' }), device(2, { state: 'expired' }), device(3, { state: 'forked' })]
   expect(told([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
-it('keeps in mind the devices that the account has, and no more than a line of them', () => {
+it('remembers the account’s devices in a bounded list', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]
   const later = withKnown(known, [didOf(3)], now)

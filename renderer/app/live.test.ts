@@ -64,8 +64,8 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
   return { live, stale, close: () => abort.abort() }
 }
 
-describe('the pages of a browser', () => {
-  it('listen by one connection, which the next takes over where it was', async () => {
+describe('the tabs of one browser', () => {
+  it('share one connection, which the next tab resumes at the same position', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -84,7 +84,7 @@ describe('the pages of a browser', () => {
     second.close()
   })
 
-  it('know together that the node does not answer, and that it does again', async () => {
+  it('all learn when the node becomes unreachable and when it returns', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -99,7 +99,7 @@ describe('the pages of a browser', () => {
     for (const page of [first, second, third]) page.close()
   })
 
-  it('ask again where the session ended while it was listened to, as it may be renewed', async () => {
+  it('reconnect when the session ends mid-stream, since it may be renewed', async () => {
     const { open, client } = fakeNode()
     const page = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -127,7 +127,7 @@ describe('the pages of a browser', () => {
     first.close()
   })
 
-  it('each listen alone where the browser has no locks', async () => {
+  it('each use their own connection when the browser has no Web Locks', async () => {
     const { open, client } = fakeNode()
     const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone', 'tab')))
     await vi.waitFor(() => expect(open).toHaveLength(2))

@@ -3,7 +3,7 @@ import { pickDropped, pickFiles, pickFolder } from './picking.ts'
 
 const file = (name: string, webkitRelativePath = '') => Object.assign(new File(['x'], name), { webkitRelativePath })
 
-it('makes every file an import of its own, unless they say that they are one in parts', () => {
+it('makes each file a separate import, unless they are parts of one export', () => {
   const several = pickFiles([file('a.zip'), file('b.json')])
   expect(several.map(({ name, folder, files }) => [name, folder, files.length])).toEqual([
     ['a.zip', false, 1],
@@ -15,7 +15,7 @@ it('makes every file an import of its own, unless they say that they are one in 
   expect(parts[0]?.files).toHaveLength(3)
 })
 
-it('makes a folder one import, without what programs hide in it', () => {
+it('makes a folder one import, without its hidden files', () => {
   const [picked, ...others] = pickFolder([
     file('1.jsonl', 'home/.claude/projects/1.jsonl'),
     file('config', 'home/.git/config'),
@@ -28,7 +28,7 @@ it('makes a folder one import, without what programs hide in it', () => {
   expect(pickFolder([file('1.jsonl', '.hidden/1.jsonl')])[0]?.files).toHaveLength(1)
 })
 
-it('walks through dropped folders, in however many batches they come', async () => {
+it('reads dropped folders completely, however many batches they take', async () => {
   interface Inside extends Array<string | Inside> {}
   type Node = string | Inside
   const entryOf = (node: Node): FileSystemEntry => {

@@ -21,7 +21,7 @@ function browserOf(count: number) {
   )
 }
 
-it('follows what another page changes, and leaves it as it is', async () => {
+it('applies another tab’s changes without overwriting them', async () => {
   const [one, two] = await Promise.all(browserOf(2).map(loadPreferences))
   if (!one || !two) throw new Error('a page is missing')
   one.change({ language: 'de' })
@@ -30,7 +30,7 @@ it('follows what another page changes, and leaves it as it is', async () => {
   expect(one.current).toMatchObject({ language: 'de', theme: 'dark' })
 })
 
-it('keeps what was changed alone, also where a page has not heard of the others yet', async () => {
+it('saves only the changed preference, even when a tab has missed others’ changes', async () => {
   const [store] = browserOf(1)
   if (!store) throw new Error('a page is missing')
   const [one, two] = [await loadPreferences(store), await loadPreferences({ ...store, follow: () => undefined })]

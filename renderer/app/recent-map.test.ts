@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { recentMap } from './recent-map.ts'
 
-it('forgets what was set longest ago, and nothing before it is full', () => {
+it('evicts the least recently set entry, and only when full', () => {
   const map = recentMap<number>(2)
   map.set('a', 1)
   map.set('b', 2)

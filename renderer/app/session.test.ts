@@ -87,7 +87,7 @@ const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device
   })
 
 describe('the page’s session', () => {
-  it('signs in by a link once and by proof of its key from then on', async () => {
+  it('signs in with a link once, and with proof of its key afterwards', async () => {
     const { state, fetch } = door()
     const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
@@ -104,7 +104,7 @@ describe('the page’s session', () => {
     expect(next.token()).toBe('token 2')
   })
 
-  it('says why there is none', async () => {
+  it('reports why there is no session', async () => {
     const { fetch } = door()
     const none = pageOf(fetch)
     await none.start()
@@ -113,7 +113,7 @@ describe('the page’s session', () => {
     expect(none.currentState).toEqual({ state: 'signed-out', why: 'link-invalid' })
   })
 
-  it('goes on with its session where the link was used already', async () => {
+  it('keeps its session when the link was already used', async () => {
     const { fetch } = door()
     const store = storeInMemory<StoredSession>()
     await pageOf(fetch, { store }).start({ link: secret })
@@ -122,7 +122,7 @@ describe('the page’s session', () => {
     expect(again.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('keeps a link’s secret until the node has answered to it', async () => {
+  it('keeps a link’s secret until the node has responded', async () => {
     const { state, fetch } = door()
     state.online = false
     const page = pageOf(fetch)
@@ -133,7 +133,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('proves its key once for all requests that were refused together', async () => {
+  it('renews once for all requests that were rejected together', async () => {
     const { state, fetch } = door()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -141,7 +141,7 @@ describe('the page’s session', () => {
     expect(state.proofs).toBe(1)
   })
 
-  it('goes on with that proof where the request that asked for it first was given up', async () => {
+  it('continues the renewal when the request that started it is aborted', async () => {
     const { state, fetch } = door()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -165,7 +165,7 @@ describe('the page’s session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('signs no challenge of another node, and keeps its own session meanwhile', async () => {
+  it('refuses to sign another node’s challenge, and keeps its own session', async () => {
     const { state, fetch } = door()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -178,7 +178,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('says of a device that another node answers than its own, and signs nothing there', async () => {
+  it('reports when a device reaches a different node, and signs nothing for it', async () => {
     const { state, fetch } = door()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -201,7 +201,7 @@ describe('the page’s session', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('says of a device that its key was in use twice, and keeps it for what waits', async () => {
+  it('reports a forked device key, and keeps the key for pending changes', async () => {
     const { state, fetch } = door()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -218,7 +218,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
   })
 
-  it('keeps the key that it got while the node still answered about the one before', async () => {
+  it('keeps a new key when a late response about the old key arrives', async () => {
     const { state, fetch } = door()
     const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]
@@ -243,7 +243,7 @@ describe('the page’s session', () => {
     expect(await device.load()).toEqual({ ...next, ...paired })
   })
 
-  it('ends at the node and forgets its key here when the person leaves, even where the token was too old', async () => {
+  it('ends the session on the node and deletes its key on sign-out, even with an expired token', async () => {
     const { state, fetch } = door()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
@@ -256,7 +256,7 @@ describe('the page’s session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('stays signed in where the node cannot be asked to end the session', async () => {
+  it('stays signed in when the node cannot be reached to end the session', async () => {
     const { state, fetch } = door()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })

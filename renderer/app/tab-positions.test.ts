@@ -26,8 +26,8 @@ beforeEach(() => {
 })
 const load = (most = 3) => tabPositions('reader', most, () => storage)
 
-describe('numbers of a tab', () => {
-  it('are there again when the page is loaded again, the newest of them', () => {
+describe('a tab’s saved positions', () => {
+  it('are restored after a reload, keeping the newest', () => {
     const first = load()
     for (const [at, key] of ['a', 'b', 'a', 'c', 'd'].entries()) first.set(key, [at, 0.5])
     const again = load()
@@ -38,7 +38,7 @@ describe('numbers of a tab', () => {
     expect(load(1).get('d')).toEqual([4, 0.5])
   })
 
-  it('are gone with the session, from storage and memory, also those of parts that are not loaded', () => {
+  it('are cleared from storage and memory with the session, also for components that are not loaded', () => {
     const map = load()
     map.set('a', [1])
     storage.setItem('numbers elsewhere', '{}')
@@ -53,7 +53,7 @@ describe('numbers of a tab', () => {
     expect(load().get('b')).toEqual([2])
   })
 
-  it('are forgotten of one entry of the history', () => {
+  it('can be cleared for one history entry', () => {
     const map = load()
     map.set('here talk', [1])
     map.set('there talk', [2])
@@ -63,7 +63,7 @@ describe('numbers of a tab', () => {
     expect(() => clearEntryPositions('here', refused)).not.toThrow()
   })
 
-  it('are nothing where the storage holds anything else, and stay in memory where it is refused', () => {
+  it('ignore invalid stored data, and stay in memory when storage is unavailable', () => {
     fc.assert(
       fc.property(
         fc.oneof(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { rateOf, type Sample, secondsLeft, withSample } from './transfer-rate.ts'
 
-it('tells a rate from the last seconds only, and nothing from a moment', () => {
+it('computes the rate from the last few seconds, and gives none from too short a sample', () => {
   let samples: readonly Sample[] = []
   const seen = (at: number, bytes: number) => {
     samples = withSample(samples, { at, bytes })

@@ -11,7 +11,7 @@ const shown = (waiting: number, persisted: boolean): string =>
     </IntlProvider>,
   )
 
-it('says that changes which wait may be removed, where the browser did not promise to keep them', () => {
+it('warns that pending changes may be lost when the browser has not granted persistent storage', () => {
   expect(shown(2, false)).toContain('2 changes are unsent and may be lost if the browser runs out of space')
   expect(shown(2, true)).toBe('')
   expect(shown(0, false)).toBe('')

@@ -17,7 +17,7 @@ function door() {
 const settled = () => new Promise((resolve) => setTimeout(resolve, 0))
 const files = (...names: string[]) => pickFiles(names.map((name) => new File(['content'], name)))
 
-it('sends two at a time, and the next when one has arrived', async () => {
+it('sends two files at a time, and starts the next when one finishes', async () => {
   const { asked, client } = door()
   const arrived: Pick<ImportRun, 'id'>[] = []
   const uploads = createUploads(client, async (run) => void arrived.push(run))
@@ -36,7 +36,7 @@ it('sends two at a time, and the next when one has arrived', async () => {
   ])
 })
 
-it('stops what is cancelled, and sends again what failed', async () => {
+it('stops a cancelled upload, and can retry a failed one', async () => {
   const { asked, client } = door()
   const uploads = createUploads(client, async () => {})
   uploads.add(files('a', 'b'))
@@ -53,7 +53,7 @@ it('stops what is cancelled, and sends again what failed', async () => {
   expect(uploads.current).toEqual([])
 })
 
-it('says that a file cannot be read any more, which the connection does not know', async () => {
+it('reports a file that is no longer readable, rather than a connection error', async () => {
   const { asked, client } = door()
   const uploads = createUploads(client, async () => {})
   const [picked] = files('a')
@@ -64,7 +64,7 @@ it('says that a file cannot be read any more, which the connection does not know
   expect(uploads.current).toMatchObject([{ state: 'failed', error: unreadable }])
 })
 
-it('sends a folder as a form with its paths, and an empty one not at all', async () => {
+it('sends a folder as a form with its paths, and does not send an empty folder', async () => {
   const { asked, client } = door()
   const uploads = createUploads(client, async () => {})
   const folder = { name: 'p', folder: true, files: [{ path: 'p/x/1.jsonl', file: new File(['1'], '1.jsonl') }] }
@@ -78,7 +78,7 @@ it('sends a folder as a form with its paths, and an empty one not at all', async
   expect(uploads.current[1]).toMatchObject({ state: 'failed', error: expect.objectContaining({ code: 'import-empty' }) })
 })
 
-it('has files opened where they are, and sends what is nowhere on this machine', async () => {
+it('opens local files in place, and uploads files that have no local path', async () => {
   const { asked, client } = door()
   const arrived: string[] = []
   const opened: string[] = []

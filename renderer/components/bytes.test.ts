@@ -2,7 +2,7 @@ import { createIntl } from 'react-intl'
 import { expect, it } from 'vitest'
 import { formatBytes } from './bytes.ts'
 
-it('writes bytes in the largest unit that fits', () => {
+it('formats bytes in the largest unit that fits', () => {
   const intl = createIntl({ locale: 'en', messages: {} })
   expect([0, 999, 1000, 1_500_000, 984_000_000, 2.5e12, 3e15].map((bytes) => formatBytes(bytes, intl))).toEqual([
     '0 bytes',

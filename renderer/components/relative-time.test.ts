@@ -2,7 +2,7 @@ import { createIntl } from 'react-intl'
 import { expect, it } from 'vitest'
 import { relativeTime } from './relative-time.ts'
 
-it('says times by their distance', () => {
+it('formats times relative to now', () => {
   const intl = createIntl({ locale: 'en', messages: {} })
   const minute = 60_000
   const day = 24 * 60 * minute

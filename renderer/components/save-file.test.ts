@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseFileName } from './save-file.ts'
 
-it('finds the name that the node offers, plain or whole', () => {
+it('reads the download’s file name from the plain or the encoded header form', () => {
   expect(parseFileName('attachment; filename="vivim-export-2026-01-02.zip"')).toBe('vivim-export-2026-01-02.zip')
   expect(parseFileName(`attachment; filename="Gespr_ch (1).md"; filename*=UTF-8''Gespr%C3%A4ch%20%281%29.md`)).toBe(
     'Gespräch (1).md',

@@ -4,7 +4,7 @@ import { stripMarkdown } from './strip-markdown.ts'
 
 const plain = (text: string): string => stripMarkdown({ text, marks: [] }).text
 
-describe('a snippet without signs', () => {
+describe('stripping Markdown from a snippet', () => {
   it.each([
     ['## The plan\nFirst', 'The plan\nFirst'],
     ['> quoted\n> twice', 'quoted\ntwice'],
@@ -18,7 +18,7 @@ describe('a snippet without signs', () => {
     ['![a cat](cat.png)', 'a cat'],
     ['| a | b |\n|---|:-:|\n| 1 | 2 |', '| a | b |\n| 1 | 2 |'],
     ['重要な**点**です', '重要な**点**です'],
-  ])('reads %j as %j', (text, expected) => {
+  ])('converts %j to %j', (text, expected) => {
     expect(plain(text)).toBe(expected)
   })
 
@@ -37,9 +37,9 @@ describe('a snippet without signs', () => {
     '**',
     '[a] (b)',
     'f(*args)',
-  ])('leaves %j', (text) => expect(plain(text)).toBe(text))
+  ])('leaves %j unchanged', (text) => expect(plain(text)).toBe(text))
 
-  it('keeps what was found, also where it stands in a sign', () => {
+  it('keeps a match even when it is inside markup', () => {
     const text = 'see [the page](https://example.org/quince) **there**'
     const at = text.indexOf('quince')
     expect(stripMarkdown({ text, marks: [[at, at + 6]] })).toEqual({
@@ -48,7 +48,7 @@ describe('a snippet without signs', () => {
     })
   })
 
-  it('takes out signs alone, and marks the same words', () => {
+  it('removes only markup, and highlights the same words', () => {
     const piece = fc.constantFrom(
       '**',
       '*',

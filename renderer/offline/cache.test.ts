@@ -60,8 +60,8 @@ afterEach(async () => {
 const answer = (method: Parameters<ReturnType<typeof createReadHandlers>['get']>[0], input: unknown) =>
   createReadHandlers(held).get(method)?.(input)
 
-describe('what is held', () => {
-  it('is read as it was put, by another page as well', async () => {
+describe('the offline cache', () => {
+  it('returns what was stored, also in another tab', async () => {
     await held.put(wholeOf(1), 1)
     const other = await openDatabase(random)
     expect(await createOfflineCache(other).part(idOf(1), 'path')).toEqual(wholeOf(1).path)
@@ -69,7 +69,7 @@ describe('what is held', () => {
     other.close()
   })
 
-  it('shows no word in what rests', async () => {
+  it('stores no plaintext', async () => {
     await held.put(wholeOf(1), 1)
     await held.setGlobal('account', { name: 'secret name' })
     const rows = [...(await database.pieces.toArray()), ...(await database.held.toArray())]
@@ -80,7 +80,7 @@ describe('what is held', () => {
     }
   })
 
-  it('is on the disk before a write counts as done', async () => {
+  it('completes a write only once it is on disk', async () => {
     const begun = vi.spyOn(IDBDatabase.prototype, 'transaction')
     const other = await openDatabase(random)
     try {
@@ -94,7 +94,7 @@ describe('what is held', () => {
     }
   })
 
-  it('is bound to its place, and not read where it was changed', async () => {
+  it('rejects entries that were moved or modified', async () => {
     await held.put(wholeOf(1), 1)
     await held.put(wholeOf(2), 2)
     const one = await database.pieces.get(`c/${idOf(1)}/path`)
@@ -104,14 +104,14 @@ describe('what is held', () => {
     expect(await held.part(idOf(2), 'path')).toBeUndefined()
   })
 
-  it('keeps both of two changes that are made at once', async () => {
+  it('keeps both of two concurrent changes', async () => {
     await held.put(wholeOf(1), 1)
     const tags = ['one', 'two', 'three'].map((tag) => ({ target: idOf(1), tag, time: 1 }))
     await Promise.all(tags.map((tag) => createOfflineCache(database).change(idOf(1), 'tags', (all) => [...all, tag])))
     expect((await held.part(idOf(1), 'tags'))?.map(({ tag }) => tag).sort()).toEqual(['one', 'three', 'two'])
   })
 
-  it('lets go of what was used longest ago, the starred last, and never of what a change waits for', async () => {
+  it('evicts least recently used entries, starred ones last, and never those with pending changes', async () => {
     for (const n of [1, 2, 3, 4]) await held.put(wholeOf(n, { starred: n === 1 }), n)
     const [row] = await held.rows()
     const one = row?.size ?? 0
@@ -123,8 +123,8 @@ describe('what is held', () => {
   })
 })
 
-describe('what is held answers', () => {
-  it('listings by filters and page by page, each of them once', async () => {
+describe('queries on the offline cache', () => {
+  it('list each item once, filtered and paged', async () => {
     for (const n of [1, 2, 3, 4, 5]) await held.put(wholeOf(n, { archived: n === 5, models: [n % 2 ? 'Odd' : 'even'] }), n)
     const all: string[] = []
     for (let cursor: string | null | undefined; cursor !== null; ) {
@@ -139,7 +139,7 @@ describe('what is held answers', () => {
     expect(odd).toMatchObject({ items: [{ title: 'Title 5' }, { title: 'Title 3' }, { title: 'Title 1' }] })
   })
 
-  it('units of the path that is held, and of no other', async () => {
+  it('return units only for the cached branch', async () => {
     await held.put(wholeOf(1), 1)
     const units = await answer(conversations['conversations.units'], { conversation: idOf(1), at: 0, limit: 40 })
     expect(units).toMatchObject({ total: 1, offset: 0, next: null, items: [{ text: 'secret words of 1' }] })
@@ -152,7 +152,7 @@ describe('what is held answers', () => {
     })
   })
 
-  it('what is looked for in titles and messages, in the contract’s own shape', async () => {
+  it('search titles and messages, in the contract’s response format', async () => {
     for (const n of [1, 2]) await held.put(wholeOf(n, {}, n === 1 ? 'the needle' : 'hay'), n)
     const hits = search['search.find'].output.parse(await answer(search['search.find'], { q: 'need' }))
     expect(hits).toMatchObject({
@@ -163,7 +163,7 @@ describe('what is held answers', () => {
     expect(titles.total).toBe(2)
   })
 
-  it('notes that stand on their own, but where only some conversations are asked for', async () => {
+  it('include standalone notes, unless the query is limited to some conversations', async () => {
     await held.put(wholeOf(1), 1)
     const note = { id: 'a'.repeat(26) as NoteId, target: null, text: 'a needle', revision: 'r', created: 1, updated: 1 }
     await held.putAlone({ notes: [note], documents: {} })

@@ -35,7 +35,7 @@ const intentOf = ({ chunk, type }: Vector): Intent => ({
 const randomOf = (vector: Vector) => () => bytes(vector.chunk).slice(2, 18)
 
 describe('events that a page signs', () => {
-  it('are the bytes that a node writes', async () => {
+  it('have the same bytes as a node’s events', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -57,13 +57,13 @@ describe('events that a page signs', () => {
     expect(hex(next.event.envelope)).toBe(contribution.envelope)
   })
 
-  it('are later than everything that was seen, whatever the clock shows', async () => {
+  it('are dated after every known event, whatever the clock shows', async () => {
     const seen: SyncState = { ...initialSyncState, time: [9_000_000, 4] }
     const { currentState } = await signNext(await signer(), seen, intentOf(contribution), 5, randomOf(contribution))
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('name a cause once', async () => {
+  it('reference each cause only once', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -75,7 +75,7 @@ describe('events that a page signs', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('name one part’s end of a device whose chain was forked', async () => {
+  it('reference one branch’s head for a device whose chain was forked', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))
@@ -93,7 +93,7 @@ describe('events that a page signs', () => {
     expect(currentState.named).toEqual({ [did]: 1, [`${did}#one`]: 2, [`${did}#other`]: 3 })
   })
 
-  it('are refused where a part is too large for any event', async () => {
+  it('are refused when a part is too large for any event', async () => {
     const large: Intent = { ...intentOf(contribution), parts: [toBase64url(encode('x'.repeat(256 * 1024)))] }
     await expect(signNext(await signer(), initialSyncState, large, 1, randomOf(contribution))).rejects.toMatchObject({
       code: 'event-too-large',

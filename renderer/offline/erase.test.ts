@@ -94,8 +94,8 @@ const talk = {
   messages: [{ id: 'a', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: 'Hi' }] }],
 }
 
-describe('what a device keeps of its own events', () => {
-  it('goes with the note, the conversation or the tag that it was about, and stays of everything else', async () => {
+describe('a device’s copy of its own events', () => {
+  it('is erased with the note, conversation or tag that it concerns, and otherwise kept', async () => {
     await store.import([talk])
     const conversation = store.idOf(talk)
     const target = { conversation: fromBase32(conversation) }
@@ -116,7 +116,7 @@ describe('what a device keeps of its own events', () => {
     expect(await kept()).toEqual([null, 'library.note-written', null, null, null])
   })
 
-  it('goes where this device passed over what deleted it, and stays where another event says the same', async () => {
+  it('is erased even if this device skipped the deletion, but kept when another event has the same content', async () => {
     const [one, other] = [await writeNote(null), await writeNote(null, 'begin')]
     await meet()
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })
@@ -132,7 +132,7 @@ describe('what a device keeps of its own events', () => {
     expect(await kept()).toEqual([null, null])
   })
 
-  it('stays so long as it waits, whatever was deleted', async () => {
+  it('is kept while it is pending, whatever was deleted', async () => {
     const note = await writeNote(null)
     await meet()
     await store.call('notes.delete', { note })
@@ -148,7 +148,7 @@ describe('what a device keeps of its own events', () => {
     expect(await kept()).toEqual([null, null, null])
   })
 
-  it('is given without its words to a node that lost it, with all that was said beside it', async () => {
+  it('is resent to a node that lost it, without the erased text but with everything else', async () => {
     const old = await secondNode(store, 'old', store.clock)
     const [gone, stays] = [await writeNote(null), await writeNote(null, 'still here')]
     await meet()

@@ -51,7 +51,7 @@ async function waits({ outbox }: Opened, signer: Signer, from: SyncState, intent
 }
 
 describe('a browser that got a new key', () => {
-  it('signs what waits by it, with the same content, but what the node has; and no page signs by the old one again', async () => {
+  it('re-signs pending changes that the node lacks with the new key, and no tab uses the old key again', async () => {
     const [old, fresh] = [await newSigner(), await newSigner()]
     const page = await opened()
     const { held, outbox } = page
@@ -92,7 +92,7 @@ describe('a browser that got a new key', () => {
   })
 })
 
-describe('changes that are ahead of the node’s time', () => {
+describe('changes dated ahead of the node’s time', () => {
   const hour = 3_600_000
   /** A node for which every first change is ahead of its time. */
   const call = (async (_: unknown, input: object) =>
@@ -104,7 +104,7 @@ describe('changes that are ahead of the node’s time', () => {
         }
       : { heads: [], merkleRoot: new Uint8Array(32) }) as Call
 
-  it('are signed anew, and none is lost wherever the page ends', async () => {
+  it('are signed again, and none is lost whenever the page closes', async () => {
     const signer = await newSigner()
     const cursor = { epoch: encoded(1), seq: 1 }
     const words = ['one', 'two', 'three', 'four']

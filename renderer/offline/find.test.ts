@@ -5,21 +5,21 @@ import { findMatches, queryOf, snippetOf } from './find.ts'
 const found = (text: string, words: string, prefix = false) =>
   findMatches(text, queryOf(words, prefix))?.map(([from, to]) => text.slice(from, to))
 
-describe('finding in a text', () => {
-  it('takes all words, in any order, without case and accents', () => {
+describe('offline text search', () => {
+  it('matches all words in any order, ignoring case and accents', () => {
     expect(found('Crème Brûlée at home', 'home creme')).toEqual(['Crème', 'home'])
     expect(found('Crème at home', 'creme away')).toBeUndefined()
     expect(found('ﬁne print', 'fine')).toEqual(['ﬁne'])
   })
 
-  it('takes whole words, begun ones where one types or says so', () => {
+  it('matches whole words, and prefixes while typing or on request', () => {
     expect(found('hydration', 'hydra')).toBeUndefined()
     expect(found('hydration', 'hydra', true)).toEqual(['hydration'])
     expect(found('hydration of rye', 'hydra* rye')).toEqual(['hydration', 'rye'])
     expect(found('dehydration', 'hydra*')).toBeUndefined()
   })
 
-  it('takes phrases, and leaves out what is not wanted', () => {
+  it('supports phrases and excluded words', () => {
     expect(found('less water, more salt', '"more salt"')).toEqual(['more salt'])
     expect(found('salt, more', '"more salt"')).toBeUndefined()
     expect(found('less water', 'water -less')).toBeUndefined()
@@ -30,7 +30,7 @@ describe('finding in a text', () => {
     expect(found('月はなぜ同じ面を見せる', '同じ面')).toEqual(['同じ面'])
   })
 
-  it('marks only what stands in the text, whatever stands there', () => {
+  it('highlights only ranges inside the text, for any text', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'grapheme' }),
@@ -46,7 +46,7 @@ describe('finding in a text', () => {
     )
   })
 
-  it('shows the passage around the first word, with its marks where the words are', () => {
+  it('shows the passage around the first match, with the matches highlighted', () => {
     const text = `${'a '.repeat(200)}needle ${'b '.repeat(200)}`
     const { text: shown, marks } = snippetOf(text, findMatches(text, queryOf('needle', false)) ?? [])
     expect(marks.map(([from, to]) => shown.slice(from, to))).toEqual(['needle'])

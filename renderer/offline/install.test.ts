@@ -32,8 +32,8 @@ function browser(controlled: boolean) {
   return { registration, workers, container: workers as unknown as ServiceWorkerContainer }
 }
 
-describe('a newer page', () => {
-  it('is offered once it is fetched, and takes over when the person says so', async () => {
+describe('an update to the web app', () => {
+  it('is offered once downloaded, and activates when the user accepts', async () => {
     const { registration, workers, container } = browser(true)
     const reload = vi.fn()
     const install = createWorkerInstaller(container, reload)
@@ -53,7 +53,7 @@ describe('a newer page', () => {
     expect(reload).toHaveBeenCalledTimes(1)
   })
 
-  it('that waits since an earlier visit is offered too, whoever asks first', async () => {
+  it('left waiting from an earlier visit is offered too, whichever code asks first', async () => {
     const { registration, container } = browser(true)
     registration.waiting = new Worker()
     const install = createWorkerInstaller(container, () => {})
@@ -63,7 +63,7 @@ describe('a newer page', () => {
     expect(ready).toHaveBeenCalledTimes(1)
   })
 
-  it('is none where the first worker of all is put in', async () => {
+  it('is not offered when the first service worker is installed', async () => {
     const { registration, container } = browser(false)
     const install = createWorkerInstaller(container, () => {})
     const ready = vi.fn()
@@ -75,7 +75,7 @@ describe('a newer page', () => {
     expect(ready).not.toHaveBeenCalled()
   })
 
-  it('leaves the page as it is where the browser has no workers, or forbids them', async () => {
+  it('is skipped when the browser lacks or forbids service workers', async () => {
     await createWorkerInstaller(undefined, () => {}).begin()
     const { workers, container } = browser(true)
     workers.register.mockRejectedValue(new DOMException('no', 'SecurityError'))

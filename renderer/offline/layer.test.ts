@@ -109,7 +109,7 @@ const write = (text: string) => layer.client.call(notes['notes.create'], { text 
 const written = async () => (await store.call('notes.list', { limit: 50 })).items.map(({ text }) => text)
 const allSent = () => figures?.away === false && figures.waiting === 0
 
-it('sends what was written while it brought what is to be held, though that ended well', async () => {
+it('sends changes made during a successful cache refresh', async () => {
   const goesOn = Promise.withResolvers<void>()
   meanwhile = (name) => (name === 'conversations.list' ? goesOn.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
@@ -124,7 +124,7 @@ it('sends what was written while it brought what is to be held, though that ende
   expect(await written()).toEqual(['Meanwhile'])
 })
 
-it('sends at once what was signed as soon as the exchange had ended that brought the node back', async () => {
+it('immediately sends changes signed just after the exchange that reconnected to the node', async () => {
   meanwhile = gone
   await write('Before')
   const goesOn = Promise.withResolvers<void>()
@@ -139,7 +139,7 @@ it('sends at once what was signed as soon as the exchange had ended that brought
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
 })
 
-it('goes on from where it was, by its own words and others’, and begins nothing anew', async () => {
+it('resumes from its saved position after its own and others’ changes, without starting over', async () => {
   expect(asked).toContain('sync.heads')
   meanwhile = gone
   await write('Mine')
@@ -155,7 +155,7 @@ it('goes on from where it was, by its own words and others’, and begins nothin
   expect((await written()).sort()).toEqual(['Another’s', 'Mine'])
 })
 
-it('writes without waiting for a node that says nothing at all', async () => {
+it('writes without waiting for an unresponsive node', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (_, signal) => new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
@@ -171,7 +171,7 @@ it('writes without waiting for a node that says nothing at all', async () => {
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('writes soon where the node falls silent in the middle of an exchange', async () => {
+it('writes promptly when the node stops responding during an exchange', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (name, signal) =>
@@ -194,7 +194,7 @@ it('writes soon where the node falls silent in the middle of an exchange', async
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('looks for notes that changed where an exchange broke off, or another had one', async () => {
+it('checks for changed notes after an interrupted exchange or another tab’s exchange', async () => {
   const brought = async () => {
     asked = []
     layer.retry()

@@ -87,7 +87,7 @@ async function reopen() {
   await open()
 }
 
-it('takes a node for away that opens a note and then says nothing', async () => {
+it('treats the node as offline when it opens a note and then stops responding', async () => {
   await store.call('notes.create', { target: store.idOf(one), text: 'new' })
   await meet()
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
@@ -106,8 +106,8 @@ it('takes a node for away that opens a note and then says nothing', async () => 
   }
 })
 
-describe('what is to be fetched again', () => {
-  it('is fetched at the next start where the page ended after the exchange', async () => {
+describe('a stale cache entry', () => {
+  it('is fetched at the next start when the page closed after the exchange', async () => {
     const note = await store.call('notes.create', { target: store.idOf(one), text: 'new' })
     await meet()
     await reopen()
@@ -117,7 +117,7 @@ describe('what is to be fetched again', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is so too where the page ended as soon as the node had taken its own change', async () => {
+  it('is also fetched when the page closed right after the node accepted its change', async () => {
     const target = { conversation: fromBase32(store.idOf(one)) }
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }
@@ -131,7 +131,7 @@ describe('what is to be fetched again', () => {
     expect((await held.rows()).filter(({ stale }) => stale).map(({ id }) => id)).toEqual([store.idOf(one)])
   })
 
-  it('is so once more where another page hears of something newer while it is fetched', async () => {
+  it('is fetched again when another tab learns of a newer change during the fetch', async () => {
     await held.outdate([store.idOf(one)])
     const meanwhile = async function* (...input: Parameters<Client['listen']>) {
       await held.outdate([store.idOf(one)])
@@ -143,7 +143,7 @@ describe('what is to be fetched again', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is of a deleted note the conversation that held it, and nothing where none did', async () => {
+  it('for a deleted note is the conversation that contained it, if any', async () => {
     const { id } = await store.call('notes.create', { target: store.idOf(other), text: 'old' })
     await meet()
     await fetch()

@@ -26,7 +26,7 @@ function tried(fail = false) {
   return { attempts, begun, asked, pass, ends }
 }
 
-it('pauses longer after each one that failed, until something says that the node may answer', async () => {
+it('backs off after each failed attempt, until there is a sign that the node is reachable', async () => {
   const { attempts, begun, pass } = tried(true)
   attempts.soon()
   await pass(100)
@@ -37,7 +37,7 @@ it('pauses longer after each one that failed, until something says that the node
   attempts.close()
 })
 
-it('begins at the earliest moment that was asked for, whatever is asked for later', async () => {
+it('starts at the earliest requested time, regardless of later requests', async () => {
   const { attempts, begun, pass, ends } = tried()
   attempts.now()
   await pass(0)
@@ -53,7 +53,7 @@ it('begins at the earliest moment that was asked for, whatever is asked for late
   expect(begun).toEqual([0, 3])
 })
 
-it('begins another behind the one under way where that was asked for meanwhile, however it ended', async () => {
+it('runs again after the current attempt when requested during it, whatever its outcome', async () => {
   for (const done of [true, false]) {
     const { attempts, begun, asked, pass, ends } = tried()
     attempts.now()
@@ -71,7 +71,7 @@ it('begins another behind the one under way where that was asked for meanwhile, 
   }
 })
 
-it('lets others finish what they write, and the attempt under way as well', async () => {
+it('waits for pending writes and the current attempt to finish', async () => {
   const { attempts, begun, asked, pass, ends } = tried()
   for (let n = 0; n < 5; n++) {
     attempts.whenQuiet()
@@ -88,7 +88,7 @@ it('lets others finish what they write, and the attempt under way as well', asyn
   expect(begun).toEqual([3, 9])
 })
 
-it('begins none any more once it is closed', async () => {
+it('starts no attempt after it is closed', async () => {
   const { attempts, begun, pass, ends } = tried()
   attempts.now()
   await pass(0)

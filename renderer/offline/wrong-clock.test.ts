@@ -60,7 +60,7 @@ async function phoneOf(store: TestStore) {
 }
 const tagsAt = async ({ reader }: TestStore) => (await reader.all("SELECT 1 FROM event WHERE type = 'library.tagged'")).length
 
-it('loses nothing that the phone wrote before, in between and after, and says nothing twice', async () => {
+it('loses and duplicates nothing that the phone wrote before, during and after a wrong clock', async () => {
   const phone = await phoneOf(first)
   first.clock.advance(DAY)
   await first.import([{ source: 'chatgpt', key: 'a', title: 'a', messages: [] }])

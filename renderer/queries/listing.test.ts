@@ -31,7 +31,7 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
 describe('a listing', () => {
-  it('is the node’s own again after changes, as far as pages were loaded again', () => {
+  it('matches the node’s list after changes, as far as pages were reloaded', () => {
     fc.assert(
       fc.property(
         // distinct times, so that the order is one
@@ -70,7 +70,7 @@ describe('a listing', () => {
     )
   })
 
-  it('ends with a page that shares nothing with it, rather than have a hole', () => {
+  it('is cut off at a page that does not overlap it, to avoid a gap', () => {
     const old = newListing({ items: [summary(1, 10), summary(2, 9)], next: 'x' as Cursor })
     const fresh: Page = { items: [summary(3, 20), summary(4, 19)], next: 'y' as Cursor }
     expect(overlaps(old, fresh.items, 0)).toBe(false)

@@ -12,12 +12,12 @@ const rows = (times: (number | null)[], firstDay = 1) =>
     firstDay,
   ).map((row) => (row.kind === 'item' ? row.at : row.span.of === 'month' ? new Date(row.span.month).toDateString() : row.span.of))
 
-describe('groups of time', () => {
-  it('hold what a wrong clock puts ahead under its month', () => {
+describe('date groups', () => {
+  it('put future dates from a wrong clock under their month', () => {
     expect(rows([at(2027, 9, 28), at(2026, 3, 2, 0), at(2026, 3, 1, 8)])).toEqual(['Fri Oct 01 2027', 0, 'today', 1, 2])
   })
 
-  it('are days, the week, then months, each headed once', () => {
+  it('are days, the week, then months, each with one heading', () => {
     const times = [
       at(2026, 3, 1, 8),
       at(2026, 3, 1, 0),
@@ -51,7 +51,7 @@ describe('groups of time', () => {
     ])
   })
 
-  it('begin the week where the person begins it', () => {
+  it('start the week on the user’s first weekday', () => {
     expect(rows([at(2026, 2, 29, 1)], 7)).toEqual(['week', 0])
     expect(rows([at(2026, 2, 29, 1)], 1)).toEqual(['Sun Mar 01 2026', 0])
   })

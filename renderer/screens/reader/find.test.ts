@@ -15,8 +15,8 @@ const unit = (text: string, more: Partial<Unit> = {}): Unit => ({
   ...more,
 })
 
-describe('finding words in what is read', () => {
-  it('forgives case, accents and the width of spaces', () => {
+describe('find in conversation', () => {
+  it('ignores case, accents and differences in whitespace', () => {
     expect(matchesIn([unit('Naïve CAFÉ, naive\n cafe')], 'naive  café', false)).toHaveLength(2)
     expect(matchesIn([unit('Café cafe'), unit('café')], 'CAFE', false)).toEqual([
       { index: 0, nth: 0 },
@@ -24,7 +24,7 @@ describe('finding words in what is read', () => {
       { index: 1, nth: 0 },
     ])
   })
-  it('looks at what is seen: not at marks, not at addresses', () => {
+  it('searches the visible text, not markup or URLs', () => {
     const seen = unit('A **bold** [link](https://example.org/hidden) and `code`')
     expect(matchesIn([seen], 'bold link and code', false)).toHaveLength(1)
     expect(matchesIn([seen], 'hidden', false)).toHaveLength(0)
@@ -35,11 +35,11 @@ describe('finding words in what is read', () => {
     expect(matchesIn(units, 'word', false)).toEqual([{ index: 2, nth: 0 }])
     expect(matchesIn(units, 'word', true)).toHaveLength(3)
   })
-  it('places what it found in the text as it is', () => {
+  it('maps matches to positions in the original text', () => {
     const text = 'İstanbul: the CAFÉ\n\t  noir'
     expect(matchRanges(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
   })
-  it('finds every text in itself, and only what reads like what is sought', () => {
+  it('finds any text within itself, and returns only equivalent matches', () => {
     const word = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 6 }).filter((text) => folded(text).trim() !== '')
     fc.assert(
       fc.property(word, fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }), (sought, before, after) => {

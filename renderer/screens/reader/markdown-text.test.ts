@@ -19,7 +19,7 @@ const chosen = (message: string, number: number, text: string, index: number, mo
 })
 
 describe('units as Markdown', () => {
-  it('gives back exactly the text of units that follow each other', () => {
+  it('reproduces the exact text of consecutive units', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))
@@ -28,24 +28,24 @@ describe('units as Markdown', () => {
       }),
     )
   })
-  it('puts a blank line where something was left out, or another message begins', () => {
+  it('adds a blank line at a gap or at the start of another message', () => {
     const first = chosen('a', 0, 'One\n\n', 0)
     expect(markdownOf([first, chosen('a', 2, 'Three', 2)])).toBe('One\n\nThree\n')
     expect(markdownOf([first, chosen('b', 0, 'Two', 1)])).toBe('One\n\nTwo\n')
   })
-  it('fences what is no Markdown, longer than any fence inside', () => {
+  it('fences non-Markdown content with a fence longer than any inside it', () => {
     const result = chosen('a', 0, 'a\n```\nb', 0, { kind: 'tool-result' })
     expect(markdownOf([result])).toBe('````\na\n```\nb\n````\n')
     const call = chosen('a', 0, '', 0, { kind: 'tool-call', data: { q: 1 } })
     expect(markdownOf([call])).toBe('```json\n{\n  "q": 1\n}\n```\n')
   })
-  it('says in a file who spoke', () => {
+  it('names the speakers in an exported file', () => {
     const all = [chosen('a', 0, 'Hello', 0, { role: 'user' }), chosen('b', 0, 'Good day', 1)]
     expect(documentOf('A title', all, ({ role }) => role)).toBe('# A title\n\n**user**\n\nHello\n\n**assistant**\n\nGood day\n')
   })
 })
 
-it('makes names of files that every system takes', () => {
+it('makes file names that are valid on every operating system', () => {
   expect(fileName('What is a/b: “c”?', 'md')).toBe('What is a b “c”.md')
   expect(fileName('..', 'zip')).toBe('conversation.zip')
   fc.assert(

@@ -15,22 +15,22 @@ const listOf = (heights: readonly number[]) => {
 const place = (heights: readonly number[], scrollTop: number) =>
   scrollAnchor(listOf(heights), { scrollTop, clientHeight: 500 }, head, heights.length)
 
-describe('where a talk stands', () => {
-  it('is by the first unit that begins on the screen', () => {
+describe('the reading position', () => {
+  it('is the first unit that starts on the screen', () => {
     expect(place([80, 80, 80, 80], 270)).toEqual({ index: 3, above: -70 })
     expect(place([80, 80, 80, 80], 260)).toEqual({ index: 2, above: 0 })
   })
 
-  it('is by the unit that fills the screen where none begins', () => {
+  it('is the unit that fills the screen when none starts on it', () => {
     expect(place([80, 2000, 80], 400)).toEqual({ index: 1, above: 220 })
   })
 
-  it('is in the head, and at the very end, where it is', () => {
+  it('is exact in the header and at the very end', () => {
     expect(place([80, 80], 99)).toEqual({ index: -1, above: 99 })
     expect(place([80, 80], 240)).toEqual({ index: 1, above: 60 })
   })
 
-  it('is where it was after the unit above got its height', () => {
+  it('is unchanged after the unit above is measured', () => {
     const { index, above } = place([40, 40, 40, 40], 150)
     const grown = listOf([40, 108, 40, 40])
     const scrollTop = grown.getItemOffset(index) + above + head

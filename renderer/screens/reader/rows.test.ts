@@ -64,7 +64,7 @@ describe('rows', () => {
     {},
   )
 
-  it('puts folded messages that stand in a row into one line, hidden ones between them or not', () => {
+  it('groups consecutive collapsed messages into one row, even across hidden ones', () => {
     expect(kinds(units)).toEqual(['unit', 'unit', 'fold', 'none', 'none', 'none', 'unit'])
     const row = rowsFor(units).at(2)
     expect(row.kind === 'fold' && row.fold).toMatchObject({
@@ -74,7 +74,7 @@ describe('rows', () => {
       open: false,
     })
   })
-  it('counts the headings that a heading stands under in its message, whatever their marks', () => {
+  it('derives a heading’s depth from the headings above it in its message, not from its markup', () => {
     const headings = ['## a', 'words', '#### b', 'c\n---', '### d', '###### e', '# f', '## g']
     const said: Unit[] = headings.map((text, index) => ({
       id: `m-1-${index}` as UnitId,
@@ -92,19 +92,19 @@ describe('rows', () => {
     })
     expect(under).toEqual([0, 0, 1, 0, 1, 2, 0, 1])
   })
-  it('shows all of them once one is opened', () => {
+  it('shows all messages of a group once one is expanded', () => {
     expect(kinds(units, [messageId(3)])).toEqual(['unit', 'unit', 'unit', 'unit', 'none', 'unit', 'unit'])
     const rows = rowsFor(units, [messageId(3)])
     const lines = units.map((_, index) => rows.at(index)).map((row) => row.kind === 'unit' && row.fold !== undefined)
     expect(lines).toEqual([false, false, true, false, false, false, false])
   })
-  it('shows hidden messages where they are asked for', () => {
+  it('shows hidden messages on request', () => {
     expect(kinds(units, [], true)).toEqual(['unit', 'unit', 'fold', 'none', 'unit', 'fold', 'unit'])
   })
-  it('holds a place for what is not loaded', () => {
+  it('reserves a placeholder for content that is not loaded', () => {
     expect(kinds([units[0], undefined, ...units.slice(2)])).toEqual(['unit', 'missing', 'fold', 'none', 'none', 'none', 'unit'])
   })
-  it('names a speaker once while the same one goes on, and says where a message ends', () => {
+  it('names a speaker once for consecutive messages, and marks where a message ends', () => {
     const rows = rowsFor(talk({ role: 'user' }, { units: 2 }, {}, { role: 'user' }))
     const told = [0, 1, 2, 3, 4].map((index) => rows.at(index)).map((row) => row.kind === 'unit' && [row.named, row.last])
     expect(told).toEqual([
@@ -127,7 +127,7 @@ describe('rows', () => {
     expect(around([first, second])).toBeUndefined()
   })
 
-  it('says of every unit the same, however the rows are asked, and leaves out no message of a fold', () => {
+  it('describes each unit consistently for any requested range, and omits no message of a collapsed group', () => {
     const said = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),

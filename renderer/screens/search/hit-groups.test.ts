@@ -13,8 +13,8 @@ const hit = (conversation: string | null, kind: Hit['kind'], some: Partial<Hit> 
   ...some,
 })
 
-describe('what was found', () => {
-  it('stands together by conversation, a found title with its messages', () => {
+describe('search results', () => {
+  it('are grouped by conversation, with title and message matches together', () => {
     const first = hit('a', 'message', { unit: 'a1' as UnitId })
     const note = hit(null, 'note', { note: 'n' as NoteId })
     const second = hit('a', 'message', { unit: 'a2' as UnitId })
@@ -26,7 +26,7 @@ describe('what was found', () => {
     ])
   })
 
-  it('opens where the words stand', () => {
+  it('open at the matching words', () => {
     const message = hit('a', 'message', { unit: 'a1.0' as UnitId })
     expect(addressOf(message.conversation, message)).toBe('/c/a?unit=a1.0')
     expect(addressOf(message.conversation, undefined)).toBe('/c/a')

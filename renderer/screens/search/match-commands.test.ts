@@ -10,7 +10,7 @@ const match = (typed: string) => {
   return { named: idsOf(named), others: idsOf(others) }
 }
 
-it('finds commands by the beginnings of their names, then by further words', () => {
+it('matches commands by name prefix first, then by other words', () => {
   expect(match('sett')).toEqual({ named: ['settings'], others: [] })
   expect(match('dark').named).toEqual(['dark'])
   expect(match('colour')).toEqual({ named: [], others: ['light', 'dark', 'system'] })

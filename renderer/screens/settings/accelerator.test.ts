@@ -9,7 +9,7 @@ const press = (code: string, ...held: ('ctrl' | 'alt' | 'shift' | 'meta')[]) => 
   metaKey: held.includes('meta'),
 })
 
-it('names keys that are held, and the one that is pressed by its place', () => {
+it('names the held modifiers, and the pressed key by its physical position', () => {
   expect(acceleratorOf(press('KeyV', 'ctrl', 'shift'), false)).toBe('Control+Shift+V')
   expect(acceleratorOf(press('Space', 'alt', 'meta'), true)).toBe('Alt+Command+Space')
   expect(acceleratorOf(press('ArrowUp', 'meta'), false)).toBe('Super+Up')
@@ -17,7 +17,7 @@ it('names keys that are held, and the one that is pressed by its place', () => {
   expect(acceleratorOf(press('Digit3', 'ctrl'), false)).toBe('Control+3')
 })
 
-it('takes nothing that people type, and no key alone', () => {
+it('rejects combinations used for typing, and keys without a modifier', () => {
   for (const one of [press('KeyV'), press('KeyV', 'shift'), press('F5'), press('ControlLeft', 'ctrl'), press('Enter', 'ctrl')])
     expect(acceleratorOf(one, false)).toBeUndefined()
 })

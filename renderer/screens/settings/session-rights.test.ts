@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { accessLevelOf, grantableLevels } from './session-rights.ts'
 
-it('never says less than a session may do', () => {
+it('never understates a session’s capabilities', () => {
   expect(accessLevelOf(['read'])).toBe('read')
   expect(accessLevelOf(['write'])).toBe('write')
   expect(accessLevelOf(['read', 'write'])).toBe('write')
@@ -9,7 +9,7 @@ it('never says less than a session may do', () => {
   expect(accessLevelOf(['read', 'write', 'share', 'admin'])).toBe('all')
 })
 
-it('offers to hand on what one has, and no more', () => {
+it('offers to delegate only the capabilities that the session has', () => {
   expect(grantableLevels(['read', 'write', 'share', 'admin'])).toEqual(['read', 'write', 'all'])
   expect(grantableLevels(['read', 'admin'])).toEqual(['read'])
   expect(grantableLevels([])).toEqual([])

@@ -112,15 +112,15 @@ const text = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 200 }),
 )
 
-describe('text that becomes elements', () => {
-  it('keeps a few words of a table on one line, and reads the table the way its words run', () => {
+describe('Markdown rendering', () => {
+  it('keeps short table cells on one line, and follows the text direction of the table', () => {
     const table = shown('| Region | A remark |\n|---|---|\n| North | Rain for most of the year |')
     expect(table.match(/<t[hd][^>]*data-short="true"[^>]*>[^<]*/g)?.map(words)).toEqual(['Region', 'A remark', 'North'])
     expect(table).toMatch(/<div[^>]* dir="ltr"/)
     expect(shown('| اليوم | المكان |\n|---|---|\n| الأول | القلعة |')).toMatch(/<div[^>]* dir="rtl"/)
   })
 
-  it('never throws, and says nothing in HTML but what the renderer chose (property)', () => {
+  it('never throws, and outputs only HTML that the renderer chose (property)', () => {
     const tags =
       /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup)[\s/>])/
     fc.assert(
@@ -148,12 +148,12 @@ describe('text that becomes elements', () => {
     fc.assert(fc.property(plain, (all) => void expect(words(shown(all.join(' ')))).toBe(all.join(' '))))
   })
 
-  it('shows HTML as the text that it is, but for line breaks', () => {
+  it('shows HTML as plain text, except for line breaks', () => {
     expect(words(shown('a <b onclick="x()">b</b> <!-- c --> d<br>e'))).toBe('a <b onclick="x()">b</b> <!-- c --> d\ne')
     expect(shown('<script>alert(1)</script>')).toContain('&lt;script&gt;alert(1)&lt;/script&gt;')
   })
 
-  it('loads no image: it is a link that says so', () => {
+  it('shows an image as a labelled link instead of loading it', () => {
     const markup = shown('![a cat](https://e.example/cat.png)')
     expect(markup).not.toContain('<img')
     expect(markup).toContain('href="https://e.example/cat.png" target="_blank" rel="noopener noreferrer"')
@@ -168,18 +168,18 @@ describe('text that becomes elements', () => {
     expect(words(markup)).not.toContain('site]:')
   })
 
-  it('shows the number of a note that stands elsewhere', () => {
+  it('shows the number of a footnote that is defined elsewhere', () => {
     const text = 'Here.[^n] And [^2] and [^own].\n\n[^own]: Mine.'
     expect(missingNotes(text, '[^2]: Two.')).toBe('[^n]:')
     expect(shown(text, `[^2]: Two.\n\n${missingNotes(text, '[^2]: Two.')}`)).toContain('Here.<sup>n</sup>')
   })
 
-  it('reads a note the way of its own words', () => {
+  it('gives a footnote the direction of its own text', () => {
     expect(shown('Here.[^1]\n\n[^1]: Mine.')).toMatch(/<div class="[^"]*note[^"]*" dir="ltr">/)
     expect(shown('Here.[^1]\n\n[^1]: ملاحظة')).toMatch(/<div class="[^"]*note[^"]*" dir="rtl">/)
   })
 
-  it('begins headings below those of the page, and numbers lists as they were', () => {
+  it('nests headings below the page’s headings, and preserves list numbering', () => {
     expect(shown('# a')).toMatch(/^<h3 /)
     expect(shown('## a\n\n#### b\n\n## c\n\n> ### d\n\n# e').match(/<h\d/g)).toEqual(['<h3', '<h4', '<h3', '<h4', '<h3'])
     const steps = '# a\n\n## b\n\n### c\n\n#### d\n\n##### e'
@@ -190,7 +190,7 @@ describe('text that becomes elements', () => {
     expect(shown('- [x] a')).toContain('checked=""')
   })
 
-  it('survives what is built to be slow or deep', () => {
+  it('survives input designed to be slow or deeply nested', () => {
     for (const one of ['>', '- ', '[', '*a ', '$a ', '\\(', '`', '![', '<a ', '~~', '|-', '_a'])
       expect(shown(one.repeat(8000)).length).toBeGreaterThan(0)
   }, 60_000)
@@ -207,16 +207,16 @@ describe('formulas', () => {
     ['it costs $5 and $6, US$7/US$8, $HOME/$USER', []],
     ['\\$a\\$ and \\\\(b\\\\)', []],
     ['\\(open and $open', []],
-  ])('are told from prices and escapes: %s', (text, found) => expect(formulas(text)).toEqual(found))
+  ])('are distinguished from prices and escapes: %s', (text, found) => expect(formulas(text)).toEqual(found))
 
-  it('stand alone in units of their own', () => {
+  it('are displayed as blocks in their own units', () => {
     expect(formulaIn('\n$$\nx\n$$\n\n').trim()).toBe('x')
     expect(formulaIn('\\[ y \\]').trim()).toBe('y')
   })
 })
 
 describe('citations', () => {
-  it('stand where they were, in place of the provider’s markers', () => {
+  it('replace the provider’s markers in place', () => {
     const text = 'Soil \ue200cite\ue201 and rain.'
     const citations = [
       { number: 1, start: 5, end: 11, title: 'Soil', url: 'https://soil.example/' },
@@ -227,7 +227,7 @@ describe('citations', () => {
     expect(words(markup)).toBe('Soil 1 and rain2.')
   })
 
-  it('leave no trace of their marks, wherever they fall (property)', () => {
+  it('leave no marker characters, at any position (property)', () => {
     fc.assert(
       fc.property(text, fc.nat(60), fc.nat(60), (one, a, b) => {
         const citations = [{ number: 1, start: Math.min(a, b), end: Math.max(a, b), title: 'T' }]
@@ -240,7 +240,7 @@ describe('citations', () => {
   })
 })
 
-it('takes web and mail addresses without names and passwords', () => {
+it('accepts only web and mail URLs without credentials', () => {
   expect(safeHref('https://e.example/a?b#c')).toBe('https://e.example/a?b#c')
   expect(safeHref('MAILTO:a@e.example')).toBe('mailto:a@e.example')
   for (const address of [
