@@ -112,7 +112,7 @@ export function shareHandlers(
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
     async 'shares.edit'({ share, ...change }, call) {
       const old = await editable(call.account, share)
-      const addsContent = change.items || change.leaf || change.include || change.attachments || old.draft
+      const addsContent = change.items || change.leaf || change.include || change.attachments || change.pictures || old.draft
       return withAllowance(addsContent ? 'own' : 'protective', () => save(call, { ...change, draft: old.draft }, old))
     },
     'shares.confirm': async ({ share, ...change }, call) =>

@@ -122,7 +122,8 @@ function Page(props: PageProps) {
       rootMargin: '150% 0px',
     })
     const size = new ResizeObserver(() => {
-      if (element.querySelector('article')) page.height = element.offsetHeight
+      // The list is hidden, and so has no height, while the next screen's code loads.
+      if (element.offsetHeight > 0 && element.querySelector('article')) page.height = element.offsetHeight
     })
     sight.observe(element)
     size.observe(element)
