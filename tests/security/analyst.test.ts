@@ -1,7 +1,6 @@
 /**
- * The analyst of the protocol: has the store's files and no keys, and knows the corpus exactly: every text, name and id,
- * how often each occurs, in which order, how long it is. Tries to tell from the files what is what, and reports what comes
- * out: sizes, times and numbers may; anything else fails.
+ * Plays an attacker who has the store's files but no keys, and who knows the corpus exactly: every text, name and id, with its
+ * frequency, order and length. The files may reveal sizes, times and counts. Each test fails if it learns anything else.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
@@ -20,8 +19,6 @@ let machine: Machine
 const tables = new Map<string, Row[]>()
 const files: { path: string; bytes: Buffer }[] = []
 const dids: Did[] = []
-/** What the analyst has found out, in words. */
-const recovered: string[] = []
 beforeAll(async () => {
   machine = await newMachine({ bare: true })
   const path = join(machine.folder, 'export.zip')
@@ -62,7 +59,7 @@ const cells = function* (...kinds: Kind[]) {
   }
 }
 const keyOf = (value: unknown): string => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : String(value))
-/** How often each value stands there, the most frequent first. */
+/** How often each value occurs, the most frequent first. */
 const frequencies = (values: readonly string[]): number[] =>
   [...Map.groupBy(values, (value) => value).values()].map((group) => group.length).sort((a, b) => b - a)
 
@@ -78,6 +75,7 @@ describe('the analyst', () => {
   })
 
   it('looks for values that stand in several rows: equal things that look equal', () => {
+    const leaks: string[] = []
     for (const { table, column, rows } of cells('once', 'sealed', 'wrapped', 'envelope')) {
       const values = rows
         .map((row) => row[column])
@@ -85,11 +83,13 @@ describe('the analyst', () => {
         .map(keyOf)
       const repeated = frequencies(values).filter((count) => count > 1)
       if (repeated.length > 0)
-        recovered.push(`${table}.${column}: ${repeated.length} values stand in several rows, one in ${repeated[0]}`)
+        leaks.push(`${table}.${column}: ${repeated.length} values occur in several rows, one in ${repeated[0]}`)
     }
+    expect(leaks).toEqual([])
   })
 
   it('compares how often values stand with how often models, projects, tags, words and messages occur', () => {
+    const leaks: string[] = []
     const known = {
       models: corpus.map(({ model }) => model),
       projects: corpus.map(({ project }) => project.name),
@@ -109,22 +109,26 @@ describe('the analyst', () => {
         const seen = head(frequencies(group.map((row) => keyOf(row[column]))))
         for (const [what, values] of Object.entries(known)) {
           if (seen !== '' && seen === head(frequencies(values)))
-            recovered.push(`${table}.${column} names the ${what}, by how often each occurs (${seen})`)
+            leaks.push(`${table}.${column} names the ${what}, by how often each occurs (${seen})`)
         }
       }
     }
+    expect(leaks).toEqual([])
   })
 
   it('compares how long values are with models, projects, tags and pictures', () => {
+    const leaks: string[] = []
     // cells hold little but such names: their sizes must not tell one from the other
     for (const { table, column, rows } of cells('sealed')) {
       if (!['facet', 'blob', 'blob_use'].includes(table)) continue
       const sizes = new Set(rows.flatMap((row) => (row[column] instanceof Uint8Array ? [row[column].length] : [])))
-      if (sizes.size > 2) recovered.push(`${table}.${column} has ${sizes.size} sizes`)
+      if (sizes.size > 2) leaks.push(`${table}.${column} has ${sizes.size} sizes`)
     }
+    expect(leaks).toEqual([])
   })
 
   it('guesses: hashes of everything that it knows, unkeyed or keyed with what is public', () => {
+    const leaks: string[] = []
     const strings = [
       ...models,
       ...tags,
@@ -146,12 +150,14 @@ describe('the analyst', () => {
     for (const { path, bytes } of files) {
       for (let at = 0; at + 8 <= bytes.length; at++) {
         const right = starts.get(bytes.readUInt32LE(at))?.find((guess) => guess.compare(bytes, at, at + guess.length) === 0)
-        if (right) recovered.push(`${path} holds the hash of something known, at ${at}`)
+        if (right) leaks.push(`${path} holds the hash of something known, at ${at}`)
       }
     }
+    expect(leaks).toEqual([])
   })
 
   it('compares two people who hold the same', () => {
+    const leaks: string[] = []
     const [a, b] = (tables.get('account') ?? []).map((row) => row['id'])
     for (const { table, column, rows } of cells('once', 'sealed', 'wrapped', 'random', 'envelope')) {
       const of = (account: unknown) =>
@@ -163,11 +169,13 @@ describe('the analyst', () => {
             .map((row) => keyOf(row[column])),
         )
       const both = of(a).intersection(of(b))
-      if (both.size > 0) recovered.push(`${table}.${column}: ${both.size} values are the same for both`)
+      if (both.size > 0) leaks.push(`${table}.${column}: ${both.size} values are the same for both`)
     }
+    expect(leaks).toEqual([])
   })
 
   it('looks for order: rows or hashes that follow titles, models or the export', () => {
+    const leaks: string[] = []
     const local = new Map<unknown, number>()
     // local numbers are given in the order of the export: the analyst is granted that
     for (const [n, row] of (tables.get('conversation') ?? [])
@@ -199,12 +207,14 @@ describe('the analyst', () => {
         )
         // five standard deviations of chance
         if (Math.abs(rho) > 5 / Math.sqrt(numbered.length))
-          recovered.push(`${table}.${column} is in the order of the ${what} (${rho.toFixed(2)})`)
+          leaks.push(`${table}.${column} is in the order of the ${what} (${rho.toFixed(2)})`)
       }
     }
+    expect(leaks).toEqual([])
   })
 
   it('looks at the sealed bytes: nonces that come again, and anything but noise', () => {
+    const leaks: string[] = []
     const nonces = new Set<string>()
     const counts = new Array<number>(256).fill(0)
     let total = 0
@@ -213,7 +223,7 @@ describe('the analyst', () => {
         const value = row[column]
         if (!(value instanceof Uint8Array)) continue
         const nonce = `${row['account']}/${table === 'search_block'}/${keyOf(value.subarray(0, 16))}`
-        if (nonces.has(nonce)) recovered.push(`${table}.${column}: a nonce was used twice`)
+        if (nonces.has(nonce)) leaks.push(`${table}.${column}: a nonce was used twice`)
         nonces.add(nonce)
         for (const byte of value.subarray(4)) counts[byte] = (counts[byte] ?? 0) + 1
         total += value.length - 4
@@ -223,18 +233,18 @@ describe('the analyst', () => {
     const expected = total / 256
     const chi = counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0)
     // 255 on average; six standard deviations of chance
-    if (Math.abs(chi - 255) > 6 * Math.sqrt(2 * 255)) recovered.push(`sealed bytes are no noise: chi² ${chi.toFixed(0)}`)
+    if (Math.abs(chi - 255) > 6 * Math.sqrt(2 * 255)) leaks.push(`encrypted bytes are not uniform: chi² ${chi.toFixed(0)}`)
+    expect(leaks).toEqual([])
   })
 
   it('recovers sizes, times and numbers, and nothing else', () => {
-    // what is granted: a conversation is told by how many messages it has, a chunk by how long it is
+    // A known leak: a conversation can be identified by its message count, and a chunk by its length.
     const numbers = (tables.get('conversation') ?? []).filter((row) => row['account'] === 1).map((row) => Number(row['messages']))
     expect(frequencies(numbers.map(String))).toEqual(frequencies(corpus.map(({ texts }) => String(texts.length))))
-    expect(recovered).toEqual([])
   })
 })
 
-/** The place of each value in their order; equal values share one. */
+/** The rank of each value in sorted order. Equal values share a rank. */
 function ranks(values: readonly string[]): number[] {
   const order = [...new Set(values)].sort()
   const place = new Map(order.map((value, n) => [value, n]))
