@@ -72,7 +72,7 @@ async function setUp() {
 }
 
 describe('a device’s keys', () => {
-  it('cannot leave the browser, and sign as the node checks it', async () => {
+  it('cannot be exported from the browser, and make signatures that the node accepts', async () => {
     const keys = await made()
     expect([keys.signing.extractable, keys.agreement.extractable]).toEqual([false, false])
     await expect(crypto.subtle.exportKey('jwk', keys.signing)).rejects.toThrow()
@@ -88,13 +88,13 @@ describe('a device’s keys', () => {
     expect(toBase64url(x25519Of(new Uint8Array(await crypto.subtle.exportKey('raw', carrier))).publicKey)).toBe(encryption)
   })
 
-  it('are not made where the browser cannot', async () => {
+  it('are not created when the browser does not support them', async () => {
     expect(await makeDeviceKeys({} as Crypto)).toBeUndefined()
     const generateKey = () => Promise.reject(new DOMException('no', 'NotSupportedError'))
     expect(await makeDeviceKeys({ subtle: { generateKey } } as unknown as Crypto)).toBeUndefined()
   })
 
-  it('travel as text', () => {
+  it('can be encoded as text', () => {
     const bytes = Uint8Array.from({ length: 256 }, (_, n) => n)
     for (let end = 0; end < 256; end++) {
       const text = Buffer.from(bytes.subarray(0, end)).toString('base64url')
@@ -105,7 +105,7 @@ describe('a device’s keys', () => {
 })
 
 describe('the page of a device', () => {
-  it('signs in by its key, goes on by refresh tokens, and proves itself anew where one is no longer taken', async () => {
+  it('signs in with its key, renews with refresh tokens, and signs in again when one is rejected', async () => {
     const { state, page } = await setUp()
     await page.start()
     expect(page.currentState).toEqual({ state: 'signed-in' })
@@ -135,7 +135,7 @@ describe('the page of a device', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('signs no challenge of another node', async () => {
+  it('refuses to sign another node’s challenge', async () => {
     const { device, state, page } = await setUp()
     state.audience = account
     await page.start()
@@ -143,7 +143,7 @@ describe('the page of a device', () => {
     expect([state.proofs, await device.load()]).toEqual([0, expect.anything()])
   })
 
-  it('forgets its key when the person leaves', async () => {
+  it('forgets its key when the user signs out', async () => {
     const { device, page } = await setUp()
     await page.start()
     await page.leave()

@@ -9,7 +9,7 @@ const files = sampleFiles()
 const inside = (folder: string): unknown[] =>
   files.filter(({ path }) => path.startsWith(`sample/${folder}/`)).map(({ content }) => JSON.parse(String(content)))
 
-it('is an export of our own, word for word', () => {
+it('the sample is a valid VIVIM export with accurate counts', () => {
   expect(files[0]?.path).toBe('sample/vivim-export.json')
   const { counts } = exportManifest.parse(JSON.parse(String(files[0]?.content)))
   const conversations = inside('conversations').map((one) => {
@@ -28,7 +28,7 @@ it('is an export of our own, word for word', () => {
   })
 })
 
-it('names every message and conversation that it speaks of', () => {
+it('the sample contains every message and conversation that it refers to', () => {
   const known = new Map(
     inside('conversations')
       .map((one) => exportedConversation.parse(one))
@@ -46,7 +46,7 @@ it('names every message and conversation that it speaks of', () => {
   }
 })
 
-it('holds its picture under the name of its bytes', () => {
+it('the sample stores its image under its content id', () => {
   const [picture] = files.filter(({ path }) => path.includes('/blobs/'))
   const bytes = picture?.content instanceof Uint8Array ? picture.content : new Uint8Array()
   const id = blobIdOf(createHash('sha256').update(bytes).digest())

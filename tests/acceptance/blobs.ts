@@ -26,8 +26,8 @@ const idOf = async (bytes: Uint8Array): Promise<string> => CID.createV1(0x55, aw
 
 /** @param open makes an empty store, of its own for each call */
 export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): void {
-  describe(`${adapter} keeps to the blobs port`, () => {
-    it('gives back the bytes under their content id, for sizes around every border', async () => {
+  describe(`${adapter} implements the blobs port`, () => {
+    it('returns the stored bytes by content id, for sizes around every boundary', async () => {
       const blobs = await open()
       for (const size of [0, 1, 65_535, 65_536, 65_537, 131_072, 1 << 20, (1 << 20) + 1, 3_000_000]) {
         const bytes = some(size)
@@ -41,7 +41,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       }
     })
 
-    it('copies what it is given: a source may use its buffer again', async () => {
+    it('copies its input, so a source may reuse its buffer', async () => {
       const blobs = await open()
       const reused = async function* () {
         const buffer = new Uint8Array(4)
@@ -51,7 +51,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(await readAll(blobs.read(alice, id))).toEqual(Uint8Array.of(1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3))
     })
 
-    it('keeps equal bytes of an account once, also when they come at the same time', async () => {
+    it('stores an account’s identical content once, even from concurrent writes', async () => {
       const blobs = await open()
       for (const size of [5000, 2_000_000]) {
         const bytes = some(size)
@@ -66,7 +66,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       }
     })
 
-    it('gives any range', async () => {
+    it('reads any byte range', async () => {
       const blobs = await open()
       const bytes = some(200_000)
       const { id } = await blobs.put(alice, inPieces(bytes))
@@ -106,7 +106,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(same(await readAll(blobs.read(bob, id)), bytes)).toBe(true)
     })
 
-    it('deletes, also what is not there', async () => {
+    it('deletes a file, and ignores a missing one', async () => {
       const blobs = await open()
       const { id } = await blobs.put(alice, inPieces(some(1000)))
       await blobs.delete(alice, id)
@@ -117,7 +117,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       await expect(readAll(blobs.read(alice, (await idOf(some(3))) as BlobId))).rejects.toMatchObject({ code: 'blob-not-found' })
     })
 
-    it('sweeps what is not to be kept, unless it was put lately or something says stop', async () => {
+    it('sweeps unreferenced files, unless they are recent or the sweep is stopped', async () => {
       const blobs = await open()
       const used = (await blobs.put(alice, inPieces(some(1000)))).id
       const strays = [some(10), some(2_000_000)]
@@ -160,7 +160,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(await blobs.used(alice)).toBe(0)
     })
 
-    it('does not wait for a source that never answers once it is cancelled', async () => {
+    it('does not wait for a stalled source once it is cancelled', async () => {
       const blobs = await open()
       const controller = new AbortController()
       const silent = async function* () {

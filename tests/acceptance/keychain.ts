@@ -13,14 +13,14 @@ export interface OpenKeychain {
 export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeychain>): void {
   const entry = 'account:did:key:z6MkerPb2b8YQZD4BiGb7ATsr5qo8ZAXF5VDPRWj458eQv6j'
 
-  describe(`${adapter} keeps to the keychain port`, () => {
-    it('has a name for people and no entry at first', async () => {
+  describe(`${adapter} implements the keychain port`, () => {
+    it('has a display name and starts empty', async () => {
       const { keychain } = await open()
       expect(keychain.name).not.toBe('')
       expect(await keychain.get(entry)).toBeUndefined()
     })
 
-    it('gives back the bytes, whatever they are, and the newest', async () => {
+    it('returns the most recently stored bytes unchanged', async () => {
       const { keychain } = await open()
       const every = Uint8Array.from({ length: 256 }, (_, byte) => byte)
       for (const secret of [every, new Uint8Array(0), Uint8Array.of(0, 0, 10, 13, 255), Uint8Array.from(randomBytes(2048))]) {
@@ -41,7 +41,7 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       expect(await keychain.get('node')).toEqual(Uint8Array.of(3))
     })
 
-    it('deletes what is not there without complaint', async () => {
+    it('ignores the deletion of a missing entry', async () => {
       const { keychain } = await open()
       await keychain.delete(entry)
       await keychain.set(entry, Uint8Array.of(1))
@@ -50,14 +50,14 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       expect(await keychain.get(entry)).toBeUndefined()
     })
 
-    it('refuses more than 2 KiB and keeps what was there', async () => {
+    it('refuses more than 2 KiB and keeps the previous value', async () => {
       const { keychain } = await open()
       await keychain.set(entry, Uint8Array.of(7))
       await expect(keychain.set(entry, new Uint8Array(2049))).rejects.toMatchObject({ code: 'too-large' })
       expect(await keychain.get(entry)).toEqual(Uint8Array.of(7))
     })
 
-    it('is not changed by what its caller does to the bytes', async () => {
+    it('is unaffected when the caller modifies the buffers', async () => {
       const { keychain } = await open()
       // A Buffer’s slice is no copy.
       for (const secret of [Uint8Array.of(1, 2, 3), Buffer.from([1, 2, 3])]) {

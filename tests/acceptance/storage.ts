@@ -47,25 +47,25 @@ export function storageAcceptance(
     const add = (name: string) => storage.transaction((tx) => tx.run(insert, [name, null]))
 
     describe('migrations', () => {
-      it('run in order, as SQL and as code, and give their number', async () => {
+      it('run in order, as SQL or code, and set the schema version', async () => {
         expect(await namesNow()).toEqual(['first'])
         expect((await storage.facts()).schemaVersion).toBe(2)
       })
 
-      it('refuse a table that is not STRICT, and wrong numbers', async () => {
+      it('reject a table that is not STRICT, and wrong version numbers', async () => {
         const loose: Migration = { version: 1, name: 'loose', sql: 'CREATE TABLE loose (id INTEGER)' }
         await expect(open([loose])).rejects.toMatchObject({ code: 'internal', detail: expect.stringContaining('loose') })
         await expect(open([{ ...loose, version: 2 }])).rejects.toMatchObject({ code: 'internal' })
       })
 
-      it('refuse a step that breaks a reference', async () => {
+      it('reject a migration that breaks a foreign key', async () => {
         const broken: Migration = { version: 3, name: 'broken', sql: 'INSERT INTO part VALUES (99, 1)' }
         await expect(open([...schema, broken])).rejects.toMatchObject({ code: 'internal' })
       })
     })
 
     describe('values', () => {
-      it('come back as they went in, whole numbers beyond a number’s reach as bigint', async () => {
+      it('round-trip, with integers beyond the safe range as bigint', async () => {
         const select = 'SELECT ? AS a, ? AS b, ? AS c, ? AS d, ? AS e'
         const values = [null, 1.5, 'text – ☃', new Uint8Array([0, 1, 255]), 2n ** 60n] as const
         const row = await storage.get<{ d: Uint8Array }>(select, values)
@@ -73,7 +73,7 @@ export function storageAcceptance(
         expect(Uint8Array.from(row?.d ?? [])).toEqual(values[3])
       })
 
-      it('are numbers where that is exact, by every way of reading', async () => {
+      it('are returned as numbers when that is exact, by every read method', async () => {
         const bounds = [Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER, -0.5, 1]
         const sql = 'SELECT column1 AS n FROM (VALUES (?), (?), (?), (?)) t'
         const wanted = bounds.map((n) => ({ n }))
@@ -87,7 +87,7 @@ export function storageAcceptance(
         expect(await storage.get('SELECT 9007199254740993 AS n')).toEqual({ n: 9007199254740993n })
       })
 
-      it('are exact also in what a writing statement answers, which runs once', async () => {
+      it('are exact in the result of a write statement, which runs only once', async () => {
         const sql = 'INSERT INTO part VALUES (1, ?) RETURNING n'
         const rows = await storage.transaction((tx) => tx.all(sql, [2n ** 60n]))
         expect(rows).toEqual([{ n: 2n ** 60n }])
@@ -96,7 +96,7 @@ export function storageAcceptance(
     })
 
     describe('transactions', () => {
-      it('see their own writes and answer counts and keys', async () => {
+      it('see their own writes and return counts and keys', async () => {
         const answer = await storage.transaction(async (tx) => {
           const one = await tx.run(insert, ['one', new Uint8Array([7])])
           const both = await tx.run('UPDATE thing SET bytes = NULL')
@@ -106,7 +106,7 @@ export function storageAcceptance(
         expect(answer).toMatchObject({ one: { changes: 1 }, changed: 2, seen: 2, got: { n: 2 } })
       })
 
-      it('leave nothing when the work throws, and throw just that', async () => {
+      it('roll back when the callback throws, and rethrow the same error', async () => {
         const own = new Error('own')
         const failing = storage.transaction(async (tx) => {
           await tx.run(insert, ['gone', null])
@@ -117,7 +117,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first', 'kept'])
       })
 
-      it('leave nothing when a statement fails, and the store goes on', async () => {
+      it('roll back when a statement fails, and the store stays usable', async () => {
         const failing = storage.transaction(async (tx) => {
           await tx.run(insert, ['gone', null])
           await tx.run(insert, ['first', null])
@@ -137,7 +137,7 @@ export function storageAcceptance(
         await expect(wrong).rejects.toMatchObject({ code: 'internal' })
       })
 
-      it('run one at a time in the order asked for, whatever becomes of those before', async () => {
+      it('run one at a time in request order, even when earlier ones fail', async () => {
         const order: number[] = []
         const asked = [0, 1, 2, 3, 4].map((n) =>
           storage.transaction(async (tx) => {
@@ -155,7 +155,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first', 'n0', 'n1', 'n3', 'n4'])
       })
 
-      it('are unseen from outside until they end', async () => {
+      it('are invisible from outside until they commit', async () => {
         let outside: Promise<string[]> | undefined
         await storage.transaction(async (tx) => {
           await tx.run(insert, ['half', null])
@@ -187,8 +187,8 @@ export function storageAcceptance(
       })
     })
 
-    describe('long results', () => {
-      it('keep their moment while others write, and read beside each other', async () => {
+    describe('iterated results', () => {
+      it('read a snapshot while others write, and can run concurrently', async () => {
         for (let n = 0; n < 20; n++) await add(`a${n}`)
         const seen: string[] = []
         for await (const { name } of storage.iterate<{ name: string }>(names)) {
@@ -200,7 +200,7 @@ export function storageAcceptance(
         expect(seen).toEqual(['first', ...Array.from({ length: 20 }, (_, n) => `a${n}`)])
       })
 
-      it('inside a transaction go on while it writes', async () => {
+      it('inside a transaction continue while it writes', async () => {
         for (let n = 0; n < 5; n++) await add(`a${n}`)
         const seen = await storage.transaction(async (tx) => {
           const rows: string[] = []
@@ -214,14 +214,14 @@ export function storageAcceptance(
         expect(await namesNow()).toHaveLength(12)
       })
 
-      it('may be left early', async () => {
+      it('can be abandoned early', async () => {
         for (let n = 0; n < 5; n++) await add(`a${n}`)
         for (let round = 0; round < 5; round++) for await (const _ of storage.iterate(names)) break
         await add('after')
         expect(await namesNow()).toHaveLength(7)
       })
 
-      it('fail where the statement is wrong', async () => {
+      it('fail on an invalid statement', async () => {
         await expect(collect(storage.iterate('SELECT nothing FROM nowhere'))).rejects.toMatchObject({ code: 'internal' })
       })
     })
@@ -233,7 +233,7 @@ export function storageAcceptance(
       })
       afterEach(() => rm(directory, { recursive: true }))
 
-      it('finds a sound store sound', async () => {
+      it('passes an intact store in the integrity check', async () => {
         expect(await storage.check()).toEqual([])
       })
 
@@ -263,7 +263,7 @@ export function storageAcceptance(
         copy.close()
       })
 
-      it('stops when told', async () => {
+      it('stops when it is cancelled', async () => {
         const signal = AbortSignal.abort()
         await expect(storage.check(signal)).rejects.toMatchObject({ code: 'cancelled' })
         await expect(storage.shrink(signal)).rejects.toMatchObject({ code: 'cancelled' })
@@ -271,7 +271,7 @@ export function storageAcceptance(
       })
     })
 
-    it('finishes what was asked for when it closes, and takes nothing more', async () => {
+    it('finishes queued work when it closes, and accepts no more', async () => {
       const asked = [add('one'), add('two')]
       await storage[Symbol.asyncDispose]()
       expect(await Promise.all(asked)).toHaveLength(2)
@@ -280,7 +280,7 @@ export function storageAcceptance(
       await storage[Symbol.asyncDispose]()
     })
 
-    it('says when the disk is full, keeps what it has, and goes on', async () => {
+    it('reports a full disk, keeps its data, and stays usable', async () => {
       const tight = await open([...schema, { version: 3, name: 'tight', sql: fullDisk }])
       await expect(fill(tight, 100)).rejects.toMatchObject({ code: 'storage-full', retryable: true })
       const swallowing = tight.transaction(async (tx) => {

@@ -29,7 +29,7 @@ beforeEach((test) => requires(test, 'desktop'))
 
 const to = (path: string) => page.goto(new URL(path, page.url()).href)
 
-it('chooses folders in the system’s own dialogue: for the node’s backups, and to watch', async () => {
+it('uses the system dialog to choose backup folders and watched folders', async () => {
   const folder = join(app.home, 'of mine')
   await mkdir(folder)
   const cases = [
@@ -52,7 +52,7 @@ it('chooses folders in the system’s own dialogue: for the node’s backups, an
   }
 })
 
-it('names no command on any screen', async () => {
+it('mentions no terminal command on any screen', async () => {
   const seen = new Set<string>()
   const look = async (place: string) => {
     await page.locator('h1').first().waitFor()
@@ -76,7 +76,7 @@ it('names no command on any screen', async () => {
   expect(seen.size).toBeGreaterThan(15)
 })
 
-it('checks everything, makes the library anew, and shows where the data is', async () => {
+it('verifies the store, rebuilds the library, and shows the data folder', async () => {
   await to('/settings/status')
   await page.getByRole('button', { name: 'Verify all data' }).click()
   await page.getByText('No problems found.').waitFor()
@@ -90,7 +90,7 @@ it('checks everything, makes the library anew, and shows where the data is', asy
     .toMatchObject([{ details: app.data }])
 })
 
-it('says whether a backup is good that the person chooses', async () => {
+it('verifies a backup that the user chooses', async () => {
   await using other = await newMachine()
   const words = newPhrase(randomBytes)
   const paper = join(other.folder, 'words')

@@ -28,7 +28,7 @@ const small = async (): Promise<Page> => {
   return found
 }
 
-it('has no shortcut until a person presses one in the settings', async () => {
+it('has no shortcut until the user records one in the settings', async () => {
   expect(await app.drive.shortcuts()).toEqual([])
   await page.keyboard.press('Control+k')
   await page.getByRole('combobox').fill('Advanced')
@@ -39,7 +39,7 @@ it('has no shortcut until a person presses one in the settings', async () => {
   expect(await app.drive.shortcuts()).toEqual([keys])
 })
 
-it('opens the small window from anywhere, and keeps what is written there', async () => {
+it('opens the capture window with the global shortcut, and saves its text', async () => {
   await app.drive.pressShortcut(keys)
   const capture = await small()
   expect(await app.urlOf(capture)).toBe('app://vivim/capture/alone')
@@ -58,7 +58,7 @@ it('opens the small window from anywhere, and keeps what is written there', asyn
   await page.keyboard.press('Escape')
 })
 
-it('has a menu for right clicks, and keeps the other window out of its keys', async () => {
+it('gives the capture window a context menu, and disables the main window’s commands in it', async () => {
   const reload = async () =>
     (await app.drive.menu())?.flatMap(({ items }) => items ?? []).find(({ id }) => id === 'reload')?.enabled
   expect(await reload()).toBe(true)
@@ -73,7 +73,7 @@ it('has a menu for right clicks, and keeps the other window out of its keys', as
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('goes at Escape, and asks where something was typed', async () => {
+it('closes the capture window on Escape, and asks first when it has text', async () => {
   await app.drive.pressShortcut(keys)
   const capture = await small()
   const field = capture.getByRole('textbox', { name: 'Write or paste something' })
@@ -90,14 +90,14 @@ it('goes at Escape, and asks where something was typed', async () => {
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('opens the small window alone where the app is started for it, as by a desktop’s own shortcut', async () => {
+it('opens only the capture window when the app is started for it', async () => {
   expect(await app.secondInstance(['--capture'])).toBe(0)
   const capture = await small()
   await capture.keyboard.press('Escape').catch(() => undefined)
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('comes and goes over an app without windows, and is the last window of one that was started by it', async () => {
+it('leaves a windowless app running when the capture window closes, unless that window started the app', async () => {
   const prepare = async ({ userData }: Place) => {
     await mkdir(userData, { recursive: true })
     await writeFile(join(userData, 'computer.json'), JSON.stringify({ whenClosed: 'quit' }))
@@ -121,7 +121,7 @@ it('comes and goes over an app without windows, and is the last window of one th
   }
 })
 
-it('asks nobody when the windows lock, and has what was typed on the screen again only once they are open', async () => {
+it('locks without a prompt, and shows the typed text again only after unlocking', async () => {
   await app.drive.clickMenu(['menu-go', 'notes'])
   const note = page.getByRole('textbox', { name: 'Your note' })
   await note.fill('half a note')
@@ -151,7 +151,7 @@ it('asks nobody when the windows lock, and has what was typed on the screen agai
   await expect.poll(() => capture.getByRole('textbox', { name: 'Write or paste something' }).inputValue()).toBe('half a thought')
 })
 
-it('asks before a locked window is closed for which text waits', async () => {
+it('asks before closing a locked window that has unsaved text', async () => {
   const capture = await small()
   await capture.evaluate(() => Reflect.set(globalThis, 'planted', true))
   await app.drive.power('lock-screen')

@@ -24,13 +24,13 @@ const nameHasOwner = (name: string) => ({
   arguments: [name],
 })
 
-it('finds the socket in what the session says of its bus', () => {
+it('extracts the socket from the session bus address', () => {
   expect(busSocket('unix:path=/run/user/1/bus')).toBe('/run/user/1/bus')
   expect(busSocket('tcp:host=x;unix:abstract=/tmp/dbus-%41,guid=1')).toBe('\0/tmp/dbus-A')
   for (const none of [undefined, '', 'tcp:host=x,port=1', 'unix:tmpdir=/tmp']) expect(busSocket(none)).toBeUndefined()
 })
 
-describe('a question to a bus', () => {
+describe('a D-Bus call', () => {
   it('is answered by a real daemon', async (test) => {
     await requires(test, 'dbus')
     const socket = join(folder, 'bus')
@@ -63,7 +63,7 @@ describe('a question to a bus', () => {
     expect(await isOnBattery(`unix:path=${join(folder, 'none')}`)).toBe(false)
   })
 
-  it('is undefined where nobody answers, or something else does', async (test) => {
+  it('returns undefined when there is no reply or an invalid one', async (test) => {
     await requires(test, 'posix')
     expect(await callBus(join(folder, 'none'), nameHasOwner('x'), 1000)).toBeUndefined()
     for (const answer of ['HTTP/1.1 400 Bad Request\r\n\r\n', 'REJECTED EXTERNAL\r\n', `OK 1\r\n${'x'.repeat(40)}`, '']) {
@@ -78,7 +78,7 @@ describe('a question to a bus', () => {
     }
   })
 
-  it('reads its own writing as a message without a value, and no piece of it as one', () => {
+  it('decodes its own encoded call as a message without a value, and no truncation of it', () => {
     const bytes = encodeCall(nameHasOwner('org.example'), 7)
     for (let cut = 0; cut < bytes.length; cut++) expect(decodeMessage(bytes.subarray(0, cut))).toBeUndefined()
     expect(decodeMessage(bytes)).toEqual({ size: bytes.length, replyTo: undefined, value: undefined })

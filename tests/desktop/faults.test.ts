@@ -5,7 +5,7 @@ import { leaveOut, requires } from '../kit/requires.ts'
 
 const rejectsAtSignal = `process.on('SIGUSR2', () => void Promise.reject(new Error('planted')))`
 
-it('starts the node again after a rejection that nobody handles, and after a fatal error', async (test) => {
+it('restarts the node after an unhandled rejection and after a fatal error', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'posix')
   if (process.env['VIVIM_DESKTOP']) leaveOut(test, 'no fault can be planted in a utility process of Electron’s')

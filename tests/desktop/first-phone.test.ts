@@ -15,7 +15,7 @@ import { leaveOut, requires } from '../kit/requires.ts'
 const talk = 'How long until savings double?'
 const go = (page: Page, name: string) => page.getByRole('link', { name, exact: true }).first().click()
 
-it('pairs its first phone from the app alone', async (test) => {
+it('pairs the first phone using only the desktop app', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'network')
   using network = newNetwork()

@@ -18,7 +18,7 @@ const unlock = async (page: Page) => {
 }
 const imported = (page: Page, name: RegExp) => page.getByRole('link', { name }).first().waitFor()
 
-it('keeps files that are opened with it until a person has unlocked the keys', async (test) => {
+it('queues opened files until the user unlocks the keys', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   await using first = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -68,7 +68,7 @@ async function startLate(app: LaunchedApp): Promise<string> {
   return path
 }
 
-it('is started again where somebody starts it while its store closes', async (test) => {
+it('relaunches when it is started while its store is closing', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
   if (app.kind !== 'stand-in') leaveOut(test, 'Electron starts it by itself, where no test can follow')
@@ -79,7 +79,7 @@ it('is started again where somebody starts it while its store closes', async (te
   await imported(await again.firstWindow(), /chatgpt-5/)
 })
 
-it('is started again by its own file where it is an AppImage', async (test) => {
+it('relaunches through its own file when it is an AppImage', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'posix')
   const folder = await mkdtemp(join(tmpdir(), 'vivim-image-'))

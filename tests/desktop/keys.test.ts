@@ -47,7 +47,7 @@ describe('without a keychain', () => {
     return all((await app.drive.menu()) ?? []).flatMap(({ id, enabled, items }) => (enabled && !items ? [id] : []))
   }
 
-  it('explains the choice before any key is made, and begins with a passphrase', async (test) => {
+  it('explains the options before creating any key, and starts with a passphrase', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await heading(page, 'Choose how to protect your keys').waitFor()
@@ -64,7 +64,7 @@ describe('without a keychain', () => {
     expect(await readdir(app.data)).toEqual(expect.arrayContaining(['store.db', 'keychain.json']))
   })
 
-  it('shows the 24 words to who knows the passphrase, outside the page, and takes them back', async (test) => {
+  it('shows the 24 words outside the page after the passphrase is entered, and verifies them when typed back', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const ask = (input: object) =>
@@ -111,7 +111,7 @@ describe('without a keychain', () => {
     await inLibrary(page)
   })
 
-  it('locks the windows: no session, nothing on the page, and the node goes on', async (test) => {
+  it('locks the windows: the session ends, the page is cleared, and the node keeps running', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const node = await app.nodePid()
@@ -138,7 +138,7 @@ describe('without a keychain', () => {
     await expect.poll(offered).toEqual(expect.arrayContaining(['palette', 'import', 'updates']))
   })
 
-  it('locks everything: the node is gone, and its passphrase forgotten', async (test) => {
+  it('locks everything: the node stops and its passphrase is forgotten', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await page.goto(new URL('/capture', page.url()).href)
@@ -161,7 +161,7 @@ describe('without a keychain', () => {
     await field.fill('')
   })
 
-  it('asks nothing when the node is started again, and writes the passphrase down nowhere', async (test) => {
+  it('restarts the node without a prompt, and never writes the passphrase to disk', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const before = await app.nodePid()
@@ -176,7 +176,7 @@ describe('without a keychain', () => {
     ).toEqual([])
   })
 
-  it('takes the words where the key file is damaged, which is kept aside', async (test) => {
+  it('recovers from a damaged key file with the phrase, and moves the file aside', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await app.quit()
@@ -212,7 +212,7 @@ describe('with a keychain', () => {
     await bus?.stop()
   })
 
-  it('hands the node its keys, writes them nowhere else, and follows the keyring when it is locked, empty and back', async (test) => {
+  it('passes the node its keys, stores them nowhere else, and handles a locked, empty and restored keyring', async (test) => {
     await requires(test, 'desktop')
     await requires(test, 'secret-service')
     bus = await SessionBus.start()

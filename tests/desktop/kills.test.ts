@@ -30,7 +30,9 @@ const answered = <T>(work: Promise<T>): Promise<T> => {
   return Promise.race([work, after(patience).then(() => Promise.reject(lost))])
 }
 
-it(`bears ${kills} kills (VIVIM_TEST_SEED=${seed})`, { timeout: 60_000 + kills * 30_000 }, async (test) => {
+it(`loses no acknowledged note in ${kills} kills (VIVIM_TEST_SEED=${seed})`, {
+  timeout: 60_000 + kills * 30_000,
+}, async (test) => {
   await requires(test, 'desktop')
   const folder = await mkdtemp(join(tmpdir(), 'vivim-kills-'))
   const acknowledged = new Set<string>()

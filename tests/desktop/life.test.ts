@@ -35,7 +35,7 @@ describe('the desktop app', () => {
     expect((await app.drive.windows()).map(({ visible }) => visible)).toEqual([true])
   })
 
-  it('has every thread of its node give way to the windows', async (test) => {
+  it('runs every thread of its node at a lower priority', async (test) => {
     if (process.platform !== 'linux') leaveOut(test, 'the system prefers the window in front by itself')
     await shown()
     const threads = `/proc/${await app.nodePid()}/task`
@@ -43,7 +43,7 @@ describe('the desktop app', () => {
     await expect.poll(foremost).toBeGreaterThanOrEqual(constants.priority.PRIORITY_BELOW_NORMAL)
   })
 
-  it('is started once: a second start ends, and the first one comes to the front', async () => {
+  it('runs as a single instance: a second start exits and focuses the first', async () => {
     await shown()
     const [window] = await app.drive.windows()
     await app.drive.minimizeWindow(window?.id ?? 0)
@@ -51,7 +51,7 @@ describe('the desktop app', () => {
     await expect.poll(() => app.drive.windows()).toMatchObject([{ mode: 'normal', visible: true, focused: true }])
   })
 
-  it('fills the screen from its menu, and comes back', async (test) => {
+  it('enters and leaves full screen from its menu', async (test) => {
     if (app.kind !== 'stand-in' && process.platform === 'darwin') leaveOut(test, 'the system itself does what that item says')
     for (const mode of ['fullscreen', 'normal']) {
       await app.drive.clickMenu(['menu-view', 'togglefullscreen'])
@@ -59,7 +59,7 @@ describe('the desktop app', () => {
     }
   })
 
-  it('starts a node again that was killed, and the page goes on with it', async () => {
+  it('restarts a killed node, and the page reconnects', async () => {
     const page = await shown()
     const before = await app.nodePid()
     await app.kill('node')
@@ -70,14 +70,14 @@ describe('the desktop app', () => {
     await page.goBack()
   })
 
-  it('shows the window’s page again that ended', async () => {
+  it('reloads a window after its renderer crashes', async () => {
     await shown()
     await app.kill('renderer')
     expect(await rows(await shown()).count()).toBeGreaterThan(3)
     expect(await app.drive.windows()).toHaveLength(1)
   })
 
-  it('ends with its store closed, and begins again on what it left', async () => {
+  it('closes its store on quit, and reopens it at the next start', async () => {
     expect(storeRuns(app)).toBe(true)
     expect(await app.quit()).toBe(0)
     expect(storeRuns(app)).toBe(false)
@@ -93,7 +93,7 @@ describe('the desktop app', () => {
     if (again.kind === 'stand-in') expect(storeRuns(again)).toBe(false)
   })
 
-  it('quits where no node runs', async () => {
+  it('quits when no node is running', async () => {
     await using locked = await launchApp({ folder: app.folder })
     const page = await locked.firstWindow()
     await rows(page).first().waitFor()

@@ -48,7 +48,7 @@ async function rootBeyond(port: number): Promise<string | undefined> {
   }
 }
 
-it('opens the node to the network by a person’s word alone, says where phones find it, and closes it again', async (test) => {
+it('opens the node to the network only on the user’s request, shows its address for phones, and closes it again', async (test) => {
   await requires(test, 'desktop')
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
   await goTo(page, 'Settings')

@@ -64,7 +64,7 @@ const toRestore = async (page: Page) => {
 }
 const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes')).items.map(({ text }: { text: string }) => text)
 
-it('brings a backup back into a new app, which writes on as a new device', async (test) => {
+it('restores a backup into a new app, which continues as a new device', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
   const page = await app.firstWindow()
@@ -108,7 +108,7 @@ it('brings a backup back into a new app, which writes on as a new device', async
   expect(await whereFound(app, [Buffer.from(words)])).toEqual([])
 })
 
-it('asks before it puts a library aside, and leaves it as it is where the backup is damaged', async (test) => {
+it('asks before moving a library aside, and leaves it unchanged when the backup is damaged', async (test) => {
   await requires(test, 'desktop')
   const damaged = join(lost.folder, 'elsewhere.damaged')
   await lost.done(['backup', damaged])
@@ -135,7 +135,7 @@ it('asks before it puts a library aside, and leaves it as it is where the backup
   expect((await readdir(app.data)).filter((name) => /arriv|before|settl/.test(name))).toEqual([])
 })
 
-it('brings a backup back in place of a damaged library, which stays beside it', async (test) => {
+it('restores a backup over a damaged library, and keeps the damaged copy', async (test) => {
   await requires(test, 'desktop')
   await using first = await launchApp()
   await (await first.firstWindow()).getByRole('navigation').first().waitFor()
@@ -163,7 +163,7 @@ it('brings a backup back in place of a damaged library, which stays beside it', 
   expect((await ask(page, 'status')).account).toMatchObject({ did: account.did, conversations })
 })
 
-it('takes what is opened while a library comes back into that one', async (test) => {
+it('imports a file opened during a restore into the restored library', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
   const page = await app.firstWindow()
@@ -199,7 +199,7 @@ async function bringAccountBack(page: Page): Promise<void> {
   await page.getByText('This account is already on this computer.').waitFor()
 }
 
-it('brings the account back with the words alone, its keys in the keyring', async (test) => {
+it('recovers the account from the phrase alone, with its keys in the keyring', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'secret-service')
   const bus = await SessionBus.start()
@@ -216,7 +216,7 @@ it('brings the account back with the words alone, its keys in the keyring', asyn
   expect((await ask(page, 'account')).did).toBe(account.did)
 })
 
-it('brings the account back with the words alone, its keys under the passphrase that was typed', async (test) => {
+it('recovers the account from the phrase alone, with its keys under the entered passphrase', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const passphrase = 'long enough for it'
@@ -237,7 +237,7 @@ it('brings the account back with the words alone, its keys under the passphrase 
   expect((await ask(next, 'account')).did).toBe(account.did)
 })
 
-it('leaves a library that it puts aside open for good, though a passphrase was made for it', async (test) => {
+it('keeps a replaced library openable even when its passphrase was generated', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
@@ -263,7 +263,7 @@ it('leaves a library that it puts aside open for good, though a passphrase was m
   expect(await noteIn(next)).toEqual(['mine'])
 })
 
-it('says where the library of before is, also where a power cut and a passphrase came between', async (test) => {
+it('shows where the previous library is, even after a power cut and a passphrase prompt', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
@@ -298,7 +298,7 @@ it('says where the library of before is, also where a power cut and a passphrase
   }
 })
 
-it(`is the old library or the new one, whole, whenever the app is killed (VIVIM_TEST_SEED=${seed})`, async (test) => {
+it(`leaves either the old or the new library intact whenever the app is killed (VIVIM_TEST_SEED=${seed})`, async (test) => {
   await requires(test, 'desktop')
   await using first = await launchApp()
   const { folder } = first

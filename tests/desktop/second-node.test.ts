@@ -10,7 +10,7 @@ import { newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
 import { socketOf } from '../kit/socket-of.ts'
 
-it('lets devices in once it was given the words', async (test) => {
+it('can authorize devices once it has the recovery phrase', async (test) => {
   await requires(test, 'desktop')
   await using first = await newMachine()
   await using second = await newMachine({ bare: true })
@@ -42,7 +42,7 @@ it('lets devices in once it was given the words', async (test) => {
   expect(app.output()).not.toContain(phrase)
 }, 120_000)
 
-it('calls no other node while sync is paused, also where its own starts again behind locked windows', async (test) => {
+it('contacts no other node while sync is paused, even when the node restarts with the windows locked', async (test) => {
   await requires(test, 'desktop')
   await using first = await newMachine()
   await using second = await newMachine({ bare: true })

@@ -16,12 +16,12 @@ beforeAll(async () => {
 })
 afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('shows the app over the app’s own scheme', async (test) => {
+it('serves the app from its own URL scheme', async (test) => {
   await requires(test, 'desktop')
   expect(await app.urlOf(page)).toMatch(/^app:\/\/vivim\//)
 })
 
-it('gives the page neither Node nor a token', async (test) => {
+it('gives the page neither Node.js access nor a token', async (test) => {
   await requires(test, 'desktop')
   const seen = await page.evaluate(() => ({
     vivim: Object.keys(Reflect.get(globalThis, 'vivim')),
@@ -31,7 +31,7 @@ it('gives the page neither Node nor a token', async (test) => {
   expect(seen).toEqual({ vivim: ['platform', 'version', 'call', 'openFiles', 'on'], node: [], stored: 0 })
 })
 
-it('lets the page do what is listed, and nothing else', async (test) => {
+it('grants the page only the listed permissions', async (test) => {
   await requires(test, 'desktop')
   if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')
   const [window] = await app.drive.windows()
@@ -42,7 +42,7 @@ it('lets the page do what is listed, and nothing else', async (test) => {
     expect(await ask(permission), permission).toEqual({ request: false, check: false })
 })
 
-it('goes nowhere else and opens no window', async (test) => {
+it('blocks navigation away from the app and new windows', async (test) => {
   await requires(test, 'desktop')
   const address = await app.urlOf(page)
   await page.evaluate(() => {
@@ -55,7 +55,7 @@ it('goes nowhere else and opens no window', async (test) => {
   expect(await app.windows()).toHaveLength(1)
 })
 
-it('says in the settings where its windows lack a part of their sandbox', async (test) => {
+it('warns in the settings when its windows are not fully sandboxed', async (test) => {
   await requires(test, 'desktop')
   const notice = (of: Page) => of.getByRole('heading', { name: 'Window sandbox' })
   const settings = async (of: Page) => {

@@ -44,7 +44,7 @@ const reports = async (): Promise<string[]> => {
   return existsSync(folder) ? (await readdir(folder)).sort() : []
 }
 
-it('says at a glance how the node stands, and shows what changed last', async (test) => {
+it('shows the node’s status and the latest changes in the tray', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(statusLine).toBe('Running, on this computer only')
   expect((await tray()).toolTip).toBe('VIVIM · Running, on this computer only')
@@ -65,7 +65,7 @@ it('says at a glance how the node stands, and shows what changed last', async (t
   expect(titles).toContain((await recent())[0]?.label.replaceAll('&&', '&'))
 })
 
-it('asks what closing means where no panel shows it, keeps the answer, and is found again', async (test) => {
+it('asks what closing should do when no tray is visible, saves the answer, and reopens from the tray', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
@@ -81,7 +81,7 @@ it('asks what closing means where no panel shows it, keeps the answer, and is fo
   await page.locator('h1').first().waitFor()
 })
 
-it('has the next window ready, and shows it at once', async (test) => {
+it('preloads the next window, and shows it immediately', async (test) => {
   await requires(test, 'desktop')
   await closeWindow()
   page = await app.firstWindow()
@@ -92,7 +92,7 @@ it('has the next window ready, and shows it at once', async (test) => {
   expect(await app.windows()).toEqual([page])
 })
 
-it('leads from the tray to a conversation and to looking for words', async (test) => {
+it('opens a conversation or the search from the tray', async (test) => {
   await requires(test, 'desktop')
   await closeWindow()
   const [recent] = (await entries()).filter(({ id }) => id.startsWith('recent-'))
@@ -105,7 +105,7 @@ it('leads from the tray to a conversation and to looking for words', async (test
   expect(await windowCount()).toBe(1)
 })
 
-it('comes back with what a second start brings', async (test) => {
+it('opens a window on a second start, unless that start is hidden', async (test) => {
   await requires(test, 'desktop')
   await closeWindow()
   expect(await app.secondInstance(['--hidden'])).toBe(0)
@@ -115,7 +115,7 @@ it('comes back with what a second start brings', async (test) => {
   await page.locator('h1').first().waitFor()
 })
 
-it('starts the node again where it ended, keeps a report of that without anything of the person’s, and gives up in the end', async (test) => {
+it('restarts a crashed node, keeps a crash report without personal data, and eventually gives up', async (test) => {
   await requires(test, 'desktop')
   await app.kill('node')
   await expect.poll(async () => (await reports()).length).toBe(1)
@@ -137,7 +137,7 @@ it('starts the node again where it ended, keeps a report of that without anythin
   await expect.poll(statusLine).toBe('Running, on this computer only')
 })
 
-it('is set up on a screen of the settings: its start, its end, and what is kept of crashes', async (test) => {
+it('has settings for startup, closing and crash reports', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickTrayMenu(0, ['settings'])
   await expect.poll(() => app.urlOf(page)).toBe('app://vivim/settings/computer')
@@ -171,7 +171,7 @@ it('sleeps and wakes, and quits with its store closed', async (test) => {
   expect(existsSync(join(app.data, 'running'))).toBe(false)
 })
 
-it('says once that it goes on in the tray, and nothing to who wants no notifications; begins without a window', async (test) => {
+it('notifies once that it keeps running in the tray unless notifications are off, and can start without a window', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere a test cannot say whether there is a tray')
   await using bus = await startSystemBus({ 'org.kde.StatusNotifierWatcher': true })
@@ -214,7 +214,7 @@ it('says once that it goes on in the tray, and nothing to who wants no notificat
   for (let time = 0; time < 2; time++) expect((await closeAndOpen()).before).toMatchObject([{ title: 'VIVIM is still running' }])
 })
 
-it('saves on battery, of which Electron says nothing on Linux', async (test) => {
+it('saves power on battery on Linux, where Electron does not report it', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere Electron says it')
   await using bus = await startSystemBus({ OnBattery: true })

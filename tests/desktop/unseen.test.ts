@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import { requires } from '../kit/requires.ts'
 
-it('says that the library waits for its passphrase, and that another folder is open', async (test) => {
+it('notifies when the library needs its passphrase, and when another data folder is already open', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   const options = { passphrase: null, storage: 'basic_text' } as const

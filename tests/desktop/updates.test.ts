@@ -21,7 +21,7 @@ const version = ({ data }: Place, set?: number): unknown => {
   return found
 }
 
-it('does not open what a newer version wrote, says so, and who brings the app up to date', async () => {
+it('refuses data from a newer version, explains why, and shows how to update', async () => {
   await using app = await launchApp({
     async prepare(place) {
       await importInto(place, writeExport(place.folder, 'openwebui', { seed: 31, conversations: 1 }).path)

@@ -32,7 +32,7 @@ beforeAll(async () => {
 })
 afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('has every command in its menu, and does what is chosen', async (test) => {
+it('lists every command in its menu, and runs the chosen one', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(enabled).toContain('import')
   const found = await items()
@@ -56,7 +56,7 @@ it('has every command in its menu, and does what is chosen', async (test) => {
   await app.drive.clickMenu(['menu-view', 'zoom-reset'])
 })
 
-it('speaks the page’s language', async (test) => {
+it('uses the same language as the page', async (test) => {
   await requires(test, 'desktop')
   const label = async () => (await app.drive.menu())?.find(({ id }) => id === 'menu-file')?.label
   expect(await label()).toBe('File')
@@ -67,7 +67,7 @@ it('speaks the page’s language', async (test) => {
   await expect.poll(label).toBe('File')
 })
 
-it('loads no words for spelling before a person chose a language', async (test) => {
+it('loads no spelling dictionary until the user chooses a language', async (test) => {
   await requires(test, 'desktop')
   if (app.kind !== 'stand-in') leaveOut(test, 'Electron would load the words from outside')
   if (process.platform === 'darwin') leaveOut(test, 'the system checks by itself')
@@ -87,7 +87,7 @@ it('loads no words for spelling before a person chose a language', async (test) 
   await expect.poll(async () => (await set()).at(-1)).toEqual({ session: 'window', languages: [] })
 })
 
-it('imports what is opened with it where it is, and does not follow links before the person agrees', async (test) => {
+it('imports opened files in place, and follows links only after the user agrees', async (test) => {
   await requires(test, 'desktop')
   expect(await app.secondInstance([written.path])).toBe(0)
   await expect.poll(address).toBe('/import')
@@ -129,7 +129,7 @@ it('imports what is dropped on a window', async (test) => {
     .waitFor()
 })
 
-it('takes files and links as a Mac hands them over', async (test) => {
+it('accepts files and links from the macOS open events', async (test) => {
   await requires(test, 'desktop')
   const opened = writeExport(app.home, 'claude', { seed: 10, conversations: 2 })
   expect(await app.drive.tellApp('open-file', opened.path)).toBe(true)
@@ -144,7 +144,7 @@ it('takes files and links as a Mac hands them over', async (test) => {
   await expect.poll(address).toBe('/settings/storage')
 })
 
-it('has files chosen by the app’s own dialogue', async (test) => {
+it('chooses files with the app’s native dialog', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickMenu(['menu-file', 'import'])
   const other = writeExport(app.home, 'claude', { seed: 6, conversations: 2 })
@@ -156,7 +156,7 @@ it('has files chosen by the app’s own dialogue', async (test) => {
     .waitFor()
 })
 
-it('lets no page name a path', async (test) => {
+it('does not let a page supply a file path', async (test) => {
   await requires(test, 'desktop')
   const refused = await page.evaluate(async (path) => {
     const vivim = Reflect.get(globalThis, 'vivim') as {
@@ -169,7 +169,7 @@ it('lets no page name a path', async (test) => {
   expect(refused).toEqual(['refused', null])
 })
 
-it('offers by a right click what is under it', async (test) => {
+it('shows a context menu for the element under the pointer', async (test) => {
   await requires(test, 'desktop')
   await page.goto(new URL('/search', page.url()).href)
   const field = page.locator('main input').first()
@@ -180,7 +180,7 @@ it('offers by a right click what is under it', async (test) => {
   await app.drive.closeContextMenu()
 })
 
-it('saves a conversation as a PDF where the person wants it', async (test) => {
+it('saves a conversation as a PDF at the chosen location', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickMenu(['menu-go', 'library'])
   await page.locator('a[href^="/c/"]').first().click()
@@ -192,7 +192,7 @@ it('saves a conversation as a PDF where the person wants it', async (test) => {
   expect((await readdir(app.home)).filter((name) => name.endsWith('.part'))).toEqual([])
 })
 
-it('saves no PDF of a page that was loaded anew, as a lock does it, while the person was asked where to', async (test) => {
+it('saves no PDF when the page reloads, as on a lock, while the save dialog is open', async (test) => {
   await requires(test, 'desktop')
   const [stale, fresh] = [join(app.home, 'stale.pdf'), join(app.home, 'fresh.pdf')]
   await page.getByRole('button', { name: 'Cancel' }).waitFor({ state: 'detached' })
@@ -209,7 +209,7 @@ it('saves no PDF of a page that was loaded anew, as a lock does it, while the pe
   expect(await readdir(app.home)).not.toContain('stale.pdf')
 })
 
-it('keeps what is chosen while a page loads, and offers only what that will do', async (test) => {
+it('queues a menu command while a page loads, and enables only the commands that it will handle', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(enabled).toContain('find')
   // This page says of no command that it does it, as one that still loads.
@@ -221,7 +221,7 @@ it('keeps what is chosen while a page loads, and offers only what that will do',
   await page.keyboard.press('Escape')
 })
 
-it('tells of what happens while nobody looks, without names, and goes there', async (test) => {
+it('notifies about background events without names, and opens the related screen on click', async (test) => {
   await requires(test, 'desktop')
   const other = writeExport(app.home, 'grok', { seed: 8, conversations: 2 })
   const bytes = [...(await readFile(other.path))]
@@ -244,7 +244,7 @@ it('tells of what happens while nobody looks, without names, and goes there', as
   await expect.poll(address).toMatch(/^\/import\//)
 })
 
-it('shows in every window what is chosen in one, and undoes nothing of it from another', async (test) => {
+it('applies a preference to every window, and no other window reverts it', async (test) => {
   await requires(test, 'desktop')
   const root = (of: Page, attribute: string) => of.locator('html').getAttribute(attribute)
   await using several = await launchApp({ languages: ['en-GB'], prepare: welcomed })
@@ -292,7 +292,7 @@ it('opens several windows, and restores them where they were', async (test) => {
   })
 })
 
-it('restores all windows where the app began without one and somebody points at the tray first', async (test) => {
+it('restores all windows when the app started hidden and the user first hovers over the tray', async (test) => {
   await requires(test, 'desktop')
   const paths = ['/notes', '/settings/backup', '/']
   await using hidden = await launchApp({
@@ -312,7 +312,7 @@ it('restores all windows where the app began without one and somebody points at 
   expect(windows.map(({ path }: { path: string }) => path).sort()).toEqual([...paths].sort())
 })
 
-it('restores all windows where a person left what was unfinished in one as the app quit', async (test) => {
+it('restores all windows after the user discarded a draft in one while quitting', async (test) => {
   await requires(test, 'desktop')
   await using quitting = await launchApp({ languages: ['en-GB'], prepare: welcomed })
   const first = await quitting.firstWindow()

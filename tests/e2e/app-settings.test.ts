@@ -38,7 +38,7 @@ describe('in the desktop app', () => {
     await apart.close()
   }
 
-  it('updates are chosen, followed, read about and restarted into, and nothing of them is found by axe', () =>
+  it('updates can be configured, followed, read about and installed by restart, and pass axe', () =>
     within({ 'updates.state': state, 'updates.choose': { ...state, on: true } }, async (inside, app) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('This is VIVIM 1.4.0.', { exact: false }).waitFor()
@@ -67,7 +67,7 @@ describe('in the desktop app', () => {
         ])
     }))
 
-  it('nothing of it can be pressed where the system brings the app up to date', () =>
+  it('update controls are unavailable when the system updates the app', () =>
     within({ 'updates.state': { ...state, by: 'system' } }, async (inside) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('Your system updates this app.', { exact: false }).waitFor()

@@ -29,7 +29,7 @@ afterAll(() => machine?.[Symbol.asyncDispose]())
 const files = async () => (await readdir(folder)).sort()
 
 describe('backups into a folder', () => {
-  it('are whole, then what is new, and bring everything back on an empty machine', async () => {
+  it('are full, then incremental, and restore everything on an empty machine', async () => {
     await machine.done(['import', writeExport(machine.folder, 'claude', { seed: 31, conversations: 12 }).path])
     const whole = (await machine.done(['backup', folder, '--json'])).json()
     const a = await signIn(node.link)
@@ -54,7 +54,7 @@ describe('backups into a folder', () => {
     expect((await empty.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('say which of them is missing or broken', async () => {
+  it('report which backup is missing or damaged', async () => {
     const [whole = '', next = ''] = await files()
     const verify = ['backup', '--verify', join(folder, next), '--phrase-file', words]
     await rename(join(folder, whole), join(machine.folder, 'aside'))
@@ -73,8 +73,8 @@ describe('backups into a folder', () => {
   })
 })
 
-describe('the node’s own backups', () => {
-  it('are planned by the command line, and go on after a restart', async () => {
+describe('scheduled backups', () => {
+  it('are configured from the command line, and continue after a restart', async () => {
     const shown = async () => (await machine.done(['backups', 'show', '--json'])).json()
     expect(await shown()).toMatchObject({ folder: null, every: 24, keep: 3, next: null, last: null })
     for (const wrong of [
@@ -95,7 +95,7 @@ describe('the node’s own backups', () => {
     expect(await shown()).toMatchObject({ folder: null, next: null })
   })
 
-  it('are nobody’s who is signed in to one of several accounts', async () => {
+  it('are not available to a session on a node with several accounts', async () => {
     const http = await signIn((await machine.done(['link', '--json'])).json().link)
     expect((await http.ask('backups.schedule')).status).toBe(200)
     await machine.done(['account', 'new', '--name', 'Other'])

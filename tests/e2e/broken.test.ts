@@ -35,8 +35,8 @@ const breakScript = (page: Page, name: string) =>
     route.fulfill({ contentType: 'text/javascript', body: 'export default () => { throw new Error("broken") }' }),
   )
 
-describe('a mistake', () => {
-  it('in a screen leaves the places, says so, leads back, and is gone after a reload', async () => {
+describe('a rendering error', () => {
+  it('in a screen keeps the navigation, shows a message with a way back, and clears on reload', async () => {
     const page = await here.context.newPage()
     await breakScript(page, 'help')
     await page.goto(here.node.origin)
@@ -61,7 +61,7 @@ describe('a mistake', () => {
     await page.close()
   })
 
-  it('in the reader, or a reader that cannot be had, leaves the list', async () => {
+  it('in the reader, or a failure to load it, keeps the list', async () => {
     const page = await here.context.newPage()
     await page.route(/\/assets\/reader-[\w-]+\.js$/, (route) => route.abort())
     await page.goto(here.node.origin)
@@ -72,7 +72,7 @@ describe('a mistake', () => {
     await page.close()
   })
 
-  it('in one unit shows that unit as it was written, and the others as ever', async () => {
+  it('in one unit shows that unit’s source, and renders the others normally', async () => {
     const page = await here.context.newPage()
     await page.addInitScript(() => {
       const { trim } = String.prototype

@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
-it('keeps a snippet that is written anywhere, once, and survives a node that does not answer', async () => {
+it('saves a snippet from any screen exactly once, even when the node does not respond', async () => {
   const { page, context } = here
   await page.keyboard.press('Control+k')
   await page.getByRole('combobox').fill('New snippet')
@@ -36,7 +36,7 @@ it('keeps a snippet that is written anywhere, once, and survives a node that doe
   for (const tag of ['rye', 'baking']) await page.getByText(tag, { exact: true }).first().waitFor()
 })
 
-it('sends what waits for the node from any other screen, and has it there until then', async () => {
+it('keeps a pending snippet visible, and sends it from any other screen', async () => {
   const { page, context } = here
   const field = page.getByRole('textbox', { name: 'Write or paste something' })
   const elsewhere = () => page.getByRole('link', { name: 'Library' }).first().click()

@@ -96,7 +96,7 @@ function makeExport(name: string, ...options: string[]) {
 }
 
 describe('vivim', () => {
-  it('helps, tells its version, and refuses wrong use with 2', async () => {
+  it('prints help and its version, and exits with 2 on a usage error', async () => {
     const help = await vivim(['--help'])
     expect(help).toMatchObject({ code: 0, err: '' })
     expect(help.out).toContain('  import FILE…')
@@ -134,7 +134,7 @@ describe('vivim', () => {
     expect(await vivim(['list', '--json', ...data])).toMatchObject({ code: 0, err: '' })
   })
 
-  it('begins no store where nobody can give a passphrase', async (test) => {
+  it('creates no store when no passphrase can be entered', async (test) => {
     await requires(test, 'posix')
     const { code, err } = await vivim(['list', '--data', join(folder, 'none')])
     expect(code).toBe(1)
@@ -143,11 +143,11 @@ describe('vivim', () => {
   })
 })
 
-describe('a store that no node runs on', () => {
+describe('a store without a running node', () => {
   const run = on('alone')
   beforeAll(() => writeQuickKeychain(join(folder, 'alone'), passphraseText))
 
-  it('imports, reports as the truth says, finds, shows', async () => {
+  it('imports an export with the expected counts, then searches and shows it', async () => {
     const { path, truth } = makeExport('chatgpt.zip', '--format', 'chatgpt', '--conversations', '30', '--seed', '5')
     const { conversations, messages, unreadableConversations, branchMessages, hiddenMessages } = await truth()
     const imported = await run('import', path, '--json')
@@ -185,7 +185,7 @@ describe('a store that no node runs on', () => {
     expect((await run('show', forked.id, '--branch', other, '--json')).json().leaf).toBe(other)
   })
 
-  it('exports what an empty store takes in whole, and nothing over a file that is there', async () => {
+  it('writes an export that an empty store imports completely, and never overwrites a file', async () => {
     const target = join(folder, 'everything.zip')
     expect(await run('export', target)).toMatchObject({ code: 0 })
     expect(await run('export', target)).toMatchObject({ code: 2 })
@@ -197,7 +197,7 @@ describe('a store that no node runs on', () => {
     })
   })
 
-  it('verifies, rebuilds, keeps settings', async () => {
+  it('verifies, rebuilds and saves settings', async () => {
     expect((await run('doctor', '--verify', '--json')).json()).toMatchObject({ problems: 0 })
     expect(await run('doctor', '--rebuild')).toMatchObject({ code: 0, out: expect.stringMatching(/^Rebuilt from /) })
     expect((await run('doctor', '--redate', '--json')).json()).toEqual({ events: 0 })
@@ -208,7 +208,7 @@ describe('a store that no node runs on', () => {
     expect(await run('config', 'set', 'metricsToken', 'on the command line')).toMatchObject({ code: 2 })
   })
 
-  it('cancels an import at Ctrl-C and goes on with it later', async (test) => {
+  it('cancels an import on Ctrl-C and resumes it later', async (test) => {
     await requires(test, 'posix')
     const { path, truth } = makeExport('large.json', '--format', 'chatgpt-json', '--conversations', '1500', '--seed', '6')
     const data = ['--data', join(folder, 'cancelled'), '--passphrase-file', passphrase]
@@ -225,7 +225,7 @@ describe('a store that no node runs on', () => {
   })
 })
 
-describe('a node that runs', () => {
+describe('a running node', () => {
   const data = () => join(folder, 'served')
   const run = (...args: string[]) => vivim([...args, '--data', data()])
   let node: Running
@@ -249,7 +249,7 @@ describe('a node that runs', () => {
     return { origin, status: answer.status, token: answer.ok ? (await answer.json()).accessToken : undefined }
   }
 
-  it('is what commands talk to, without a passphrase', async () => {
+  it('serves commands without a passphrase', async () => {
     const { path, truth } = makeExport('claude.zip', '--format', 'claude', '--conversations', '10', '--seed', '7')
     expect([0, 3]).toContain((await run('import', path)).code)
     const status = (await run('status', '--json')).json()
@@ -260,7 +260,7 @@ describe('a node that runs', () => {
     expect((await run('status')).out).toContain('running for')
   })
 
-  it('keeps a text of one’s own, which is found at once', async () => {
+  it('saves a snippet that is searchable immediately', async () => {
     const kept = await run('capture', 'rye', 'needs', 'more', 'levainwater', '--tag', 'rye', '--json')
     expect(kept.json()).toMatchObject({ source: 'vivim', tags: ['rye'], messages: 1 })
     expect((await run('search', 'levainwater', '--json')).json()).toMatchObject({
@@ -270,7 +270,7 @@ describe('a node that runs', () => {
     expect(await run('capture', ' ')).toMatchObject({ code: 2 })
   })
 
-  it('tags, notes, deletes', async () => {
+  it('adds tags and notes, and deletes', async () => {
     const [first] = (await run('list', '--limit', '1', '--json')).json().items
     expect(await run('tag', first.id, 'bread')).toMatchObject({ code: 0 })
     expect((await run('list', '--tag', 'bread', '--json')).json().items).toHaveLength(1)
@@ -284,7 +284,7 @@ describe('a node that runs', () => {
     expect(await run('show', first.id)).toMatchObject({ code: 1, out: '' })
   })
 
-  it('gives links that sign in, once', async () => {
+  it('creates single-use sign-in links', async () => {
     const { origin, token } = await signIn(link)
     const listed = await fetch(`${origin}/api/v1/conversations?limit=1`, { headers: { authorization: `Bearer ${token}` } })
     expect((await listed.json()).items).toHaveLength(1)
@@ -293,19 +293,19 @@ describe('a node that runs', () => {
     expect((await signIn(another.json().link)).status).toBe(200)
   })
 
-  it('is the only one on its data', async () => {
+  it('prevents a second node from using its data directory', async () => {
     const second = await run('serve', '--port', '0')
     expect(second).toMatchObject({ code: 1 })
     expect(second.err).toContain(`, at ${new URL(link).origin}`)
   })
 
-  it('hides its keys from pipes', async () => {
+  it('refuses the phrase and passphrase commands in a pipe', async () => {
     expect(await run('account', 'phrase')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'phrase', '--json')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'passphrase')).toMatchObject({ code: 2, out: '' })
   })
 
-  it('ends in order at SIGTERM, survives a lost key file with the phrase, and a backup brings it back elsewhere', async (test) => {
+  it('stops cleanly on SIGTERM, recovers a lost key file with the phrase, and restores elsewhere from a backup', async (test) => {
     await requires(test, 'posix')
     const address = localAddress({ dataDirectory: data(), shortDirectory: tmpdir(), platform: process.platform })
     const words = join(folder, 'words')

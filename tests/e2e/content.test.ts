@@ -97,8 +97,8 @@ async function open(title: string): Promise<void> {
   await page.locator('article').first().waitFor()
 }
 
-describe('what a message says', () => {
-  it('is set: code in colours, formulas, tables; what cannot be set shows its source', async () => {
+describe('message content', () => {
+  it('renders highlighted code, formulas and tables, and shows the source of a broken formula', async () => {
     await open('Everything')
     await page.locator('pre span[class*="keyword"]').first().waitFor()
     await page.locator('.katex-mathml').nth(1).waitFor()
@@ -109,7 +109,7 @@ describe('what a message says', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('folds long code, copies all of it, and breaks its lines where asked', async () => {
+  it('collapses long code, copies all of it, and wraps its lines on request', async () => {
     await open('Everything')
     const block = page.locator('figure', { has: page.locator('pre') }).first()
     await expect.poll(() => block.textContent()).not.toContain('value59')
@@ -126,7 +126,7 @@ describe('what a message says', () => {
     await page.setViewportSize({ width: 1200, height: 3000 })
   })
 
-  it('runs an artifact apart, and only shows it where the browser cannot close the network', async () => {
+  it('runs an artifact in isolation, and only displays it when the browser cannot block the network', async () => {
     await open('Everything')
     await page.getByRole('button', { name: 'Run preview' }).click()
     const button = page.frameLocator('iframe[title="A counter"]').getByRole('button')
@@ -148,7 +148,7 @@ describe('what a message says', () => {
   })
 })
 
-it('shows a picture, larger when asked, and goes back to where it was', async () => {
+it('shows an image, enlarges it on request, and returns to the previous position', async () => {
   await open('A picture')
   const picture = page.getByRole('button', { name: 'garden.png, enlarge' })
   await picture.locator('img').waitFor()
@@ -163,8 +163,8 @@ it('shows a picture, larger when asked, and goes back to where it was', async ()
   await expect.poll(() => picture.evaluate((element) => element === document.activeElement)).toBe(true)
 })
 
-describe('what has not come yet', () => {
-  it('is said of a picture, by name, and it is shown once it is here', async () => {
+describe('content that has not synced yet', () => {
+  it('shows a named placeholder for an image, and the image once it arrives', async () => {
     await page.route('**/api/v1/blobs/**', (route) =>
       route.fulfill({ status: 404, contentType: 'application/problem+json', json: toProblem(new VivimError('blob-awaited')) }),
     )
@@ -177,7 +177,7 @@ describe('what has not come yet', () => {
     await page.getByRole('button', { name: 'garden.png, enlarge' }).locator('img').waitFor()
   })
 
-  it('is said once of a long message, however many parts it has', async () => {
+  it('shows one notice for a long message, however many parts it has', async () => {
     await page.route('**/units?**', async (route) => {
       const response = await route.fetch()
       const body: { items: object[] } = await response.json()

@@ -40,8 +40,8 @@ const copyLink = async (page: Page): Promise<void> => {
   await page.getByRole('menuitem', { name: 'Copy link' }).click()
 }
 
-describe('a page without a clipboard', () => {
-  it('copies as a person would', async () => {
+describe('a page without the Clipboard API', () => {
+  it('copies through a temporary text field', async () => {
     const page = await opened(() => {
       Object.defineProperty(navigator, 'clipboard', { value: undefined })
       document.addEventListener('copy', ({ target }) => {
@@ -54,7 +54,7 @@ describe('a page without a clipboard', () => {
     expect(await page.locator('textarea').count()).toBe(0)
   })
 
-  it('says so where that is refused too, and blames nobody else', async () => {
+  it('reports that the browser blocked copying when the fallback fails too', async () => {
     const page = await opened(() => {
       Object.defineProperty(navigator, 'clipboard', { value: undefined })
       document.execCommand = () => false

@@ -36,7 +36,7 @@ async function twice(method: string, input: Readonly<Record<string, unknown>>) {
 const notesOn = async (target: string): Promise<string[]> =>
   (await http.json('notes.list', { target })).items.map(({ text }: { text: string }) => text)
 
-it('a new note, and what it is changed to', async () => {
+it('a note is created and updated once when retried after a lost response', async () => {
   const id = 'abcdefghijklmnopqrstuvwxya'
   const note = await twice('notes.create', { id, target: conversation, text: 'Ask the baker' })
   expect(note).toMatchObject({ id, text: 'Ask the baker' })
@@ -45,20 +45,20 @@ it('a new note, and what it is changed to', async () => {
   expect(await notesOn(conversation)).toEqual(['Ask the baker twice'])
 })
 
-it('a person’s version of a unit', async () => {
+it('an edit of a unit is applied once when retried after a lost response', async () => {
   const text = `${unit.text} And so on.`
   expect(await twice('units.edit', { unit: unit.id, text })).toMatchObject({ text, edits: { original: unit.text } })
   expect(await notesOn(unit.id)).toEqual([text])
 })
 
-it('a tag, and a title', async () => {
+it('a tag and a title are applied once when retried after a lost response', async () => {
   await twice('tags.add', { target: conversation, tag: 'once' })
   expect((await http.json('tags.list', { target: conversation })).items).toMatchObject([{ tag: 'once' }])
   await twice('conversations.edit', { conversation, title: 'Said twice' })
   expect(await http.json('conversations.get', { conversation })).toMatchObject({ title: 'Said twice' })
 })
 
-it('a snippet', async () => {
+it('a snippet is saved once when retried after a lost response', async () => {
   const { id } = await twice('library.capture', { key: 'abcdefghijklmnopqrstuvwxya', text: 'Kept once', tags: ['own'] })
   const { items } = await http.json('conversations.list', { source: 'vivim' })
   expect(items).toMatchObject([{ id, tags: ['own'] }])

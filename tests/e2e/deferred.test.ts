@@ -49,7 +49,7 @@ it('opens a conversation at its last question, above a long answer', async () =>
   await expect.poll(async () => (await page.getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
 })
 
-it('shows nothing of a search that was cleared while the next one is on its way', async () => {
+it('shows no results of a cleared search while the next one is loading', async () => {
   const { page, node } = here
   await page.goto(`${node.origin}/search`)
   const field = page.getByRole('main').getByRole('searchbox')
@@ -65,7 +65,7 @@ it('shows nothing of a search that was cleared while the next one is on its way'
   await page.unroute(next)
 })
 
-it('opens by keys a title that was found before its row is drawn', async () => {
+it('opens a matching title by keyboard before its row is rendered', async () => {
   const { page, node } = here
   await page.goto(node.origin)
   const rows = page.locator('[data-conversation]')

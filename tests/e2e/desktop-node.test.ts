@@ -71,7 +71,7 @@ describe('the desktop app’s node', () => {
     expect(existsSync(join(data, 'running'))).toBe(false)
   })
 
-  it('opens what the app hands over by its path, and says what it cannot open', async () => {
+  it('opens files that the app passes by path, and reports those it cannot open', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -96,7 +96,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('says that it rests while the windows are locked too', async () => {
+  it('reports that it is idle even while the windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })
@@ -107,7 +107,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('gives the windows another session where theirs was ended from elsewhere', async () => {
+  it('gives the windows a new session when theirs was ended elsewhere', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -121,7 +121,7 @@ describe('the desktop app’s node', () => {
     expect(await node.ended).toBe(0)
   })
 
-  it('ends the windows’ session and its streams while they are locked, and goes on', async () => {
+  it('ends the windows’ session and its streams while they are locked, and keeps running', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -143,7 +143,7 @@ describe('the desktop app’s node', () => {
     expect(await node.ended).toBe(0)
   })
 
-  it('says why it cannot start, where a person can do something about it', async () => {
+  it('reports why it cannot start when the user can fix the cause', async () => {
     const first = app({ port: 0 })
     await first.next('ready')
     const second = app({ port: 0 })
@@ -155,7 +155,7 @@ describe('the desktop app’s node', () => {
     expect(await app({ port: 0 }).next('failed')).toMatchObject({ code: 'keychain-wrong-passphrase' })
   })
 
-  it('takes another port where only the usual one is taken', async () => {
+  it('falls back to another port only when the default port is taken', async () => {
     const other = createServer().listen(0, '127.0.0.1')
     await once(other, 'listening')
     const address = other.address()
@@ -179,7 +179,7 @@ describe('the desktop app’s node', () => {
     await tomorrow.ended
   })
 
-  it('lets nobody in by an authority of its own where there is another certificate', async () => {
+  it('refuses to open to the network with its own authority when another certificate is configured', async () => {
     const node = app({ port: 0 })
     await node.next('ready')
     const kept = JSON.stringify({ tlsCert: 'cert.pem', tlsKey: 'key.pem' })
@@ -191,7 +191,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('ends where the app was gone before the node had begun to look', async () => {
+  it('exits when the app was already gone before the node started', async () => {
     const gone = spawn(process.execPath, ['-e', ''])
     await once(gone, 'exit')
     const node = app({ port: 0 }, [String(gone.pid)])
@@ -201,7 +201,7 @@ describe('the desktop app’s node', () => {
     expect(existsSync(join(data, 'running')) && code === 0).toBe(false)
   })
 
-  it('ends with the app, however that ends', async (test) => {
+  it('exits when the app exits, however that happens', async (test) => {
     await requires(test, 'posix')
     const script = `
       const child = require('node:child_process').fork(process.argv[1], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })

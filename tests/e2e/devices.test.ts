@@ -70,7 +70,7 @@ describe('a device', () => {
     expect(await title()).toBe(titled)
   })
 
-  it('that another one revokes over sync loses at once what it said, and what it has open', async () => {
+  it('revoked by another device over sync immediately loses its later changes and its open streams', async () => {
     const desk = await letIn(http, remoteDevice(owner), 'Desk', ['read', 'write', 'grant'])
     const thief = remoteDevice(owner)
     desk.grant(thief, ['read', 'write'])

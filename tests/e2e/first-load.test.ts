@@ -35,7 +35,7 @@ afterAll(async () => {
 })
 beforeEach((test) => requires(test, 'chromium'))
 
-it('loads at most 250 KB of script before the library is seen', async () => {
+it('loads at most 250 KB of script before the library is shown', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   const asked: string[] = []
   page.on('request', (request) => {
@@ -67,7 +67,7 @@ it('loads at most 250 KB of script before the library is seen', async () => {
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(most)
 })
 
-it('shows a conversation when the code for it comes, and holds it back for no time', async () => {
+it('shows a conversation as soon as the reader’s code loads, without added delay', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))
   const release = await holdBack(page, /\/assets\/reader-[^/]*\.js$/)

@@ -34,14 +34,14 @@ async function open(page: Page, url: string): Promise<string[]> {
 }
 
 describe('the first page', () => {
-  it('asks for a link where there is no session', async () => {
+  it('asks for a sign-in link when there is no session', async () => {
     const page = await (await browser.newContext()).newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
     await expect.poll(() => heading(page)).toBe('Sign in to your node')
     await page.context().close()
   })
 
-  it('signs in by the link and shows the account, with the secret out of sight and no token at rest', async () => {
+  it('signs in with the link and shows the account, hiding the secret and storing no token', async () => {
     const page = await context.newPage()
     expect(await open(page, node.link)).toEqual([])
     // An account with nothing in it begins with the first steps.

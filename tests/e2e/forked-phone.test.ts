@@ -59,8 +59,8 @@ const offline = async (page: Page, work: () => Promise<void>): Promise<void> => 
   await work()
 }
 
-describe('a phone whose key was in use twice', () => {
-  it('says so, is paired again under a new key, and sends what waited', async () => {
+describe('a phone whose key has forked', () => {
+  it('reports the fork, pairs again with a new key, and sends its pending changes', async () => {
     const page = await openHeld(context, node.origin, 2)
     await offline(page, () => tagFirst(page, 'before'))
     await context.setOffline(false)
@@ -134,7 +134,7 @@ describe('a phone whose key was in use twice', () => {
     await page.close()
   })
 
-  it('is left without the old key for good, and what that wrote stays', async () => {
+  it('has its old key revoked permanently, and keeps what that key wrote', async () => {
     const desktop = await (await browser.newContext({ locale: 'en' })).newPage()
     await desktop.goto((await machine.done(['link'])).stdout.trim())
     await desktop.getByRole('navigation', { name: 'Main navigation' }).waitFor()

@@ -47,8 +47,8 @@ const notesOf = async (http: PlainHttp): Promise<string> => (await contentOf(htt
 const sound = async (machine: Machine) =>
   expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
 
-describe('a machine that goes on from an old copy of its data', () => {
-  it('takes another key, and everything that was written is everywhere', async () => {
+describe('a machine that continues from an old copy of its data', () => {
+  it('switches to a new key, and every write reaches every node', async () => {
     await follow(second)
     here = await second.serve()
     b = await signIn(here.link)
@@ -98,7 +98,7 @@ describe('a machine that goes on from an old copy of its data', () => {
     await same(b)
   }, 180_000)
 
-  it('does so too where it follows the node that finds it, which lets it in by its new grant', async () => {
+  it('also switches keys when it follows the node that detects the fork, which accepts its new grant', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -140,8 +140,8 @@ describe('a machine that goes on from an old copy of its data', () => {
   }, 180_000)
 })
 
-describe('a machine without the words that goes on from an old copy of its data', () => {
-  it('writes nothing until another node lets it in anew, by a key of its own; and then everything is everywhere', async () => {
+describe('a machine without the recovery phrase that continues from an old copy of its data', () => {
+  it('writes nothing until another node authorizes its new key, and then syncs everything', async () => {
     const old = await ownOf(b)
     const port = new URL(here.origin).port
     await here.stop()
@@ -187,8 +187,8 @@ describe('a machine without the words that goes on from an old copy of its data'
   }, 180_000)
 })
 
-describe('a device that signs two events with one number', () => {
-  it('is told so by name, and let in no more; other devices are told', async () => {
+describe('a device that signs two events with the same sequence number', () => {
+  it('gets a fork error and loses access, and other devices are notified', async () => {
     const phone = await letIn(a, remoteDevice(a.account as Did), 'Copied phone', ['read', 'write'])
     const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
     const twin = remoteDevice(a.account as Did, phone.key, phone.make('library.tagged', tag('both')))

@@ -52,7 +52,7 @@ const broken = (count: number): Promise<Buffer> =>
   )
 
 describe('the first run', () => {
-  it('can be skipped, and is not asked for again', async () => {
+  it('can be skipped, and is not shown again', async () => {
     await go('/welcome')
     await heading('Welcome to VIVIM').waitFor()
     await button('Skip the introduction').click()
@@ -60,7 +60,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => JSON.parse(localStorage.getItem('preferences') ?? '{}').welcomed)).toBe(true)
   })
 
-  it('goes from the identity by the chats to a backup, by keyboard alone', async () => {
+  it('goes from identity through import to backup, by keyboard alone', async () => {
     await page.evaluate(() => localStorage.clear())
     await go('/welcome')
     await page.getByRole('textbox').first().fill('Test Café')
@@ -91,7 +91,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => localStorage.getItem('preferences'))).toContain('"welcomed":true')
   })
 
-  it('offers a sample that comes in whole and goes without a trace', async () => {
+  it('offers a sample that imports completely and can be removed without a trace', async () => {
     await go('/welcome')
     await button(/Your chats/).click()
     await button('Try sample data').click()
@@ -108,7 +108,7 @@ describe('the first run', () => {
 })
 
 describe('an import', () => {
-  it('takes several files that are dropped anywhere, and says when they are in', async () => {
+  it('accepts several files dropped anywhere, and reports when they are imported', async () => {
     const exports = [
       writeExport(here.machine.folder, 'openwebui', { seed: 1, conversations: 6 }),
       writeExport(here.machine.folder, 'grok', { seed: 2, conversations: 7 }),
@@ -141,7 +141,7 @@ describe('an import', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('says nothing of a watched session that has grown', async () => {
+  it('does not notify when a watched session grows', async () => {
     // Two imports end at one moment, in a page of its own that saw both under way.
     await using other = await page.context().newPage()
     let state = 'importing'
@@ -162,7 +162,7 @@ describe('an import', () => {
     expect(await other.getByText('“session” imported').count()).toBe(0)
   })
 
-  it('goes on while the person is elsewhere, who is told when it is in', async () => {
+  it('continues while the user is on another screen, and notifies them when it finishes', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude', { seed: 3, conversations: 300 })
     await go('/import')
     await choose('Choose files', path)
@@ -191,7 +191,7 @@ describe('an import', () => {
     await page.getByText(`${truth.conversations} conversations are new.`).waitFor()
   })
 
-  it('shows every unreadable thing with its reason, and finds one among them', async () => {
+  it('lists every unreadable item with its reason, and can search the list', async () => {
     const path = join(here.machine.folder, 'broken.zip')
     await writeFile(path, await broken(12))
     await go('/import')
@@ -212,7 +212,7 @@ describe('an import', () => {
     expect(report.conversations).toMatchObject({ imported: 1, unreadableTotal: 12 })
   })
 
-  it('is told in the person’s language, with every reason and the place where it failed', async () => {
+  it('is reported in the user’s language, with every reason and the location of the failure', async () => {
     const message = (id: string, parent: string | null) => ({
       id,
       parent,
@@ -273,7 +273,7 @@ describe('an import', () => {
     await speak('en')
   })
 
-  it('says why a file is no export, that nothing has changed, and what to do', async () => {
+  it('explains why a file is not an export, that nothing changed, and what to do', async () => {
     const path = join(here.machine.folder, 'shopping-list.txt')
     await writeFile(path, 'milk, bread')
     const before = await stored()
@@ -287,7 +287,7 @@ describe('an import', () => {
     expect(await stored()).toMatchObject(before)
   })
 
-  it('can be cancelled while it runs, gone on with, and undone', async () => {
+  it('can be cancelled while it runs, resumed, and undone', async () => {
     const before = await stored()
     const { path, truth } = writeExport(here.machine.folder, 'chatgpt', { seed: 5, conversations: sized(500, 900) })
     await go('/import')
@@ -335,7 +335,7 @@ describe('an import', () => {
 })
 
 describe('an upload', () => {
-  it('can be tried again after it failed, and taken away while it is on its way', async () => {
+  it('can be retried after a failure, and cancelled while in progress', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'lechat', { seed: 6, conversations: 5 })
     const uploads = /\/api\/v1\/imports\?/
     await go('/import')
@@ -364,7 +364,7 @@ describe('an upload', () => {
     await expect.poll(() => page.getByText('other.zip').count()).toBe(0)
   })
 
-  it('is not cut off by closing the page without a question', async () => {
+  it('asks for confirmation before the page closes', async () => {
     await page.route(/\/api\/v1\/imports\?/, () => {})
     await choose('Choose files', join(here.machine.folder, 'other', 'other.zip'))
     await button('Cancel other.zip').waitFor()

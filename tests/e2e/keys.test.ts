@@ -45,8 +45,8 @@ const devices = async (where: Machine): Promise<{ did: string }[]> => {
   return (await (await signIn(node.link)).json('account.get')).devices
 }
 
-describe('the phrase', () => {
-  it('is shown at a terminal, again and again, until it was confirmed', async (test) => {
+describe('the recovery phrase', () => {
+  it('can be shown in a terminal repeatedly until it is confirmed', async (test) => {
     await requires(test, 'terminal')
     for (const args of [
       ['account', 'phrase'],
@@ -76,8 +76,8 @@ describe('the phrase', () => {
   })
 })
 
-describe('a key file that is gone', () => {
-  it('is explained, and no new key comes over the old store', async (test) => {
+describe('a missing key file', () => {
+  it('is explained, and no new key is created for the existing store', async (test) => {
     await requires(test, 'terminal')
     await rename(keyFile(), join(machine.folder, 'aside.json'))
     const before = await readFile(join(machine.data, 'store.db'))
@@ -99,7 +99,7 @@ describe('a key file that is gone', () => {
     expect(await held(machine)).toEqual(content)
   })
 
-  it('comes back by the phrase, and the node goes on as a new device', async (test) => {
+  it('is recovered with the phrase, and the node continues as a new device', async (test) => {
     await requires(test, 'terminal')
     const [first] = await devices(machine)
     await rm(keyFile())
@@ -125,7 +125,7 @@ describe('a key file that is gone', () => {
 })
 
 describe('the passphrase', () => {
-  it('is changed at the terminal; the old one opens nothing from then on', async (test) => {
+  it('is changed in the terminal, and the old one stops working', async (test) => {
     await requires(test, 'terminal')
     expect((await machine.vivim(['account', 'passphrase'])).stderr).toMatch(/terminal only/)
     const bad = await atScreen(
@@ -183,7 +183,7 @@ describe('the passphrase', () => {
     expect(await held(machine)).toEqual(content)
   })
 
-  it('is warned about where others can read its file', async (test) => {
+  it('causes a warning when others can read its file', async (test) => {
     await requires(test, 'posix')
     await chmod(machine.passphraseFile, 0o644)
     expect((await machine.done(['status'])).stderr).toMatch(/Other users/)
@@ -192,7 +192,7 @@ describe('the passphrase', () => {
 })
 
 describe('one data directory', () => {
-  it('is opened by one process at a time; the second says which holds it', async () => {
+  it('is opened by one process at a time, and the second names the holder', async () => {
     await using node = await machine.serve()
     const again = await machine.vivim(['serve', '--port', '0'])
     expect(again.code).toBe(1)
@@ -204,7 +204,7 @@ describe('one data directory', () => {
     expect(blind.stderr).toMatch(new RegExp(`${node.child.pid}|node is running|Another process`))
   })
 
-  it('is checked in the background after an end without a goodbye', async () => {
+  it('is checked in the background after an unclean shutdown', async () => {
     const node = await machine.serve()
     await node.kill()
     await using next = await machine.serve()
@@ -216,7 +216,7 @@ describe('one data directory', () => {
     expect(await contentOf(http)).toEqual(content)
   })
 
-  it('shows damage that came meanwhile', async () => {
+  it('reports damage that occurred while it was closed', async () => {
     await using broken = await damagedCopy()
     const http = await signIn(broken.node.link)
     let { integrity } = await http.json('status.get')
@@ -229,7 +229,7 @@ describe('one data directory', () => {
 })
 
 describe('the doctor', () => {
-  it('says of a store that does not open which file it is, what is wrong with it, and what to do', async () => {
+  it('names the file, the problem and the remedy for a store that does not open', async () => {
     const data = join(machine.folder, 'broken')
     const told = async (file: string, damage: (path: string) => Promise<unknown>) => {
       await rm(data, { recursive: true, force: true })
@@ -253,7 +253,7 @@ describe('the doctor', () => {
     expect(await readdir(machine.folder)).not.toContain('nowhere')
   })
 
-  it('finds changed payloads, changed files and missing ones, each by its name', async () => {
+  it('finds and names modified payloads, modified files and missing files', async () => {
     const data = join(machine.folder, 'copy')
     await cp(machine.data, data, { recursive: true })
     const [blob] = await filesIn(join(data, 'blobs'))
@@ -271,7 +271,7 @@ describe('the doctor', () => {
     expect((await machine.vivim(['doctor', '--verify', '--json'], { data })).json().found[0].what).toMatch(/not on this node/)
   })
 
-  it('rebuilds what is derived, to the same', async () => {
+  it('rebuilds derived data with the same result', async () => {
     await machine.done(['doctor', '--rebuild'])
     expect(await held(machine)).toEqual(content)
     expect((await machine.vivim(['doctor', '--rebuild', 'nonsense'])).stderr).toMatch(/nonsense/)
@@ -279,7 +279,7 @@ describe('the doctor', () => {
 })
 
 describe('a backup', () => {
-  it('brings everything back on an empty machine, which becomes a new device', async (test) => {
+  it('restores everything on an empty machine, which becomes a new device', async (test) => {
     await requires(test, 'terminal')
     const path = join(machine.folder, 'whole.backup')
     await machine.done(['backup', path])

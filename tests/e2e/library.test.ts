@@ -100,7 +100,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('filters at once, says what holds, and shows a screen as it was left', async () => {
+  it('applies filters immediately, shows the active ones, and restores a screen as it was left', async () => {
     const page = await open()
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
@@ -124,7 +124,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('finds a title as it is typed, and leaves no word of it in the browser', async () => {
+  it('finds a title while typing, and leaves no trace of the query in the browser', async () => {
     const page = await open()
     await page.getByRole('searchbox', { name: 'Filter by title' }).fill('quin')
     await list(page).locator('mark').getByText('quince').waitFor()
@@ -139,7 +139,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('stars, archives with undo, and deletes after a question, by keys', async () => {
+  it('stars, archives with undo, and deletes after confirmation, by keyboard', async () => {
     const page = await open()
     await row(page, 'Talk 2').focus()
     await page.keyboard.press('s')
@@ -163,7 +163,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('sends changes in the order in which they were made, however slow the way is', async () => {
+  it('sends changes in the order they were made, even on a slow connection', async () => {
     const page = await open()
     const { promise: held, resolve: letGo } = Promise.withResolvers<void>()
     const seen: string[] = []
@@ -198,7 +198,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('has nothing that axe objects to', async () => {
+  it('passes axe', async () => {
     const page = await open()
     await page.getByText('Recent imports').waitFor()
     expect(await axeFindings(page)).toEqual([])

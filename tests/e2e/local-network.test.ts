@@ -50,14 +50,14 @@ function statusOf(method: string, path: string): number {
 }
 
 describe('a node in the local network', () => {
-  it('says where phones find it, with the fingerprint of its root', async () => {
+  it('shows its address for phones, with its root certificate’s fingerprint', async () => {
     const said = (await machine.done(['tls', 'status', '--json'])).json()
     expect(said.addresses[0]).toBe(secure())
     expect(said.certificate).toEqual({ page: plain(), fingerprint: expect.stringMatching(/^([0-9A-F]{2}:){31}[0-9A-F]{2}$/) })
     expect(node.output()).toContain(`In your network: ${secure()}`)
   })
 
-  it('gives a phone without encryption the certificate and the way to install it, and nothing else', async () => {
+  it('serves only the certificate and installation instructions over plain HTTP', async () => {
     await expect(phone.open(secure())).rejects.toThrow(/ERR_CERT_AUTHORITY_INVALID/)
     const page = await phone.open(plain())
     expect(await axeFindings(page)).toEqual([])
@@ -72,7 +72,7 @@ describe('a node in the local network', () => {
     expect(await phone.trust(page)).toBe(fingerprint)
   })
 
-  it('is then a secure context, in which keys are kept, workers run, and the phone is paired', async () => {
+  it('is a secure context once trusted, so keys, service workers and pairing work', async () => {
     const { link } = (await machine.done(['pair', '--json'])).json()
     expect(link.startsWith(`${secure()}/#pair=`)).toBe(true)
     const page = await phone.open(link)
@@ -128,14 +128,14 @@ describe('a node in the local network', () => {
     await expect.poll(notes, patient).toContain('from the other machine')
   })
 
-  it('speaks without encryption to a proxy on another machine that was named', async () => {
+  it('accepts plain HTTP from a trusted proxy on another machine', async () => {
     expect(statusOf('GET', '/healthz')).toBe(404)
     await node.stop()
     node = await machine.serve(['--port', port, '--trusted-proxy', addresses.phone])
     expect(statusOf('GET', '/healthz')).toBe(200)
   })
 
-  it('keeps its root over a restart, and closes again when it is told to', async () => {
+  it('keeps its root certificate across a restart, and closes to the network on request', async () => {
     const before = (await machine.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     await node.stop()
     node = await machine.serve(['--port', port])

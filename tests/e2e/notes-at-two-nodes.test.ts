@@ -6,7 +6,7 @@ import { followNode, patient } from '../kit/paired-nodes.ts'
 import { newMachine } from '../kit/product.ts'
 import { requires } from '../kit/requires.ts'
 
-it('shows each what the other writes, and where', async (context) => {
+it('shows the other editor’s text and cursor in a note open on two nodes', async (context) => {
   await requires(context, 'chromium')
   await using first = await newMachine()
   await using second = await newMachine()

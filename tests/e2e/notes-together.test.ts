@@ -38,8 +38,8 @@ const both = async (wanted: string): Promise<void> => {
 const stored = async (): Promise<string[]> =>
   (await machine.done(['note', 'list', '--json'])).json().items.map(({ text }: { text: string }) => text)
 
-describe('a note that two browsers write', () => {
-  it('is one text, with the other’s caret in it, whoever was away, and each undoes its own', async () => {
+describe('a note edited in two browsers', () => {
+  it('stays one text across disconnections, shows the other’s caret, and undoes only one’s own edits', async () => {
     await machine.done(['note', conversation, 'bread'])
     for (const one of [desk, phone]) {
       await one.open()
@@ -93,7 +93,7 @@ describe('a note that two browsers write', () => {
     await desk.page.getByText('rye dark bread', { exact: true }).waitFor()
   })
 
-  it('is over for both when one deletes it', async () => {
+  it('closes for both when one deletes it', async () => {
     await phone.edit()
     await desk.page.getByRole('button', { name: 'Delete this note' }).click()
     await desk.page.getByRole('alertdialog').getByRole('button', { name: 'Delete this note' }).click()
@@ -101,7 +101,7 @@ describe('a note that two browsers write', () => {
     await eventually(stored, [])
   })
 
-  it('runs as its words say, keeps keys to itself, and takes what an input method composes', async () => {
+  it('follows each line’s text direction, captures shortcut keys, and accepts input method composition', async () => {
     await desk.open()
     const unit = desk.page.getByRole('article').first()
     await unit.focus()
@@ -126,8 +126,8 @@ describe('a note that two browsers write', () => {
   })
 })
 
-describe('a browser that is no device', () => {
-  it('keeps what could not be sent when its field is left, says so, and sends it once the node answers', async () => {
+describe('a browser that is not a paired device', () => {
+  it('keeps and flags unsent text when the field loses focus, and sends it once the node responds', async () => {
     await machine.done(['note', conversation, 'milk'])
     await desk.open()
     await desk.page.getByText('milk', { exact: true }).waitFor()
@@ -149,8 +149,8 @@ describe('a browser that is no device', () => {
   })
 })
 
-describe('a person’s version of a unit', () => {
-  it('is shown in its place, with the original one click away, until it is given up', async () => {
+describe('the user’s edit of a unit', () => {
+  it('replaces the original, which stays one click away, until the edit is discarded', async () => {
     const { page } = desk
     await desk.open()
     const unit = page.getByRole('article').first()
@@ -201,7 +201,7 @@ describe('a person’s version of a unit', () => {
     await eventually(() => unit.getByText('Edited by you').count(), 0)
   })
 
-  it('is begun from what is chosen, and what is cancelled leaves nothing to see', async () => {
+  it('starts from the selection, and leaves no trace when cancelled', async () => {
     const { page } = phone
     await phone.open()
     const unit = page.getByRole('article').first()

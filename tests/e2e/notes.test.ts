@@ -27,7 +27,7 @@ const notes = (page: Page) => page.getByRole('list', { name: 'Your notes' }).get
 const field = (page: Page) => page.getByRole('textbox', { name: 'Your note' })
 
 describe('notes', () => {
-  it('are written, changed and deleted, and lead to what they are about', async () => {
+  it('can be written, edited and deleted, and link to their target', async () => {
     const page = await here.context.newPage()
     await page.goto(here.node.origin)
     await page.getByRole('link', { name: 'Your notes' }).click()
@@ -71,7 +71,7 @@ describe('notes', () => {
     await page.close()
   })
 
-  it('are there once where an answer was lost, as they were written last', async () => {
+  it('are saved once, with their latest text, when a response was lost', async () => {
     const page = await here.context.newPage()
     await page.goto(`${here.node.origin}/notes`)
     await loseAnswer(page, 'POST', /\/api\/v1\/notes$/)
@@ -88,7 +88,7 @@ describe('notes', () => {
     await page.close()
   })
 
-  it('stay half-written where they were begun, whatever is looked at meanwhile, and hold the page back', async () => {
+  it('keep their draft during navigation, and warn before the page closes', async () => {
     const page = await here.context.newPage()
     await page.goto(`${here.node.origin}/notes`)
     await field(page).fill('Half a thought')

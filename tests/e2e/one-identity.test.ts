@@ -88,7 +88,7 @@ const same = (one: PlainHttp, other: PlainHttp) =>
 const notes = async (http: PlainHttp) => (await http.all('notes.list')).map(({ text }) => text).sort()
 
 describe('one identity', () => {
-  it('is on two nodes and in two browsers, once each was let in', async () => {
+  it('is shared by two nodes and two browsers once each is authorized', async () => {
     const local = socketClient(socketOf(desktop), undefined)
     const { pairing, link } = await local.call('pairings.create', {})
     const joining = server.done(['device', 'add-node', `${there.origin}${link}`])
@@ -111,7 +111,7 @@ describe('one identity', () => {
     conversation = (await a.all('conversations.list'))[0].id
   })
 
-  it('writes while everything is cut off, and is the same everywhere afterwards', async () => {
+  it('accepts writes while all are disconnected, and converges afterwards', async () => {
     const pages = { laptop: await openHeld(laptop, there.origin, talks), phone: await openHeld(phone, there.origin, talks) }
     for (const context of [laptop, phone]) await context.setOffline(true)
     for (const [name, page] of Object.entries(pages)) {
@@ -137,7 +137,7 @@ describe('one identity', () => {
     }
   })
 
-  it('throws the phone out at once, and on every node', async () => {
+  it('revokes the phone immediately on every node', async () => {
     const pocket = await openHeld(phone, there.origin, talks)
     await screen.goto(`${there.origin}/settings/devices`)
     await screen.getByRole('button', { name: 'Revoke Pocket phone' }).click()
@@ -153,7 +153,7 @@ describe('one identity', () => {
     await phone.close()
   })
 
-  it('is there again on an empty machine, by the words and a backup, after the desktop is lost', async () => {
+  it('is restored on an empty machine from the phrase and a backup after the desktop is lost', async () => {
     backups = join(server.folder, 'backups')
     await mkdir(backups)
     await desktop.done(['backup', backups])

@@ -62,7 +62,7 @@ const ask = async (code: string): Promise<void> => {
 }
 
 describe('other nodes in the page', () => {
-  it('begin with a machine that is let in as one that may let devices in, when that is chosen', async () => {
+  it('can be paired with the right to authorize devices, when that is chosen', async () => {
     const fingerprint = (await first.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     const code = await pairing()
     const joining = second.done(['device', 'add-node', secure, '--code', code, '--authority', fingerprint])
@@ -99,7 +99,7 @@ describe('other nodes in the page', () => {
     await a.getByText('Paired at the second', { exact: true }).waitFor()
   }, 120_000)
 
-  it('are listed with how it goes, removed after a question, and added after a look at the fingerprint', async () => {
+  it('are listed with their status, removed after confirmation, and added after a fingerprint check', async () => {
     await b.getByText('Synced and connected').waitFor()
     expect(await axeFindings(b)).toEqual([])
     await button(b, `Remove ${secure}`).click()
@@ -131,7 +131,7 @@ describe('other nodes in the page', () => {
     await b.getByText('Synced and connected').waitFor()
   }, 120_000)
 
-  it('say in plain words that one is gone and what it lacks, and go on when somebody asks', async () => {
+  it('show plainly that one is unreachable and what it lacks, and retry on request', async () => {
     const { port } = new URL(there.origin)
     await there.stop()
     await b.getByText('The node cannot be reached. Retrying automatically.').waitFor()
@@ -147,7 +147,7 @@ describe('other nodes in the page', () => {
     await b.getByText('1 change to send').waitFor({ state: 'detached' })
   }, 120_000)
 
-  it('are named where it is said whom the node calls and what leaves the machine', async () => {
+  it('are named in the list of what the node contacts and what leaves the machine', async () => {
     await a.goto(`${there.origin}/settings/status`)
     await a.getByText('It syncs with no other node.').waitFor()
     await b.goto(`${here.origin}/settings/status`)

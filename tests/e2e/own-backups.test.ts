@@ -30,7 +30,7 @@ beforeEach((test) => requires(test, 'chromium'))
 
 const planned = async () => (await machine.done(['backups', 'show', '--json'])).json()
 
-it('the node’s own backups are set, said, changed and stopped on the page', async () => {
+it('scheduled backups can be set up, viewed, changed and stopped on the page', async () => {
   const folder = join(machine.folder, 'backups')
   const field = page.getByLabel('Folder', { exact: true })
   await field.fill(folder)

@@ -35,7 +35,7 @@ const get = (
   })
 
 describe('vivim serve', () => {
-  it('is reached under what its certificate is for, with nothing else said', async () => {
+  it('accepts the host names in its certificate without further configuration', async () => {
     await using machine = await newMachine()
     const [cert, key] = [join(machine.folder, 'cert.pem'), join(machine.folder, 'key.pem')]
     const pair = makeLeaf(root, ['kitchen.local', '127.0.0.1'], Date.now(), random)
@@ -51,7 +51,7 @@ describe('vivim serve', () => {
     expect(link.startsWith(`https://${name}/#pair=`)).toBe(true)
   })
 
-  it('speaks TLS with the certificate that it is given, and answers to its public address', async () => {
+  it('serves TLS with the given certificate, and accepts its public address', async () => {
     await using machine = await newMachine()
     const [cert, key] = [join(machine.folder, 'cert.pem'), join(machine.folder, 'key.pem')]
     const alone = await machine.vivim(['serve', '--tls-cert', cert])

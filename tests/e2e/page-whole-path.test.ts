@@ -151,11 +151,11 @@ const byKeys: Ways = {
   },
 }
 
-describe('from the link to the same library elsewhere', () => {
+describe('the journey from the sign-in link to the same library on another node', () => {
   const inputs: [Hand, Ways][] = [[touch, byTouch]]
   // The tests of each screen already use the mouse and the keyboard.
   if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
-  it.each(inputs)('by $name', async (hand, ways) => {
+  it.each(inputs)('works by $name', async (hand, ways) => {
     const { chatgpt, claude, sessions, answers } = brought
     await using first = await newMachine()
     await using second = await newMachine()

@@ -121,7 +121,7 @@ describe('pairing', () => {
     await context.close()
   })
 
-  it('works without a camera, tells the other pages, and gives a device another name', async () => {
+  it('works without a camera, notifies other tabs, and can rename a device', async () => {
     const other = await (await browser.newContext({ locale: 'en' })).newPage()
     await other.goto((await machine.done(['link'])).stdout.trim())
     await inside(other).waitFor()
@@ -162,7 +162,7 @@ describe('pairing', () => {
     await other.context().close()
   })
 
-  it('tells a device that it was refused, and one whose link was used', async () => {
+  it('tells a device that it was refused, or that its link was already used', async () => {
     const [first, second] = [await phoneContext(), await phoneContext()]
     const { link } = await begin()
     const phone = await first.newPage()

@@ -48,8 +48,8 @@ async function serveAt(where: Machine, port: string): Promise<() => Promise<void
 
 const status = (page: Page) => page.locator('header [role=status]').first()
 
-describe('a phone that was paired a moment ago', () => {
-  it('holds conversations, signs what it writes away, and forgets all of it when it signs out', async () => {
+describe('a newly paired phone', () => {
+  it('caches conversations, signs offline changes, and deletes everything when it signs out', async () => {
     const own = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
     const page = await own.newPage()
     const { link, pairing } = await http.json('pairings.create')
@@ -85,7 +85,7 @@ describe('a phone that was paired a moment ago', () => {
 })
 
 describe('a phone whose node went back to an older copy of its store', () => {
-  it('gives it what it had taken from the phone once more', async () => {
+  it('resends the changes that the node lost', async () => {
     const other = await newMachine()
     const { moon } = await importTalks(other)
     const first = await other.serve()
@@ -132,8 +132,8 @@ describe('a phone whose node went back to an older copy of its store', () => {
   })
 })
 
-describe('a phone whose browser removed what was held', () => {
-  it('says so, and fetches it again', async () => {
+describe('a phone whose browser evicted its cache', () => {
+  it('reports the loss, and downloads the content again', async () => {
     const own = await browser.newContext()
     await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)
@@ -152,8 +152,8 @@ describe('a phone whose browser removed what was held', () => {
   })
 })
 
-describe('a phone whose browser removed everything, its key as well', () => {
-  it('says so, and offers to be paired again', async () => {
+describe('a phone whose browser evicted everything, including its key', () => {
+  it('reports the loss, and offers to pair again', async () => {
     const own = await browser.newContext()
     await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)
@@ -171,8 +171,8 @@ describe('a phone whose browser removed everything, its key as well', () => {
   })
 })
 
-describe('a phone that was thrown out while it was away', () => {
-  it('shows once what it had not sent, and holds nothing afterwards', async () => {
+describe('a phone that was revoked while offline', () => {
+  it('shows its unsent changes once, and then keeps nothing', async () => {
     const own = await browser.newContext()
     const device = await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)

@@ -40,7 +40,7 @@ const isKeeping = (page: Page) =>
 const status = (page: Page) => page.locator('header [role=status]').first()
 
 describe('a phone', () => {
-  it('can install the page', async () => {
+  it('can install the web app', async () => {
     const page = await context.newPage()
     await page.goto(node.origin)
     const devtools = await context.newCDPSession(page)
@@ -53,7 +53,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('reads and finds without its node what it holds, after a reload as well', async () => {
+  it('reads and searches cached content offline, also after a reload', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -91,7 +91,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('writes notes and tags without its node, which has them afterwards as they were written', async () => {
+  it('writes notes and tags offline, and the node later receives them unchanged', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -114,7 +114,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('says a note once that the node wrote just before the connection broke, also where it was written on meanwhile', async () => {
+  it('does not duplicate a note saved just before the connection broke, even if it was edited meanwhile', async () => {
     const page = await openHeld(context, node.origin, 2)
     await page.goto(`${node.origin}/c/${ids['moon']}`)
     await page.getByText('Tides slowed its spin.').waitFor()
@@ -135,7 +135,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('changes a note that is on the node, and meets there what was written meanwhile', async () => {
+  it('edits an existing note, and merges with changes made on the node meanwhile', async () => {
     const [note] = (await http.json('notes.list', { target: ids['bread'] })).items
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
@@ -175,7 +175,7 @@ describe('a phone', () => {
       (page: Page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))),
     ],
   ] as const)
-    it(`holds what is written into a note that was opened before the node went away, when it is ${way}`, async () => {
+    it(`keeps edits to a note opened before the node went offline, when it is ${way}`, async () => {
       const page = await openHeld(context, node.origin, 2)
       const fetched = new Set<string>()
       page.on('response', (response) => fetched.add(new URL(response.url()).pathname))
@@ -209,7 +209,7 @@ describe('a phone', () => {
       await page.close()
     })
 
-  it('writes, changes and finds notes that stand on their own', async () => {
+  it('writes, edits and finds standalone notes', async () => {
     const page = await openHeld(context, node.origin, 2)
     const notes = page.getByRole('list', { name: 'Your notes' }).getByRole('listitem')
     const change = async (words: string, more: string) => {
@@ -248,7 +248,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('takes snippets without its node, and shows them', async () => {
+  it('saves snippets offline, and shows them', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -274,7 +274,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('sends by the browser’s background sync when no page is open', async () => {
+  it('sends changes through background sync when no page is open', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     await page.goto(`${node.origin}/c/${ids['moon']}`)
@@ -299,7 +299,7 @@ describe('a phone', () => {
     await other.close()
   })
 
-  it('keeps a change that the node does not take, with the reason, and sends the others', async () => {
+  it('keeps a rejected change with its reason, and sends the others', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -321,7 +321,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('writes in two tabs, one chain', async () => {
+  it('writes from two tabs into one event chain', async () => {
     const [one, two] = [await openHeld(context, node.origin, 2), await openHeld(context, node.origin, 2)]
     await context.setOffline(true)
     try {
@@ -344,7 +344,7 @@ describe('a phone', () => {
     await Promise.all([one.close(), two.close()])
   })
 
-  it('has a clock that is ahead, and is believed all the same', async () => {
+  it('has its changes accepted even when its clock is ahead', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -360,7 +360,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('holds nothing that the node answered outside its sealed store, and the page’s own files beside it', async () => {
+  it('keeps node responses only in its encrypted store, and caches only the app’s files outside it', async () => {
     const page = await openHeld(context, node.origin, 2)
     const cached = await page.evaluate(async () => {
       const paths: string[] = []

@@ -76,7 +76,7 @@ const take = async (entry: string): Promise<void> => {
 const confirm = (name: string): Promise<void> => page.getByRole('alertdialog').getByRole('button', { name }).press('Enter')
 
 describe('a tag', () => {
-  it('is said to be put on and taken off, and leaves the keys with what it was on', async () => {
+  it('is announced when added and removed, and returns focus to its target', async () => {
     await said('Which soil?').focus()
     await page.keyboard.press('t')
     await field().fill('earth')
@@ -97,7 +97,7 @@ describe('a tag', () => {
     await hasKeys(title())
   })
 
-  it('that has no room in the list is seen to go on', async () => {
+  it('that does not fit in the list is visibly truncated', async () => {
     for (const name of ['for the whole summer', 'for the winter after it', 'for all that comes then']) {
       await take('Add a tag')
       await field().fill(name)
@@ -113,7 +113,7 @@ describe('a tag', () => {
     await expect.poll(cut).toBe('ellipsis')
   })
 
-  it('that the node refuses is said to be refused', async () => {
+  it('that the node refuses is reported as refused', async () => {
     await page.route(/\/tags/, async (route) => {
       if (route.request().method() === 'GET') return await route.continue()
       await route.fulfill({ status: 507, json: { code: 'storage-full' } })
@@ -127,7 +127,7 @@ describe('a tag', () => {
     await page.unroute(/\/tags/)
   })
 
-  it('on what is chosen leaves the keys in the bar, and the bar leaves them to the talk', async () => {
+  it('on a selection returns focus to the toolbar, which returns it to the conversation', async () => {
     await said('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })
@@ -141,7 +141,7 @@ describe('a tag', () => {
 })
 
 describe('a note', () => {
-  it('leaves the keys with what it was about, when it is saved and when it is deleted', async () => {
+  it('returns focus to its target when it is saved or deleted', async () => {
     await take('Add a note')
     const note = page.getByRole('textbox', { name: 'Your note' })
     await note.fill('On all of it')
@@ -155,8 +155,8 @@ describe('a note', () => {
   })
 })
 
-describe('a person’s version of a unit', () => {
-  it('is given up only after a question', async () => {
+describe('the user’s edit of a unit', () => {
+  it('is discarded only after confirmation', async () => {
     await said('Which soil?').focus()
     await page.keyboard.press('e')
     await page.getByRole('textbox', { name: 'Your version' }).fill('Which soil for peas?')
@@ -173,8 +173,8 @@ describe('a person’s version of a unit', () => {
   })
 })
 
-describe('a dialogue that was opened from the menu', () => {
-  it.each(['Details', 'Delete …'])('leaves the keys with the menu’s button: %s', async (entry) => {
+describe('a dialog opened from the menu', () => {
+  it.each(['Details', 'Delete …'])('returns focus to the menu button: %s', async (entry) => {
     await take(entry)
     const dialog = page.getByRole('dialog').or(page.getByRole('alertdialog'))
     await dialog.waitFor()
@@ -185,7 +185,7 @@ describe('a dialogue that was opened from the menu', () => {
 })
 
 describe('a branch', () => {
-  it('is come back to where it was read, not at its newest end', async () => {
+  it('reopens at the last reading position, not at its newest message', async () => {
     await said('Beans.').waitFor()
     await said('Loam holds water.').focus()
     await page.keyboard.press('Alt+ArrowLeft')
@@ -197,8 +197,8 @@ describe('a branch', () => {
   })
 })
 
-describe('on paper', () => {
-  it('numbers of notes and sources are in the text, and where a source is can be read', async () => {
+describe('when printed', () => {
+  it('footnote and source numbers appear in the text, and source URLs are visible', async () => {
     await said('Loam holds water.').waitFor()
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await page.emulateMedia({ media: 'print' })

@@ -110,8 +110,8 @@ const scrollTo = (share: number): Promise<void> =>
     box.scrollTop = at * box.scrollHeight
   }, share)
 
-describe('what is read', () => {
-  it('shows the talk with what stands beside it folded, and what is hidden only when asked', async () => {
+describe('the reader', () => {
+  it('shows the conversation with secondary content collapsed, and hidden messages only on request', async () => {
     await open('bread')
     await said('Why does my dough').waitFor()
     await expect.poll(() => page.getByText('You are a baker.').count()).toBe(0)
@@ -126,7 +126,7 @@ describe('what is read', () => {
     await page.getByText('You are a baker.').waitFor()
   })
 
-  it('says where there is nothing, and where nothing was said', async () => {
+  it('shows a message for an empty conversation and for a missing one', async () => {
     await open('nothing')
     await page.getByText('The export contains a title but no messages.').waitFor()
     expect(await axeFindings(page)).toEqual([])
@@ -136,19 +136,19 @@ describe('what is read', () => {
     }
   })
 
-  it('calls a talk without a title by its first words, as the list does', async () => {
+  it('names an untitled conversation by its first words, as the list does', async () => {
     await page.goto(`${node.origin}/c/${ids['unnamed']}`)
     await page.getByRole('heading', { level: 1, name: 'What makes a crust thin?' }).waitFor()
   })
 
-  it('needs the node alone: a machine without a network reads on', async () => {
+  it('keeps working on a machine without a network', async () => {
     await open('nothing')
     await page.evaluate(() => dispatchEvent(new Event('offline')))
     await page.getByRole('link', { name: /^About bread/ }).click()
     await said('Why does my dough').waitFor()
   })
 
-  it('has nothing that axe finds, with its panel and with units chosen', async () => {
+  it('passes axe with its panel open and with units selected', async () => {
     await open('bread')
     await said('Rye takes more').waitFor()
     await button('Outline and notes').click()
@@ -160,8 +160,8 @@ describe('what is read', () => {
   })
 })
 
-describe('places', () => {
-  it('opens at the unit that an address names, in whatever branch it is, and keeps words out of the address', async () => {
+describe('navigation', () => {
+  it('opens at the unit in the URL, on any branch, and keeps content out of the URL', async () => {
     await open('bread')
     await button('Previous version').click()
     await said('Use less yeast.').waitFor()
@@ -173,7 +173,7 @@ describe('places', () => {
     await expect.poll(() => page.title()).toBe('VIVIM')
   })
 
-  it('changes branches in place, by mouse and by keys', async () => {
+  it('switches branches in place, by mouse and by keyboard', async () => {
     await open('bread')
     const question = said('Why does my dough')
     await said('Rye takes more').waitFor()
@@ -188,7 +188,7 @@ describe('places', () => {
     await page.getByText('Version 2 of 2').waitFor({ state: 'attached' })
   })
 
-  it('loses no key while a unit is on its way to the screen', async () => {
+  it('loses no key press while a unit is loading', async () => {
     await open('long')
     await said('Question 0').waitFor()
     const release = await holdBack(page, /\/units\?/)
@@ -200,7 +200,7 @@ describe('places', () => {
     await eventually(async () => (await focusedText()).includes(`let five = ${turns * 2 - 1}`), true)
   })
 
-  it('goes by the outline, which follows what is read', async () => {
+  it('navigates by the outline, which tracks the reading position', async () => {
     await open('long')
     await button('Outline and notes').click()
     const outline = page.getByRole('tabpanel', { name: 'Outline' })
@@ -216,7 +216,7 @@ describe('places', () => {
     await button('Outline and notes').click()
   })
 
-  it('moves nothing above the units while those that are scrolled to are on their way', async () => {
+  it('shifts nothing above the units while the scroll target is loading', async () => {
     await open('long')
     await said('Question 0').waitFor()
     const head = page.locator('[data-head]')
@@ -230,7 +230,7 @@ describe('places', () => {
     expect((await head.boundingBox())?.height).toBe(height)
   })
 
-  it('scrolls through thousands of units, and is where it was when one comes back', async () => {
+  it('scrolls through thousands of units, and restores the position on return', async () => {
     await open('long')
     await said('Question 0').waitFor()
     await scrollTo(1)
@@ -274,7 +274,7 @@ describe('places', () => {
     }
   })
 
-  it('stands where it stood when the page is loaded again, and anew where it is opened anew', async () => {
+  it('keeps the position after a reload, and resets it when opened again', async () => {
     await open('long')
     await said('Question 0').waitFor()
     const list = page.getByRole('group', { name: 'Messages' })
@@ -328,8 +328,8 @@ describe('places', () => {
   })
 })
 
-describe('finding', () => {
-  it('finds in the whole conversation, forgiving, forwards and backwards, and marks it', async () => {
+describe('find in conversation', () => {
+  it('finds and highlights loose matches in the whole conversation, forwards and backwards', async () => {
     await open('bread')
     await said('Why does').waitFor()
     await page.keyboard.press('Control+f')
@@ -351,7 +351,7 @@ describe('finding', () => {
     await expect.poll(() => page.evaluate(() => CSS.highlights.has('found-now'))).toBe(false)
   })
 
-  it('is there with a footnote that was opened and closed, as are the other keys', async () => {
+  it('still opens after a footnote was opened and closed, as do other shortcuts', async () => {
     await open('bread')
     await button('Note 1').click()
     await page.getByRole('dialog', { name: 'Note 1' }).waitFor()
@@ -366,7 +366,7 @@ describe('finding', () => {
     await page.keyboard.press('Escape')
   })
 
-  it('reaches what was never on the screen', async () => {
+  it('reaches matches that were never rendered', async () => {
     await open('long')
     await said('Question 0').waitFor()
     await page.keyboard.press('Control+f')
@@ -376,8 +376,8 @@ describe('finding', () => {
   })
 })
 
-describe('units that are chosen', () => {
-  it('are chosen, extended and copied by keys, exactly as they were written', async () => {
+describe('selected units', () => {
+  it('are selected, extended and copied by keyboard, exactly as written', async () => {
     await open('bread')
     await said('Why does').waitFor()
     await page.getByRole('group', { name: 'Messages' }).focus()
@@ -390,7 +390,7 @@ describe('units that are chosen', () => {
     await expect.poll(() => page.getByText('3 selected').count()).toBe(0)
   })
 
-  it('are chosen from the margin, a range with shift, and saved as a file', async () => {
+  it('are selected from the margin, as a range with Shift, and saved as a file', async () => {
     await open('bread')
     const box = (words: string) => said(words).first().getByRole('checkbox')
     await said('Why does').hover()
@@ -406,8 +406,8 @@ describe('units that are chosen', () => {
   })
 })
 
-describe('what a person adds', () => {
-  it('notes on a unit and a message, tags, a title and a star are there after a reload', async () => {
+describe('user annotations', () => {
+  it('notes on a unit and a message, tags, a title and a star persist after a reload', async () => {
     await open('bread')
     await said('Rye takes more').waitFor()
     await said('Rye takes more').focus()
@@ -448,7 +448,7 @@ describe('what a person adds', () => {
     await page.getByRole('heading', { level: 1, name: 'About bread' }).waitFor()
   })
 
-  it('leaves the keys where they went while a note was being saved', async () => {
+  it('does not take focus back after a note is saved', async () => {
     await open('bread')
     await said('Rye takes more').focus()
     await page.keyboard.press('n')
@@ -467,7 +467,7 @@ describe('what a person adds', () => {
     await page.keyboard.press('Escape')
   })
 
-  it('leaves a field open that took the place of one whose note was being saved', async () => {
+  it('keeps a new field open while the previous field’s note is being saved', async () => {
     await open('bread')
     await said('Rye takes more').focus()
     await page.keyboard.press('n')
@@ -485,7 +485,7 @@ describe('what a person adds', () => {
     await field.waitFor({ state: 'detached' })
   })
 
-  it('is printed whole by the browser’s own command too, where it is here whole', async () => {
+  it('prints a fully loaded conversation with the browser’s own print command too', async () => {
     await open('bread')
     await said('Rye takes more').waitFor()
     const paper = page.locator('[data-print="ready"]')
@@ -504,7 +504,7 @@ describe('what a person adds', () => {
     await page.getByText('Only the visible content').waitFor({ state: 'detached' })
   })
 
-  it('prints all of it, and deletes it for good after a question', async () => {
+  it('prints the whole conversation, and deletes it permanently after confirmation', async () => {
     await open('long')
     await page.evaluate(() => {
       const words = ['Question 0', 'let five = 833', 'Question 833']

@@ -35,7 +35,7 @@ afterAll(async () => {
 })
 
 describe('an empty machine', () => {
-  it('gets nothing from words that are none', async () => {
+  it('recovers nothing from an invalid phrase', async () => {
     const wrong = join(empty.folder, 'wrong')
     await writeFile(wrong, phrase.split(' ').reverse().join(' '))
     const ran = await empty.vivim(['account', 'recover', '--phrase-file', wrong])
@@ -43,7 +43,7 @@ describe('an empty machine', () => {
     expect(await readdir(empty.data).catch(() => [])).not.toContain('store.db')
   })
 
-  it('is a new device of the account by the words, and holds everything after a sync', async () => {
+  it('becomes a new device of the account with the phrase, and has everything after a sync', async () => {
     const did = (await old.done(['account', 'list', '--json'])).json().items[0].did
     const recovered = await empty.done(['account', 'recover', '--phrase-file', words, '--json'])
     expect(recovered.json()).toMatchObject({ did, anew: true })
@@ -70,7 +70,7 @@ describe('an empty machine', () => {
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
-  it('throws out the one whose root key was stolen, which comes back by the words as another device', async () => {
+  it('revokes the machine whose root key was stolen, which rejoins as a new device with the phrase', async () => {
     await using here = await empty.serve()
     await using there = await old.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]
@@ -130,7 +130,7 @@ describe('an empty machine', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('is let in where the root was replaced and it cannot know, with everything that it wrote until then', async () => {
+  it('is admitted with all its earlier writes when the root was replaced without its knowledge', async () => {
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

@@ -28,7 +28,7 @@ describe('a machine whose device was revoked', () => {
   it.each([
     { answer: 'Keep changes', changes: 'bring' },
     { answer: 'Discard changes', changes: 'leave' },
-  ])('asks whose its changes are, by the keyboard alone: $answer', async ({ answer, changes }) => {
+  ])('asks whether its changes are the user’s, by keyboard alone: $answer', async ({ answer, changes }) => {
     const page = await here.context.newPage()
     const asked = await answerAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
     await page.goto(`${here.node.origin}/settings/devices`)

@@ -97,7 +97,7 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
 }
 
 describe('the palette', () => {
-  it('leads by keys alone from any screen to the unit, and closes to where one was', async () => {
+  it('goes from any screen to a unit by keyboard, and returns to the previous place on close', async () => {
     const page = await open('/search')
     await page.getByRole('link', { name: 'People' }).focus()
     await page.keyboard.press('/')
@@ -115,7 +115,7 @@ describe('the palette', () => {
     await page.close()
   })
 
-  it('has the keys from the moment that it is asked for', async () => {
+  it('captures key presses from the moment it is requested', async () => {
     const page = await open('/')
     // The palette, and nothing more on its way.
     let before = 0
@@ -138,7 +138,7 @@ describe('the palette', () => {
     await page.close()
   })
 
-  it('takes what was typed while it was still on its way, and the page takes none of it', async () => {
+  it('receives text typed while it was loading, and the page receives none of it', async () => {
     const page = await here.context.newPage()
     const letGo = await holdBack(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -164,7 +164,7 @@ describe('the palette', () => {
     await page.close()
   })
 
-  it('keeps Enter too while it is still on its way', async () => {
+  it('also keeps an Enter pressed while it is loading', async () => {
     const page = await here.context.newPage()
     const letGo = await holdBack(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -179,7 +179,7 @@ describe('the palette', () => {
     await page.close()
   })
 
-  it('keeps Enter for the answer to what was typed last', async () => {
+  it('applies Enter to the results of the latest input', async () => {
     const page = await open('/search')
     await sayToPalette(page, 'beans')
     const palette = page.getByRole('dialog', { name: 'Search and commands' })
@@ -203,7 +203,7 @@ describe('the palette', () => {
     await page.close()
   })
 
-  it('does what is said: places, settings, looks, and searching everywhere', async () => {
+  it('runs commands for navigation, settings, themes and full search', async () => {
     const page = await open('/')
     const say = (words: string) => sayToPalette(page, words)
     const option = (name: string | RegExp) => page.getByRole('option', { name }).and(page.locator('[data-active-item]'))
@@ -229,7 +229,7 @@ describe('the palette', () => {
 })
 
 describe('search', () => {
-  it('finds as one types, opens at the unit by keys, and is found again as it was left', async () => {
+  it('finds while typing, opens the unit by keyboard, and restores its state on return', async () => {
     const page = await open('/search')
     await expect.poll(() => field(page).evaluate((one) => one === document.activeElement)).toBe(true)
     await page.keyboard.type('beans water')
@@ -256,7 +256,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('takes steps beyond the results that have come as soon as more come', async () => {
+  it('applies key presses beyond the loaded results once more results arrive', async () => {
     const page = await open('/search')
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()
@@ -271,7 +271,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('opens the result that the keys are on their way to', async () => {
+  it('opens the result that the focus is moving to', async () => {
     const page = await open('/search')
     await toEndWithoutFrames(page)
     const address = await results(page).locator('a[tabindex="0"]').getAttribute('href')
@@ -280,7 +280,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('does not take the keys back from where they went meanwhile', async () => {
+  it('does not take focus back after it has moved elsewhere', async () => {
     const page = await open('/search')
     const { release } = await toEndWithoutFrames(page)
     await page.keyboard.press('Escape')
@@ -290,7 +290,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('looks further where the first hits are all of one conversation', async () => {
+  it('loads more when the first results all come from one conversation', async () => {
     const page = await open('/search')
     await field(page).fill('ladder')
     await page.getByRole('radio', { name: 'Newest first' }).check()
@@ -300,7 +300,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('narrows by filters, and says what they hide', async () => {
+  it('narrows by filters, and reports what they hide', async () => {
     const page = await open('/search')
     await field(page).fill('trellis')
     await page.getByText('3 results').waitFor()
@@ -323,7 +323,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('has nothing that axe objects to, nor has the palette', async () => {
+  it('passes axe, as does the palette', async () => {
     const page = await open('/search')
     expect(await axeFindings(page)).toEqual([])
     await field(page).fill('trellis')

@@ -45,7 +45,7 @@ const open = async (section: string): Promise<void> => {
 const root = (attribute: string): Promise<string | null> => page.locator('html').getAttribute(attribute)
 
 describe('settings', () => {
-  it('say truthfully how the node stands, and what to do about it', async () => {
+  it('show the node’s true status, and what to do about it', async () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
     await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()
@@ -53,7 +53,7 @@ describe('settings', () => {
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })
 
-  it('scroll, and never the page around them', async () => {
+  it('scroll without scrolling the surrounding page', async () => {
     for (const section of sectionIds) {
       await open(section)
       const longer = () => page.evaluate(() => document.documentElement.scrollHeight - innerHeight)
@@ -61,7 +61,7 @@ describe('settings', () => {
     }
   })
 
-  it('keep a theme, and show it before anything of the page has run', async () => {
+  it('save a theme, and apply it before the page’s code runs', async () => {
     await open('appearance')
     await page.getByRole('radio', { name: 'Dark' }).check()
     await page.getByRole('radio', { name: 'Serif' }).check()
@@ -78,7 +78,7 @@ describe('settings', () => {
     await page.getByRole('radio', { name: 'Match system' }).check()
   })
 
-  it('speak another language at once, in other tabs too, from right to left where it is read so', async () => {
+  it('switch language immediately in all tabs, including right-to-left layout', async () => {
     const other = await context.newPage()
     await other.goto(node.origin)
     await other.locator('h1').first().waitFor()
@@ -113,7 +113,7 @@ describe('settings', () => {
     await expect.poll(() => button('Create sign-in link').evaluate((one) => one === document.activeElement)).toBe(true)
   })
 
-  it('let another browser in, as far as was chosen, and throw it out again', async () => {
+  it('authorize another browser with the chosen rights, and revoke it', async () => {
     await open('sessions')
     await button('Create sign-in link').click()
     const dialog = page.getByRole('dialog')
@@ -140,7 +140,7 @@ describe('settings', () => {
     await other.context().close()
   })
 
-  it('export what was chosen, as a ZIP that holds that and no more', async () => {
+  it('export exactly the chosen content as a ZIP', async () => {
     // Where a browser cannot ask for a place the file is offered as a download.
     const own = await context.newPage()
     await own.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
@@ -162,7 +162,7 @@ describe('settings', () => {
     await own.close()
   })
 
-  it('write a backup to the chosen place as it comes', async () => {
+  it('stream a backup to the chosen location', async () => {
     const own = await context.newPage()
     // The browser's own question cannot be answered by a test; the file that it would open is a real one.
     await own.addInitScript(() =>
@@ -197,14 +197,14 @@ describe('settings', () => {
     await page.setViewportSize({ width: 1280, height: 800 })
   })
 
-  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('stand up to axe: %s', async (path) => {
+  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('pass axe: %s', async (path) => {
     await goInside(page, path)
     await page.locator('h1').first().waitFor()
     await expect.poll(() => page.getByText('Loading …').count()).toBe(0)
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('sign this browser out, which then has nothing left to sign in with', async () => {
+  it('sign this browser out, and leave it no credentials', async () => {
     await open('sessions')
     // Where a conversation was left.
     await page.evaluate(() => sessionStorage.setItem('numbers reader', '{"version":1,"entries":[["one",[1,2,3]]]}'))

@@ -23,7 +23,7 @@ afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
 describe('one browser', () => {
-  it('brings ten exports in at once, and can be used meanwhile', async () => {
+  it('imports ten exports at once, and stays usable meanwhile', async () => {
     const exports = Array.from({ length: 10 }, (_, seed) => writeExport(here.machine.folder, 'grok', { seed, conversations: 30 }))
     await goTo(first, 'Import')
     const [chooser] = await Promise.all([
@@ -35,7 +35,7 @@ describe('one browser', () => {
     await first.getByRole('main').getByText('30 conversations new or updated').nth(9).waitFor()
   })
 
-  it('shows ten pages of the node, each with what was done in another', async () => {
+  it('keeps ten tabs open, each showing changes made in another', async () => {
     const pages = [first]
     for (let more = 0; more < 9; more++) pages.push(await here.context.newPage())
     for (const page of pages) {

@@ -61,14 +61,14 @@ const same = () =>
   expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), patient).toBe(true)
 
 describe('a second node', () => {
-  it('gets nothing without a pairing, and nothing from one that was made up', async () => {
+  it('gets nothing without a pairing, or with a made-up one', async () => {
     const bare = await second.vivim(['device', 'add-node', there.origin])
     expect([bare.code, bare.stderr]).toEqual([2, expect.stringContaining('vivim pair')])
     const wrong = await second.vivim(['device', 'add-node', there.origin, '--code', 'ABCD-EFGH'])
     expect(wrong.code).toBe(1)
   })
 
-  it('is let in by a link that is confirmed there, and brings everything', async () => {
+  it('is authorized by a link confirmed on the first node, and syncs everything', async () => {
     const { link, confirm } = await pairing()
     const [fingerprint, joined] = await Promise.all([confirm(), second.done(['device', 'add-node', link, '--json'])])
     expect(joined.stderr).toContain(fingerprint)
@@ -87,7 +87,7 @@ describe('a second node', () => {
     expect((await b.json('status.get')).nodes).toMatchObject([{ url: there.origin, state: 'live', trouble: null }])
   })
 
-  it('hears what is new there, and tells what is new here', async () => {
+  it('receives and sends new changes', async () => {
     const { path } = writeExport(first.folder, 'chatgpt', { seed: 22, conversations: 3 })
     // one of its conversations is damaged, which the command says by its code
     expect((await first.vivim(['import', path])).code).toBe(3)
@@ -104,7 +104,7 @@ describe('a second node', () => {
     expect((await a.all('conversations.list')).map(({ id }: { id: string }) => id)).not.toContain(conversation)
   })
 
-  it('becomes smaller, as the first one does, when something large is deleted', async () => {
+  it('shrinks, as the first one does, when something large is deleted', async () => {
     const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
       ...{ id: `m${n}`, parent: n === 0 ? null : `m${n - 1}`, role: 'user', time: n },
@@ -124,7 +124,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('goes on after either was gone', async () => {
+  it('resumes after either node was down', async () => {
     await there.stop()
     await b.json('notes.create', { text: 'while the first was gone' })
     await expect.poll(async () => (await nodeOf()).state, patient).toBe('trouble')
@@ -142,7 +142,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('is not paired twice, and followed no longer when that is said', async () => {
+  it('is not paired twice, and stops following on request', async () => {
     const { code } = await pairing()
     const again = await second.vivim(['device', 'add-node', there.origin, '--code', code])
     expect([again.code, again.stderr]).toEqual([1, expect.stringContaining('already')])
@@ -153,7 +153,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).state, patient).toBe('live')
   })
 
-  it('goes on with being let in where that was cut off', async () => {
+  it('resumes an interrupted pairing', async () => {
     const { link, confirm } = await pairing()
     const directory = join(first.folder, 'cut-off')
     const cut = new AbortController()
@@ -184,7 +184,7 @@ describe('a second node', () => {
     expect(items.find(({ name }: { name: string }) => name === 'cut off').state).toBe('active')
   })
 
-  it('may have grown the account from its words before', async () => {
+  it('can pair after recovering the account from its phrase', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -203,7 +203,7 @@ describe('a second node', () => {
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(Array(4).fill('active'))
   })
 
-  it('says so when it was thrown out', async () => {
+  it('reports when it was revoked', async () => {
     const { items } = await a.json('devices.list')
     const own = (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current).did
     expect(items.map(({ did }: { did: string }) => did)).toContain(own)
@@ -211,7 +211,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, patient).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('asks what becomes of what was written there meanwhile, before it takes another key', async () => {
+  it('asks what to do with the changes written meanwhile, before it takes a new key', async () => {
     // it was told nothing of the revocation but that it is not let in
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did
@@ -226,7 +226,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, patient).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('is a device again, and another one, when it is paired once more', async () => {
+  it('becomes a new device when it is paired again', async () => {
     const own = async () => (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current)
     const before = await own()
     await followNode(second, first, there.origin)
@@ -239,7 +239,7 @@ describe('a second node', () => {
     expect((await contentOf(a)).notes.join()).toContain('back again')
   })
 
-  it('is given nothing more by one that follows it, once it was revoked there', async () => {
+  it('receives nothing more from a follower that has revoked it', async () => {
     const words = join(first.folder, 'words')
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])

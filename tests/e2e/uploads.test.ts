@@ -71,7 +71,7 @@ const filesOf = async (path: string, top: string) =>
   )
 
 describe('a page', () => {
-  it('uploads several files at once, and sees how far each is', async () => {
+  it('uploads several files at once, and shows the progress of each', async () => {
     const written = [1, 2, 3].map((seed) => writeExport(folder, 'chatgpt', { seed, conversations: 20 }))
     const sent = await Promise.all(
       written.map(async ({ path }, n) =>
@@ -102,7 +102,7 @@ describe('a page', () => {
     },
   )
 
-  it('is told which name is bad, and nothing of the folder is kept', async () => {
+  it('is told which name is invalid, and nothing from the folder is kept', async () => {
     const before = (await http.json('imports.list')).items.length
     const { path } = writeExport(folder, 'codex', { seed: 8, conversations: 3 })
     const bad = { path: 'chosen\\..\\up.jsonl', base64: '' }

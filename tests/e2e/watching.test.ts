@@ -50,7 +50,7 @@ describe('a watched folder', () => {
     expect(await titles()).toEqual([])
   })
 
-  it('brings what is there, what comes and what grows, and can be taken back', async () => {
+  it('imports existing, new and growing files, and can be undone', async () => {
     expect(await json('watch', 'add', 'claude-code')).toMatchObject({ path: join(project, '..'), kind: 'sessions' })
     expect(await until(titles, (now) => now.length === 1)).toEqual(['Warp the loom'])
     await writeFile(join(project, 's2.jsonl'), session('s2', 'Weft and shed'))
@@ -66,7 +66,7 @@ describe('a watched folder', () => {
     expect((await machine.done(['watch'])).stdout).toMatch(/^(watching|importing) +\S+projects {2}\(2 sessions\)\n/)
   })
 
-  it('goes on over a restart, and ends when it is switched off', async () => {
+  it('continues after a restart, and stops when it is switched off', async () => {
     await node.stop()
     await appendFile(join(project, 's1.jsonl'), turn('s1', 2, 'And the selvedge?'))
     await rested('s1.jsonl')
@@ -103,7 +103,7 @@ describe('a watched folder', () => {
     }
   })
 
-  it('is no folder of the node’s own, no whole disk, and chosen by the node’s owner alone where it holds several accounts', async () => {
+  it('cannot be the node’s own folder or a whole disk, and only the owner chooses it on a multi-account node', async () => {
     for (const folder of [machine.data, '/', machine.folder])
       expect(await machine.vivim(['watch', 'add', folder])).toMatchObject({ code: 2 })
     const page = await signIn((await machine.done(['link', '--json'])).json().link)

@@ -83,7 +83,7 @@ describe('the whole path', () => {
     expect(shown.stdout.toLowerCase()).toContain(phrase)
   })
 
-  it('finds by the command what it finds by HTTP, and shows a conversation with its branches', async () => {
+  it('finds the same results by command and by HTTP, and shows a conversation with its branches', async () => {
     const byCommand = (await machine.done(['search', '--json', 'garden'])).json()
     const byHttp = await http.json('search.find', { q: 'garden', prefix: false })
     expect(byCommand.total).toBeGreaterThan(5)
@@ -117,7 +117,7 @@ describe('the whole path', () => {
     )
   })
 
-  it('takes everything out, and an empty node that takes it in holds the same', async () => {
+  it('exports everything, and an empty node that imports it has the same content', async () => {
     const all = await http.all('conversations.list')
     const [first, second, third] = all
     const [message] = await http.all('conversations.messages', { conversation: first.id })
@@ -150,7 +150,7 @@ describe('the whole path', () => {
     same(await contentOf(there), before)
   })
 
-  it('stops when it is asked to, and opens again with everything', async () => {
+  it('stops on request, and reopens with all its data', async () => {
     const before = await http.json('status.get')
     expect(await node.stop()).toBe(0)
     const after = (await machine.done(['status', '--json'])).json()

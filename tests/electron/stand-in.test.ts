@@ -53,7 +53,7 @@ describe('a window', () => {
     expect(await heard('request')).toContain('try://host/start?a=1')
   })
 
-  it('stands on a screen, where and as large as the app puts it', async (test) => {
+  it('has the position and size that the app sets', async (test) => {
     await requires(test, 'screen')
     await app.drive.placeWindow(1, { x: 60, y: 70, width: 900, height: 700 })
     const place = () => page.evaluate(() => [screenX, screenY, outerWidth, outerHeight])
@@ -61,7 +61,7 @@ describe('a window', () => {
     expect(await page.evaluate(() => document.hasFocus())).toBe(true)
   })
 
-  it('has what the preload exposes, and what crosses is cloned', async () => {
+  it('gets the preload’s API, and values that cross the bridge are cloned', async () => {
     const seen = await page.evaluate(async () => {
       const { trial } = globalThis as Trial
       const later = await trial.later([1, { two: 2n }])
@@ -92,7 +92,7 @@ describe('a window', () => {
     })
   })
 
-  it('asks the app and hears from it, with the frame it is', async () => {
+  it('exchanges IPC messages with the app, which can identify the sending frame', async () => {
     const answer = await page.evaluate(async () => {
       const { args, ...rest } = await (globalThis as Trial).trial.ask(1, [undefined, new Map([['a', new Uint8Array(3)]])])
       return { ...rest, first: args[0], inner: args[1][1].get('a').length, nothing: args[1][0] === undefined }
@@ -128,7 +128,7 @@ describe('a window', () => {
     await expect.poll(() => heard('aborted')).toHaveLength(1)
   })
 
-  it('asks before it is granted anything', async () => {
+  it('asks the app before any permission is granted', async () => {
     expect(await app.drive.askPermission(1, 'notifications')).toEqual({ request: true, check: false })
     expect(await app.drive.askPermission(1, 'geolocation')).toEqual({ request: false, check: false })
   })
@@ -143,7 +143,7 @@ describe('a window', () => {
     expect(await heard('looked')).toHaveLength(1)
   })
 
-  it('knows where files are that were chosen or dropped', async () => {
+  it('provides the paths of chosen or dropped files', async () => {
     const path = join(folder, 'chosen.txt')
     await writeFile(path, 'x')
     expect((await stat(path)).size).toBe(1)
@@ -170,7 +170,7 @@ describe('a window', () => {
   })
 
   // The last on this page: soon after an address of a scheme that it does not know, Chromium lets no input reach it.
-  it('goes nowhere that the app prevents, and what it opens is the app’s to decide', async () => {
+  it('lets the app block navigation and decide what new windows open', async () => {
     await page.evaluate(() => location.assign('https://example.org/away'))
     await expect.poll(() => heard('will-navigate')).toContain('https://example.org/away')
     await page.click('#out')
@@ -191,7 +191,7 @@ describe('a window', () => {
     ).toEqual([])
   })
 
-  it('comes back as another page after its process has gone', async () => {
+  it('reloads as a new page after its process has died', async () => {
     const [before] = await app.drive.windows()
     await app.drive.crashRenderer(1)
     await expect.poll(async () => (await app.drive.windows())[0]?.target).not.toBe(before?.target)
@@ -200,8 +200,8 @@ describe('a window', () => {
   })
 })
 
-describe('what has no page', () => {
-  it('is seen and clicked: menus, tray, dialogs, notifications, shortcuts', async () => {
+describe('features outside a page', () => {
+  it('menus, tray, dialogs, notifications and shortcuts can be inspected and clicked', async () => {
     const { drive } = app
     expect((await drive.menu())?.[0]?.items?.[0]).toMatchObject({ label: 'New', accelerator: 'CmdOrCtrl+N', enabled: true })
     await drive.clickMenu(['View', 'Wide'])
@@ -221,14 +221,14 @@ describe('what has no page', () => {
     await expect(drive.clickMenu(['File', 'Old'])).rejects.toThrow('The menu has no “File → Old”: New, Quit')
   })
 
-  it('runs a process of its own, which is told early and ends with the app', async () => {
+  it('a utility process receives early messages, and its exit is reported', async () => {
     await expect.poll(() => heard('child')).toEqual([{ got: { early: true }, args: ['one'], at: new Date(7) }])
     const pid = (await app.drive.utilities())[0]?.pid ?? 0
     process.kill(pid, 'SIGKILL')
     await expect.poll(() => heard('child ended')).toEqual([9])
   })
 
-  it('is one instance, and ends when it is asked to', async () => {
+  it('the app runs as a single instance, and quits on request', async () => {
     const second = await start(['--hand-over'])
     await new Promise((resolve) => second.process.once('exit', resolve))
     // Chromium puts what begins with “-” before the rest.

@@ -67,8 +67,8 @@ const boundNames = (name: ts.BindingName): string[] =>
     ? [name.text]
     : name.elements.flatMap((element) => (ts.isBindingElement(element) ? boundNames(element.name) : []))
 
-describe('time, chance, environment and network', () => {
-  it('are seen by this test where they are used', () => {
+describe('uses of time, randomness, environment and network', () => {
+  it('are detected in a sample source', () => {
     const text = [
       'const a = Date.now() + Math.random()',
       'new Date()',
@@ -89,7 +89,7 @@ describe('time, chance, environment and network', () => {
     ])
   })
 
-  it('are used by their owners only', () => {
+  it('occur only in the modules that own them', () => {
     expect(sources.length).toBeGreaterThan(0)
     const uses = sources.flatMap((path) =>
       ambientUses(path, readFileSync(join(root, path), 'utf8')).map((use) => `${path}: ${use}`),

@@ -89,7 +89,7 @@ function saidInCode(): { exact: Set<string>; patterns: RegExp[] } {
   return { exact, patterns }
 }
 
-describe('the catalogues', () => {
+describe('the message catalogues', () => {
   it('hold every message once, sorted, under its screen’s name', () => {
     const seen = new Map<string, string>()
     for (const path of globSync('renderer/messages/*/*.json', { cwd: root })) {
@@ -109,13 +109,13 @@ describe('the catalogues', () => {
     }
   })
 
-  it('hold nothing that no screen says', () => {
+  it('contain no unused message', () => {
     const { exact, patterns } = saidInCode()
     const unused = Object.keys(english).filter((id) => !exact.has(id) && !patterns.some((pattern) => pattern.test(id)))
     expect(unused).toEqual([])
   })
 
-  it('say of every error of the catalogue what it means, and of no other', () => {
+  it('have a message for exactly the catalogued errors', () => {
     const said = Object.keys(english).filter((id) => id.startsWith('error.'))
     expect(said.sort()).toEqual(
       Object.keys(catalogue)
@@ -124,7 +124,7 @@ describe('the catalogues', () => {
     )
   })
 
-  it('say of every reason of an import what it means, with all that it names, and of no other', () => {
+  it('have a message for exactly the import reasons, with all their parameters', () => {
     const prefix = 'imports.reason.'
     const said = Object.keys(english).filter((id) => id.startsWith(prefix))
     expect(said.sort()).toEqual(

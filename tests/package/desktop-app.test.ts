@@ -19,11 +19,11 @@ beforeAll(() => void stage('linux', app, { fetch }))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('the staged app', () => {
-  it('has nothing that may be said against it', () => {
+  it('passes inspection', () => {
     expect(inspectStaged(app)).toEqual([])
   })
 
-  it('is seen to be wrong where something is missing, is there unasked, or leads outside', () => {
+  it('fails inspection when a file is missing, unexpected or points outside', () => {
     const broken = join(folder, 'broken')
     cpSync(app, broken, { recursive: true })
     const added = {
@@ -54,7 +54,7 @@ describe('the staged app', () => {
     expect(findings).not.toContain('imports y,')
   })
 
-  it('holds machine code for its own system alone, for each processor of it, and no way to compile any', () => {
+  it('contains native code only for its own system, for each processor, and no build tools', () => {
     const { dependencies } = JSON.parse(readFileSync(join(app, 'package.json'), 'utf8'))
     const code = filesIn(app).filter((path) => path.endsWith('.node'))
     expect(code.filter((path) => !path.includes('linux'))).toEqual([])
@@ -81,7 +81,7 @@ it('blows the fuses that keep the binary to its own code', () => {
   })
 })
 
-it('reads from a binary whether every fuse is as it has to be', async () => {
+it('checks every Electron fuse in a binary', async () => {
   const electron = join(folder, 'electron')
   blankElectron(electron, '0.0.0')
   // The blank binary has every fuse the wrong way round; the settings of the signature are none.
@@ -89,7 +89,7 @@ it('reads from a binary whether every fuse is as it has to be', async () => {
   expect(await fuseFindings(join(electron, 'electron'))).toHaveLength(names.length)
 })
 
-it('finds what is wrong with the entry by which Linux starts the app', () => {
+it('detects errors in the Linux desktop entry', () => {
   const [name, entry] = [
     'app.vivim.node.desktop',
     'StartupWMClass=app.vivim.node\nExec=AppRun %U\nMimeType=x-scheme-handler/vivim;\n',
@@ -101,7 +101,7 @@ it('finds what is wrong with the entry by which Linux starts the app', () => {
   expect(entryFindings(name, entry.replace('vivim;', 'vivim;application/json;'))).toHaveLength(1)
 })
 
-it('takes from Windows, when it goes, every key that it wrote', () => {
+it('removes every Windows registry key that it wrote when uninstalled', () => {
   const script = readFileSync(join(import.meta.dirname, '../../resources/package/installer.nsh'), 'utf8')
   const keys = (command: string) =>
     [...script.matchAll(new RegExp(`${command} SHELL_CONTEXT "([^"]+)"`, 'g'))].map(([, key]) => key)
@@ -111,14 +111,14 @@ it('takes from Windows, when it goes, every key that it wrote', () => {
   expect(written.filter((key) => !gone.some((one) => key?.startsWith(one ?? '')))).toEqual([])
 })
 
-it('lets the dock take files of exports, and folders, which are what Safari makes of them', () => {
+it('accepts export files on the dock, and the folders that Safari unpacks them into', () => {
   const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0' })
   const endings = [mac?.fileAssociations ?? []].flat().flatMap(({ ext }) => ext)
   expect(endings).toEqual(expect.arrayContaining(['zip', 'json']))
   expect(mac?.extendInfo.CFBundleDocumentTypes).toMatchObject([{ LSItemContentTypes: ['public.folder'] }])
 })
 
-it('takes a place for updates with a key only, and only over TLS', () => {
+it('accepts an update URL only with a signing key and over TLS', () => {
   const key = Buffer.alloc(32, 7).toString('base64')
   const url = 'https://updates.example/'
   expect(updatesOf({ VIVIM_UPDATES_URL: url, VIVIM_UPDATES_KEY: key })).toEqual({ url, key })

@@ -73,7 +73,7 @@ it('switches to the packaged Node when started on Node 20, and forwards signals'
   expect(await serving.stop()).toBe(0)
 })
 
-it('needs what the bundles leave outside, and brings nothing else', () => {
+it('depends only on the unbundled native modules, and ships no extra files', () => {
   const manifest = JSON.parse(readFileSync(join(installed, 'vivim/package.json'), 'utf8'))
   expect(Object.keys(manifest.dependencies).sort()).toEqual([...natives].sort())
   const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8', cwd: folder }).trim().split('\n')
@@ -88,7 +88,7 @@ it('needs what the bundles leave outside, and brings nothing else', () => {
   expect(files.filter((path) => /\.(map|ts|node)$|test/.test(path))).toEqual([])
 })
 
-it('has the files that its text tells people to use', () => {
+it('includes the files that its documentation refers to', () => {
   const text = readFileSync(join(installed, 'vivim/README.md'), 'utf8')
   const named = new Set(
     text.match(
@@ -98,7 +98,7 @@ it('has the files that its text tells people to use', () => {
   expect([...named].sort()).toEqual(readdirSync(join(installed, 'vivim/deploy')).sort())
 })
 
-it('comes with a unit that leaves the node little', () => {
+it('ships a systemd unit that restricts the node’s privileges', () => {
   const text = readFileSync(join(root, 'resources/deploy/vivim.service'), 'utf8')
   const settings = ['NoNewPrivileges=yes', 'ProtectSystem=strict', 'ProtectHome=yes', 'CapabilityBoundingSet=', 'User=vivim']
   for (const line of settings) expect(text.split('\n')).toContain(line)

@@ -47,7 +47,7 @@ it('offers each system and processor its own file, a stable release on both chan
   ).toBe('VIVIM-2.0.0-linux-arm64.AppImage')
 })
 
-it('brings a pre-release to the beta channel alone, and signs with no key that the apps do not believe', () => {
+it('publishes a pre-release only to the beta channel, and signs only with a key that the apps trust', () => {
   const files = put('VIVIM-2.1.0-beta.1-linux-x86_64.AppImage')
   const made = { folder, files, system: 'linux', version: '2.1.0-beta.1', notes: '', secret, key } as const
   expect(writeReleases(made).map((path) => basename(path))).toEqual(['beta-linux.json'])

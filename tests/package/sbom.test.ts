@@ -11,7 +11,7 @@ const lock: { packages: Record<string, { name?: string; version: string; dev?: b
 const bill = billOfMaterials({ electron: true })
 const purls = bill.components.map(({ purl }) => purl).sort()
 
-it('is complete by the lockfile, as npm wrote it', () => {
+it('lists every package in the lockfile as npm wrote it', () => {
   // npm marks what is there for development alone. The pinned Node runs the repository's scripts; no package brings it.
   const entries = Object.entries(lock.packages).filter(
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
@@ -23,7 +23,7 @@ it('is complete by the lockfile, as npm wrote it', () => {
   expect(purls.filter((purl) => purl.startsWith('pkg:npm/'))).toEqual([...new Set(expected)].sort())
 })
 
-it('names Electron and the machine code of every system, each package with a strong hash', () => {
+it('lists Electron and every system’s native code, each package with a strong hash', () => {
   expect(purls.some((purl) => /^pkg:github\/electron\/electron@v\d+\.\d+\.\d+$/.test(purl))).toBe(true)
   expect(billOfMaterials({ electron: false }).components).toHaveLength(bill.components.length - 1)
   const names = bill.components.map(({ name }) => name)
@@ -34,7 +34,7 @@ it('names Electron and the machine code of every system, each package with a str
   }
 })
 
-it('is the same each time, and says what needs what', () => {
+it('is reproducible, and records the dependency graph', () => {
   expect(JSON.stringify(billOfMaterials({ electron: true }))).toBe(JSON.stringify(bill))
   const refs = new Set([bill.metadata.component['bom-ref'], ...purls])
   expect(bill.dependencies.filter(({ ref, dependsOn }) => !refs.has(ref) || dependsOn.some((need) => !refs.has(need)))).toEqual(

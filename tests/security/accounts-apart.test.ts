@@ -31,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 describe('accounts of one node', () => {
-  it('have rows of their own in every table', () => {
+  it('have their own rows in every per-account table', () => {
     const db = lookInto(machine.data)
     try {
       const columns = columnsOf(db)
@@ -50,7 +50,7 @@ describe('accounts of one node', () => {
     }
   })
 
-  it('count what they keep, and are full, each by itself', async () => {
+  it('have separate usage counts and quotas', async () => {
     const [ofA, ofB] = [await a.json('storage.get'), await b.json('storage.get')]
     expect(ofA.blobs).toBeGreaterThan(0)
     expect(ofB).toMatchObject({ blobs: 0, search: 0, library: 0, staging: 0, quota: null })
@@ -66,7 +66,7 @@ describe('accounts of one node', () => {
     expect((await b.ask('notes.create', { text: 'room again' })).status).toBe(200)
   })
 
-  it('are signed out each by itself, open streams and links too', async () => {
+  it('are signed out independently, including open streams and links', async () => {
     const open = await b.ask('events.stream')
     const link = (await machine.done(['link', '--json', '--account', b.account])).json().link
     await machine.done(['account', 'sign-out', '--account', b.account])
@@ -77,7 +77,7 @@ describe('accounts of one node', () => {
     b = await signInTo(b.account)
   })
 
-  it('are closed one by one where their keys are gone, with sessions of theirs or not', async () => {
+  it('are closed individually when their keys are missing, with or without sessions', async () => {
     const before = await contentOf(a)
     await node.stop()
     const db = lookInto(machine.data)

@@ -63,8 +63,8 @@ const keyOf = (value: unknown): string => (value instanceof Uint8Array ? Buffer.
 const frequencies = (values: readonly string[]): number[] =>
   [...Map.groupBy(values, (value) => value).values()].map((group) => group.length).sort((a, b) => b - a)
 
-describe('the analyst', () => {
-  it('knows every column of the store, and what it may show', () => {
+describe('a store analysed without its keys', () => {
+  it('has only columns whose permitted disclosure is declared', () => {
     const db = lookInto(machine.data)
     const there: Record<string, string[]> = {}
     for (const { table, column } of columnsOf(db)) there[table] = [...(there[table] ?? []), column]
@@ -74,7 +74,7 @@ describe('the analyst', () => {
       expect(tables.get(table)?.length, table).toBeGreaterThan(10)
   })
 
-  it('looks for values that stand in several rows: equal things that look equal', () => {
+  it('repeats no encrypted or hashed value across rows', () => {
     const leaks: string[] = []
     for (const { table, column, rows } of cells('once', 'sealed', 'wrapped', 'envelope')) {
       const values = rows
@@ -88,7 +88,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('compares how often values stand with how often models, projects, tags, words and messages occur', () => {
+  it('has no column whose value frequencies match those of models, projects, tags, words or messages', () => {
     const leaks: string[] = []
     const known = {
       models: corpus.map(({ model }) => model),
@@ -116,7 +116,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('compares how long values are with models, projects, tags and pictures', () => {
+  it('does not reveal models, projects, tags or pictures by value length', () => {
     const leaks: string[] = []
     // cells hold little but such names: their sizes must not tell one from the other
     for (const { table, column, rows } of cells('sealed')) {
@@ -127,7 +127,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('guesses: hashes of everything that it knows, unkeyed or keyed with what is public', () => {
+  it('contains no hash of known content, unkeyed or keyed with public data', () => {
     const leaks: string[] = []
     const strings = [
       ...models,
@@ -156,7 +156,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('compares two people who hold the same', () => {
+  it('shares no encrypted or hashed value between two accounts with the same content', () => {
     const leaks: string[] = []
     const [a, b] = (tables.get('account') ?? []).map((row) => row['id'])
     for (const { table, column, rows } of cells('once', 'sealed', 'wrapped', 'random', 'envelope')) {
@@ -174,7 +174,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('looks for order: rows or hashes that follow titles, models or the export', () => {
+  it('has no encrypted or hashed column ordered by title, model, project, tag or export position', () => {
     const leaks: string[] = []
     const local = new Map<unknown, number>()
     // local numbers are given in the order of the export: the analyst is granted that
@@ -213,7 +213,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('looks at the sealed bytes: nonces that come again, and anything but noise', () => {
+  it('reuses no nonce, and its encrypted bytes are uniformly distributed', () => {
     const leaks: string[] = []
     const nonces = new Set<string>()
     const counts = new Array<number>(256).fill(0)
@@ -237,7 +237,7 @@ describe('the analyst', () => {
     expect(leaks).toEqual([])
   })
 
-  it('recovers sizes, times and numbers, and nothing else', () => {
+  it('reveals the number of messages in each conversation', () => {
     // A known leak: a conversation can be identified by its message count, and a chunk by its length.
     const numbers = (tables.get('conversation') ?? []).filter((row) => row['account'] === 1).map((row) => Number(row['messages']))
     expect(frequencies(numbers.map(String))).toEqual(frequencies(corpus.map(({ texts }) => String(texts.length))))

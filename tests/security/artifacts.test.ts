@@ -137,8 +137,8 @@ const everyWayOut = `
 const meet = `(peer) => { peer.createDataChannel('x'); return peer.createOffer().then((offer) => peer.setLocalDescription(offer)) }`
 const servers = `{ iceServers: [{ urls: world.stun }, { urls: world.turn, username: 'secret', credential: 'x' }] }`
 
-describe('an artifact that runs', () => {
-  it('reaches nothing', async () => {
+describe('a running artifact', () => {
+  it('cannot reach the network', async () => {
     const { page, said } = await show('live', program(everyWayOut.replaceAll('ORIGIN', JSON.stringify(node.origin))))
     await settled()
     expect(arrived).toEqual([])
@@ -156,7 +156,7 @@ describe('an artifact that runs', () => {
     ],
     ['the window', `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`],
     ['the history', `try { parent.history.back() } catch {} history.back()`],
-  ])('leads %s nowhere', async (_, way) => {
+  ])('cannot navigate %s', async (_, way) => {
     const { page } = await show('live', program(`tell('done'); ${way}`))
     await settled()
     expect(arrived).toEqual([])
@@ -165,7 +165,7 @@ describe('an artifact that runs', () => {
     await page.close()
   })
 
-  it('meets no peer, in its own frame or in those that it nests', async () => {
+  it('cannot connect to a peer from its own frame or nested ones', async () => {
     const nested = `const world = \${JSON.stringify(world)}; (${meet})(new RTCPeerConnection(${servers}))`
     const { page } = await show(
       'live',
@@ -187,7 +187,7 @@ describe('an artifact that runs', () => {
     await page.close()
   })
 
-  it('reads nothing of the page', async () => {
+  it('cannot read the host page', async () => {
     const { page, said } = await show(
       'live',
       program(`
@@ -209,7 +209,7 @@ describe('an artifact that runs', () => {
     await page.close()
   })
 
-  it('works as its writer meant it, and cannot drown the page in messages', async () => {
+  it('works as intended, and cannot flood the page with messages', async () => {
     const { page, frame } = await show(
       'live',
       `<!doctype html><body><button onclick="document.querySelector('output').value = count++">n</button><output></output>
@@ -222,8 +222,8 @@ describe('an artifact that runs', () => {
   })
 })
 
-describe('an artifact that is only shown', () => {
-  it('runs nothing and reaches nothing', async () => {
+describe('an artifact that is only displayed', () => {
+  it('runs no script and makes no request', async () => {
     const { page, frame, said } = await show(
       'still',
       `${program(`tell('ran')`)}<p id="last">last</p>
@@ -246,7 +246,7 @@ describe('an artifact that is only shown', () => {
   })
 })
 
-describe('the check', () => {
+describe('the network isolation check', () => {
   const answer = (page: Page) =>
     page.evaluate(
       () =>
@@ -256,14 +256,14 @@ describe('the check', () => {
         }),
     )
 
-  it('says that this browser closes the network', async () => {
+  it('passes in a browser that blocks the network', async () => {
     const page = await browser.newPage()
     await page.goto(node.origin)
     expect(await answer(page)).toEqual({ closed: true })
     await page.close()
   })
 
-  it('says no where a browser does not know the header', async () => {
+  it('fails in a browser that does not support the header', async () => {
     const page = await browser.newPage()
     await page.route('**/artifact-check.html', async (route) => {
       const response = await route.fetch()

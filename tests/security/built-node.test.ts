@@ -91,7 +91,7 @@ describe('the built node', () => {
     await own.closed
   })
 
-  it('answers without a session only what is open, and local methods never over its address', async () => {
+  it('serves only public routes without a session, and never local methods over the network', async () => {
     for (const [verb, path, operation] of paths) {
       if (operation.security) continue
       expect(await ask(path, { verb }), path).toEqual({ status: 401, code: 'unauthenticated' })
@@ -240,7 +240,7 @@ describe('the built node', () => {
     expect((await machine.done(['device', 'list'])).stdout).toMatch(/revoked.*Phone/)
   })
 
-  it('keeps its files, its socket and its secrets to its user', async (test) => {
+  it('restricts its files, socket and secrets to its user', async (test) => {
     await requires(test, 'posix')
     expect((await stat(machine.data)).mode & 0o777).toBe(0o700)
     for (const entry of await readdir(machine.data, { withFileTypes: true, recursive: true })) {

@@ -39,7 +39,7 @@ const crafted: Readonly<Record<string, Uint8Array>> = {
 
 describe('a crafted update', () => {
   it.each(Object.entries(crafted))(
-    '%s is refused from a device that may write, and what it wrote else stands',
+    '%s is rejected from a device with write access, and its other writes are kept',
     async (_, update) => {
       const store = await testStore()
       const other = await otherDevice(store, 1)

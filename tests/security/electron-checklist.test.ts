@@ -20,7 +20,7 @@ const places = {
 }
 
 describe.each(Object.entries(places))('Electron’s checklist, of the %s', (_, texts) => {
-  it('there is something to ask', () => {
+  it('finds the main, preload and page files to check', () => {
     for (const path of [/main\/main\.[tj]s$/, /preload\/preload\.c?[tj]s$/, /renderer\/index\.html$/])
       expect(Object.keys(texts)).toContainEqual(expect.stringMatching(path))
   })
@@ -40,7 +40,7 @@ it('16: Electron is one exact version, of a line that is maintained', () => {
   expect(Number(manifest.devDependencies.electron.split('.')[0])).toBeGreaterThanOrEqual(45)
 })
 
-it('19: the fuses are as they have to be', () => {
+it('19: the fuses have the required settings', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableCookieEncryption: true,

@@ -205,7 +205,7 @@ const bad: Bad[] = [
   },
 ]
 
-describe('bad input over HTTP', () => {
+describe('bad input is rejected over HTTP', () => {
   it.each(bad)('$what', async ({ name, bytes, code, place }) => {
     const answer = await http.ask('imports.upload', { name }, { body: await bytes() })
     const run = (await answer.json()) as { id: string; code?: string; title: string; detail?: string }
@@ -221,7 +221,7 @@ describe('bad input over HTTP', () => {
     await nothingKept()
   })
 
-  it('an upload that its sender breaks off', async () => {
+  it('an upload that its sender aborts', async () => {
     const broken = new AbortController()
     const body = (async function* () {
       yield (await plantedChatgpt()).subarray(0, 500)
@@ -234,7 +234,7 @@ describe('bad input over HTTP', () => {
   })
 })
 
-describe('bad input by the command', () => {
+describe('bad input is rejected on the command line', () => {
   it.each(bad.filter(({ name }) => /^(empty|letter|truncated|bomb|up|link|long)\./.test(name)))(
     '$what',
     async ({ name, bytes, code, place }) => {
@@ -249,7 +249,7 @@ describe('bad input by the command', () => {
     },
   )
 
-  it('a folder with links that lead out of it, and a file that is not there', async () => {
+  it('a folder with symlinks that lead outside it, and a missing file', async () => {
     const folder = join(machine.folder, 'folder')
     await mkdir(folder)
     await symlink(machine.passphraseFile, join(folder, 'conversations.json'))
@@ -262,7 +262,7 @@ describe('bad input by the command', () => {
   })
 })
 
-describe('what is bad in one conversation alone', () => {
+describe('a fault in a single conversation', () => {
   const second = tree('second', { a: null }, 'a')
   const damaged = (middle: Uint8Array) =>
     Buffer.concat([Buffer.from(`[${JSON.stringify(fine)},`), middle, Buffer.from(`,${JSON.stringify(second)}]`)])
@@ -271,7 +271,7 @@ describe('what is bad in one conversation alone', () => {
     ['no JSON', Buffer.from('{"id": !!}'), /not valid JSON/],
     ['a string of 200 MB', Buffer.concat([Buffer.from('{"id":"long","title":"'), megabytes(200), Buffer.from('"}')]), /bytes/],
     ['nested too deep', Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`), /deep|nest|level/],
-  ])('%s is unreadable by its place; what is beside it comes in', async (_what, middle, reason) => {
+  ])('%s is reported by its position, and the other conversations are imported', async (_what, middle, reason) => {
     const report = await imported(damaged(middle))
     expect(report).toMatchObject({
       state: 'done',
@@ -281,7 +281,7 @@ describe('what is bad in one conversation alone', () => {
     expect(report.conversations.unreadable[0].reason).toMatch(reason)
   })
 
-  it('broken UTF-8 is unreadable by its byte; what is beside it comes in', async () => {
+  it('broken UTF-8 is reported by its byte offset, and the other conversations are imported', async () => {
     const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'crème caf@' }))
     bytes[bytes.indexOf('@')] = 0xe9
     const whole = damaged(bytes)
@@ -297,14 +297,14 @@ describe('what is bad in one conversation alone', () => {
     ])
   })
 
-  it('a cycle is unreadable by its name; what is beside it comes in', async () => {
+  it('a cycle is reported by name, and the other conversations are imported', async () => {
     const report = await imported(conversations(tree('beside', { a: null }, 'a'), tree('round', { a: 'c', b: 'a', c: 'b' }, 'c')))
     expect(report).toMatchObject({ state: 'done', conversations: { imported: 1, unreadableTotal: 1 } })
     expect(report.conversations.unreadable[0].ref).toMatch(/conversations\.json #2/)
     expect(report.conversations.unreadable[0].reason).toMatch(/cycle/)
   })
 
-  it('a missing parent is said, and the messages are kept', async () => {
+  it('a missing parent is reported, and the messages are kept', async () => {
     const report = await imported(conversations(tree('orphan', { a: null, b: 'gone', c: 'b' }, 'c')))
     expect(report).toMatchObject({ state: 'done', conversations: { imported: 1 }, messages: { total: 3 } })
     expect(report.warnings).toMatchObject([

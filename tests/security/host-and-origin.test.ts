@@ -46,7 +46,7 @@ it.each(['/healthz', '/readyz'])('answers the probe %s under any host, but not f
   expect((await door.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
 })
 
-it('lets its own page ask', async () => {
+it('accepts requests from its own page', async () => {
   const origin = `http://127.0.0.1:${door.port}`
   expect((await door.ask('/api/v1/account', { token, headers: { origin } })).status).toBe(200)
   expect(

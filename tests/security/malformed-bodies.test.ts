@@ -60,7 +60,7 @@ describe.each(bodied)('%s', (_name, method) => {
   })
 })
 
-it('survives any bytes at all, as a body and in place of HTTP', async () => {
+it('survives arbitrary bytes, as a body and instead of HTTP', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.uint8Array({ maxLength: 300 }),
@@ -90,14 +90,14 @@ it('survives any bytes at all, as a body and in place of HTTP', async () => {
   expect((await door.ask('/healthz')).status).toBe(200)
 })
 
-it('takes no body that is too large, whoever sends it', async () => {
+it('rejects an oversized body from any caller', async () => {
   const answer = await door
     .askLocal('/api/v1/auth/link', { method: 'POST', body: `"${'x'.repeat(2_000_000)}"` })
     .catch((error: { code?: string }) => ({ status: error.code }))
   expect([413, 'ECONNRESET', 'EPIPE']).toContain(answer.status)
 })
 
-it('stops a closed account’s tokens at once', async () => {
+it('rejects a closed account’s tokens immediately', async () => {
   const [, account] = door.accounts
   if (!account) throw new Error('a second account is needed')
   const { accessToken } = await door.signIn(account)

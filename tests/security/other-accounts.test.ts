@@ -202,7 +202,7 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('are no answer to an id of nobody’s either: the two cannot be told apart', async () => {
+  it('get the same response as ids that do not exist', async () => {
     const nobody = {
       ...ids,
       conversation: 'a'.repeat(26),
@@ -225,7 +225,7 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('show nothing in what B may list, find, take out and follow', async () => {
+  it('never appear in what B lists, searches, exports or streams', async () => {
     for (const name of ['conversations.list', 'tags.list', 'notes.list', 'imports.list'] as const)
       expect((await b.json(name)).items, name).toEqual([])
     expect((await b.json('sessions.list')).items.length).toBe(1)
@@ -264,7 +264,7 @@ describe('another account’s ids', () => {
     expect(heard).toEqual(['account.created', 'device.granted', 'library.note-written'])
   })
 
-  it('get nothing by syncing, and put nothing in', async () => {
+  it('allow neither reads nor writes through sync', async () => {
     const theirs = await a.json('sync.exchange')
     expect(theirs.events.length).toBeGreaterThan(5)
     const { newCursor: cursor, vectorClock } = theirs
@@ -299,7 +299,7 @@ describe('another account’s ids', () => {
     expect((await a.ask('account.get')).status).toBe(200)
   })
 
-  it('are other ids where B holds the very same', async () => {
+  it('differ from B’s ids for identical content', async () => {
     const run = await b.json('imports.upload', { name: 'mine.zip' }, { body: await plantedChatgpt() })
     await importEnds(b, run.id)
     const [{ id }] = await b.all('conversations.list')

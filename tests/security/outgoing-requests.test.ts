@@ -89,14 +89,14 @@ describe('addresses', () => {
   ])('that are %s are refused', (_, ...addresses) => {
     for (const address of addresses) expect(isPublicAddress(address), address).toBe(false)
   })
-  it('of the public internet are taken', () => {
+  it('on the public internet are accepted', () => {
     for (const address of ['8.8.8.8', '1.1.1.1', '172.32.0.1', '100.128.0.1', '2606:4700::1111', '2a00:1450:4001::200e'])
       expect(isPublicAddress(address), address).toBe(true)
   })
 })
 
-describe('a request to what others name', () => {
-  it('is https alone, to names and numbers of the public internet', async () => {
+describe('a request to a third-party address', () => {
+  it('is allowed only over HTTPS, to public host names and addresses', async () => {
     const web = webOf({ 'private.example': ['10.0.0.1'], 'mixed.example': [PUBLIC, '192.168.0.1'], 'none.example': [] })
     for (const url of [
       'http://good.example/',
@@ -121,7 +121,7 @@ describe('a request to what others name', () => {
     expect(await codeOf(get(web, 'https://unknown.example/'))).toBe('unavailable')
   })
 
-  it('goes to the address that was checked, whatever the name says a moment later', async () => {
+  it('connects to the address that was checked, even if DNS then changes', async () => {
     answers.set('/one', { body: 'public' })
     const web = webOf({ 'good.example': [[PUBLIC], ['10.0.0.1']] })
     const answer = await get(web, `https://good.example:${port}/one`)
@@ -129,7 +129,7 @@ describe('a request to what others name', () => {
     expect(await codeOf(get(web, `https://good.example:${port}/one`))).toBe('forbidden')
   })
 
-  it('is checked anew at every redirect', async () => {
+  it('is checked again at every redirect', async () => {
     answers.set('/on', { status: 302, headers: { location: `https://other.example:${port}/one` } })
     const web = webOf({ 'good.example': [PUBLIC], 'other.example': [PUBLIC], 'private.example': ['10.0.0.1'] })
     expect((await get(web, `https://good.example:${port}/on`)).url).toBe(`https://other.example:${port}/one`)
@@ -170,7 +170,7 @@ describe('a request to what others name', () => {
     expect(await codeOf(get(web, 'https://good.example/'))).toBe('unavailable')
   })
 
-  it('ends at its limit, and where the certificate is another’s', async () => {
+  it('fails at its limit, and on a certificate for another host', async () => {
     answers.set('/long', { body: Buffer.alloc(1001) })
     const web = webOf({ 'good.example': [PUBLIC], 'stranger.example': [PUBLIC] })
     expect(await codeOf(get(web, `https://good.example:${port}/long`))).toBe('too-large')
@@ -181,7 +181,7 @@ describe('a request to what others name', () => {
 
 describe('a DID', () => {
   const did = newDid()
-  it('of a key says everything itself', async () => {
+  it('with the key method resolves without a request', async () => {
     const web = webOf({})
     expect(keysIn(await resolveDid(web, did, signal), 'assertionMethod')).toEqual([did])
     expect(keyDocument(did).id).toBe(did)
@@ -199,7 +199,7 @@ describe('a DID', () => {
     expect(await codeOf(resolveDid(web, weak, signal))).toBe('bad-request')
   })
 
-  it('of a host is read there, and only its own document counts', async () => {
+  it('with the web method is fetched from its host, and only its own document is accepted', async () => {
     const host = `good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     const serve = (path: string, document: object | string) =>
@@ -222,7 +222,7 @@ describe('a DID', () => {
     expect(keysIn(await resolveDid(web, self, signal), 'authentication')).toEqual([])
   })
 
-  it('shows a node whether its public address leads to it', async () => {
+  it('lets a node check whether its public address reaches it', async () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })
@@ -236,7 +236,7 @@ describe('a DID', () => {
       expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')
   })
 
-  it('of a host has the address that did:web gives it', () => {
+  it('with the web method maps to the URL that did:web specifies', () => {
     expect(addressOfDidWeb('did:web:example.org')).toBe('https://example.org/.well-known/did.json')
     expect(addressOfDidWeb('did:web:example.org%3A8443:user:alice')).toBe('https://example.org:8443/user/alice/did.json')
     expect(addressOfDidWeb('did:web:user%40evil.example')).toBeUndefined()

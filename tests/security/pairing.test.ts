@@ -30,7 +30,7 @@ async function paired(name: string) {
 const asDevice = (session: { accessToken: string }) => ({ headers: { authorization: `Bearer ${session.accessToken}` } })
 
 describe('a pairing', () => {
-  it('gives nothing to who claimed it before it was confirmed, and then what a device may', async () => {
+  it('gives the claimant nothing before confirmation, and only device rights afterwards', async () => {
     const { pairing, link, code } = await owner.json('pairings.create')
     expect(code).toMatch(/^[a-z2-7]{8}$/)
     const phone = plainDevice(owner, 'Pocket phone')
@@ -68,7 +68,7 @@ describe('a pairing', () => {
     expect((await owner.ask('conversations.list', {}, asDevice(session))).status).toBe(200)
   })
 
-  it('lets a node let others in where that was said of it, and no phone or browser ever', async () => {
+  it('grants the right to authorize devices only to a node and on request, never to a phone or browser', async () => {
     const claimed = async (name: string, kind: string) => {
       const { link } = await owner.json('pairings.create')
       await plainDevice(owner, name, kind).claim(secretOf(link))
@@ -90,7 +90,7 @@ describe('a pairing', () => {
     expect(full.device.capabilities).toEqual(['read', 'write', 'share', 'publish', 'grant'])
   })
 
-  it('is neither opened, seen, confirmed nor refused by a device that was paired', async () => {
+  it('cannot be opened, viewed, confirmed or refused by a paired device', async () => {
     const { session } = await paired('Tablet')
     const { pairing, link } = await owner.json('pairings.create')
     await plainDevice(owner, 'Accomplice').claim(secretOf(link))
@@ -122,7 +122,7 @@ describe('a pairing', () => {
     await owner.json('pairings.cancel', { pairing })
   })
 
-  it('tells every other page that a device was let in', async () => {
+  it('notifies every other page that a device was authorized', async () => {
     const leaving = new AbortController()
     const heard = Promise.withResolvers<void>()
     const listening = (async () => {
@@ -135,7 +135,7 @@ describe('a pairing', () => {
     await listening
   })
 
-  it('is over for a device at once when it is revoked: its token, its streams, its key', async () => {
+  it('ends a revoked device’s token, streams and key immediately', async () => {
     const { device, session } = await paired('Lost phone')
     const stream = (async () => {
       const last: { event: string; code?: string }[] = []

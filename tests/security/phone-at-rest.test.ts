@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-it('no word of what a device holds or writes is in a file of its browser', async (test) => {
+it('no plaintext that a device caches or writes appears in its browser’s files', async (test) => {
   await requires(test, 'chromium')
   const node = await machine.serve()
   const http = await signIn(node.link)

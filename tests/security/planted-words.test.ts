@@ -69,7 +69,7 @@ const inFiles = async () => [
   ...needles.search(Buffer.from(node.output())).map(({ word }) => `what the node printed: ${word}`),
 ]
 
-describe('words at rest', () => {
+describe('marker words at rest', () => {
   it('are planted in every kind of content of every format, and found by their owner', async () => {
     const paths: Record<string, string> = {}
     for (const [name, bytes] of Object.entries({
@@ -121,7 +121,7 @@ describe('words at rest', () => {
     expect((await http.json('search.find', { q: made[20], prefix: false })).total).toBeGreaterThan(0)
   })
 
-  it('are said to the node in every other way', async () => {
+  it('are also submitted to the node by every other route', async () => {
     const [hit] = (await http.json('search.find', { q: plantsOf('chatgpt')['code'], prefix: false })).items
     const conversation = hit.conversation.id
     await http.json('notes.create', { target: conversation, text: `I think ${word('note')}` })
@@ -246,7 +246,7 @@ describe('words at rest', () => {
     expect(await inFiles()).toEqual([])
   })
 
-  it('are gone from what the keys open once a conversation is deleted', async () => {
+  it('cannot be found even with the keys once a conversation is deleted', async () => {
     const w = plantsOf('chatgpt')
     const places = [
       'title',
@@ -300,7 +300,7 @@ describe('words at rest', () => {
     expect((await blobFiles(machine.data)).length).toBe(files - 1)
   })
 
-  it('leave no secret of signing in behind', async () => {
+  it('leave no sign-in secret behind', async () => {
     for (const entry of await readdir(machine.folder, { withFileTypes: true, recursive: true })) {
       if (!entry.isFile() || entry.parentPath.includes('profile')) continue
       const bytes = await readFile(join(entry.parentPath, entry.name))

@@ -184,7 +184,7 @@ async function ask<T>(path: string, body?: unknown, method = 'POST'): Promise<T>
   return (answer.status === 204 ? undefined : await answer.json()) as T
 }
 
-it('runs nothing of any format, wherever it stands', async () => {
+it('runs no script from any import format, in any field', async () => {
   const { items } = await ask<{ items: { id: string; source: string; title: string | null }[] }>('/conversations?limit=200')
   const sources = new Set(items.map(({ source }) => source))
   expect(sources.size).toBeGreaterThanOrEqual(13)
@@ -209,7 +209,7 @@ it('runs nothing of any format, wherever it stands', async () => {
   expect(await page.title()).toBe('VIVIM')
 })
 
-it('runs nothing in the list, in what is found, and in what is shown of artifacts', async () => {
+it('runs no script in the list, search results or artifact previews', async () => {
   await page.goto(`${node.origin}/`)
   await page.getByText('onerror=').first().waitFor()
   expect(await suspects()).toEqual([])
@@ -235,7 +235,7 @@ async function shows(words: string | RegExp): Promise<void> {
   expect(wrong, page.url()).toEqual([])
 }
 
-it('runs nothing in the panels, menus and questions of the reader', async () => {
+it('runs no script in the reader’s panels, menus and dialogs', async () => {
   const { items } = await ask<{ items: { id: string; title: string | null }[] }>('/conversations?limit=200&source=claude')
   const id = items.find(({ title }) => title?.startsWith('<img'))?.id ?? ''
   await ask('/tags', { target: id, tag: hostileLine(world).slice(0, 60) })
@@ -286,7 +286,7 @@ it('runs nothing in the panels, menus and questions of the reader', async () => 
   expect(await page.title()).toBe('VIVIM')
 })
 
-it('runs nothing in what tells of imports, and in names that filters, choices, devices and sign-ins show', async () => {
+it('runs no script in import reports, or in names shown by filters, pickers, devices and sign-ins', async () => {
   await page.goto(`${node.origin}/import`)
   await shows(`${fileName}.zip`)
   const reports = page.getByRole('main').locator('a[href^="/import/"]')

@@ -16,8 +16,8 @@ afterAll(() => door[Symbol.asyncDispose]())
 
 const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
 
-describe('the door', () => {
-  it('refuses tokens that are not the node’s own', async () => {
+describe('the HTTP server', () => {
+  it('refuses tokens that the node did not issue', async () => {
     const [account] = door.accounts
     if (!account) throw new Error('an account is needed')
     const { accessToken } = await door.signIn(account)
@@ -43,7 +43,7 @@ describe('the door', () => {
     expect((await door.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
   })
 
-  it('takes a link once, a challenge once, and each only for what it is', async () => {
+  it('accepts a link or a challenge only once, and only for its own purpose', async () => {
     const { sessions, nodeKey } = door
     await using real = await openDoor({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })
@@ -65,7 +65,7 @@ describe('the door', () => {
     expect((await post('/api/v1/auth/renew', good)).json()).toMatchObject({ code: 'unauthenticated' })
   })
 
-  it('takes a device by its own key alone, and a refresh token once', async () => {
+  it('accepts a device only with its own key, and a refresh token only once', async () => {
     const { sessions, nodeKey, grants } = door
     await using real = await openDoor({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })

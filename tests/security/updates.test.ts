@@ -105,7 +105,7 @@ const untouched = () => {
 }
 
 describe('the updater', () => {
-  it('loads the signed file, tells how far it is, and puts it in the app’s place', async () => {
+  it('downloads the signed file, reports progress, and replaces the app with it', async () => {
     const offer = await engine.find('stable')
     if (!offer) throw new Error('nothing was offered')
     const shares: number[] = []
@@ -118,7 +118,7 @@ describe('the updater', () => {
     expect(asked.map(({ path }) => path)).toEqual(['/stable-linux.json', `/${name}`])
   })
 
-  it('tells the server nothing of who asks', async () => {
+  it('sends the server nothing that identifies the user', async () => {
     await update()
     expect(asked.map(({ headers }) => headers).join()).not.toMatch(/staging|cookie|authorization|1\.0\.0/i)
   })
@@ -137,7 +137,7 @@ describe('the updater', () => {
     untouched()
   })
 
-  it.each(['1.0.0', '0.9.9', '1.0.0-beta.1'])('takes no release that is not newer: %s', async (version) => {
+  it.each(['1.0.0', '0.9.9', '1.0.0-beta.1'])('refuses a release that is not newer: %s', async (version) => {
     answers['/stable-linux.json'] = serve(signed(version.includes('-') ? { version, channel: 'beta' } : { version }))
     if (version.includes('-')) answers['/beta-linux.json'] = serve(signed({ version, channel: 'beta' }))
     expect(await engine.find(version.includes('-') ? 'beta' : 'stable')).toBeUndefined()
@@ -157,7 +157,7 @@ describe('the updater', () => {
     untouched()
   })
 
-  it('ends a file that goes on and on, also where the server says no length', async () => {
+  it('aborts an endless download, even when the server declares no length', async () => {
     answers[`/${name}`] = (response) => {
       const more = () => {
         while (response.write(program)) if (response.destroyed) return
@@ -169,7 +169,7 @@ describe('the updater', () => {
     untouched()
   })
 
-  it('ends a download that is no longer wanted, and installs the one that is', async () => {
+  it('cancels a superseded download, and installs the current one', async () => {
     const beta = Buffer.alloc(program.length, 'beta program ')
     const file = { name: 'beta.AppImage', arch: 'universal' as const, size: beta.length }
     const sha512 = createHash('sha512').update(beta).digest('base64')
@@ -194,7 +194,7 @@ describe('the updater', () => {
     expect(readFileSync(image).equals(beta)).toBe(true)
   })
 
-  it('is told where there is no answer, and takes a good one the next time', async () => {
+  it('reports an unresponsive server, and accepts a valid response the next time', async () => {
     delete answers[`/${name}`]
     await expect(update()).rejects.toMatchObject({ why: 'unreachable' })
     delete answers['/stable-linux.json']

@@ -38,7 +38,7 @@ describe('with a Secret Service', () => {
     return { keychain: await open(service), reopen: () => open(service) }
   })
 
-  it('finds its entries after the service was started again', async () => {
+  it('finds its entries after the service restarts', async () => {
     const bus = await running()
     const service = newService()
     await (await open(service)).set('a', secret)
