@@ -35,6 +35,7 @@ type IdField = (typeof idFields)[number]
 const otherFields = new Set(
   `accountOnly suspended uses
   stream subscription route input place pictures
+  auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
   changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled
   encryption every expires federate file files fingerprint folder forward from full given handle history host ice id
@@ -332,6 +333,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     role: 'member',
     index: 0,
     answer: 'granted',
+    emoji: '👍',
   }
 
   const special: Record<string, Record<string, unknown>> = {
