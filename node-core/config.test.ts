@@ -30,7 +30,7 @@ describe('settings', () => {
     ['uploadLimit', [1, '1000'], [0, 'much', '1GB', null]],
     ['deviceName', ['shelf'], ['', 'x'.repeat(201), 5]],
     ['logRequests', [true, false], ['true', 1]],
-  ])('%s', (key, good, bad) => {
+  ])('accept valid values and reject invalid ones for %s', (key, good, bad) => {
     for (const value of good) expect(validateSetting(key, value), JSON.stringify(value)).toBeUndefined()
     for (const value of bad) {
       const said = validateSetting(key, value)

@@ -78,15 +78,15 @@ describe('multipart file uploads', () => {
   })
 
   it.each([
-    ['nothing', ''],
-    ['no boundary in front', 'x--b\r\n'],
-    ['no end', part('a', 'x')],
-    ['half a file', '--b\r\nContent-Disposition: form-data; name="f"; filename="a"\r\n\r\nx'],
-    ['half a head', '--b\r\nContent-Disp'],
-    ['a field that is no file', '--b\r\nContent-Disposition: form-data; name="f"\r\n\r\nx\r\n--b--'],
-    ['a part without a head', '--b\r\n\r\nx\r\n--b--'],
-    ['a boundary that goes on', '--bb\r\n'],
-    ['an endless head', `--b\r\nContent-Disposition: form-data; filename="${'x'.repeat(17_000)}"\r\n\r\n`],
+    ['an empty body', ''],
+    ['a body that does not start with a boundary', 'x--b\r\n'],
+    ['a body without a closing boundary', part('a', 'x')],
+    ['a truncated file', '--b\r\nContent-Disposition: form-data; name="f"; filename="a"\r\n\r\nx'],
+    ['a truncated part header', '--b\r\nContent-Disp'],
+    ['a field that is not a file', '--b\r\nContent-Disposition: form-data; name="f"\r\n\r\nx\r\n--b--'],
+    ['a part without a header', '--b\r\n\r\nx\r\n--b--'],
+    ['a boundary with extra characters', '--bb\r\n'],
+    ['an oversized part header', `--b\r\nContent-Disposition: form-data; filename="${'x'.repeat(17_000)}"\r\n\r\n`],
   ])('refuse %s', async (_what, body) => {
     for (const pieces of [[1], [40_000]])
       await expect(read(body, { pieces })).rejects.toSatisfy((error) => isVivimError(error, 'bad-request'))
@@ -100,7 +100,7 @@ describe('multipart file uploads', () => {
     ['multipart/form-data', undefined],
     [`multipart/form-data; boundary=${'a'.repeat(71)}`, undefined],
     ['application/zip', undefined],
-  ])('%s', (type, boundary) => {
+  ])('read the boundary, if valid, from %s', (type, boundary) => {
     expect(boundaryOf(type)).toBe(boundary)
   })
 })

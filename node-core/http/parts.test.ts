@@ -39,7 +39,7 @@ describe('ranges', () => {
     ['bytes=5-2', undefined],
     ['bytes=-', undefined],
     ['bytes=a-b', undefined],
-  ])('%s', (range, expected) => {
+  ])('are parsed from %s', (range, expected) => {
     expect(rangeOf(10, 'e', range, undefined)).toEqual(expected)
   })
   it('that are empty cannot be satisfied', () => {

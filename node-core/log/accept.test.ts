@@ -79,9 +79,9 @@ describe('accepting events', () => {
   })
 
   it.each<[string, (other: Other) => MadeEvent | IncomingEvent, string]>([
-    ['bytes that are no envelope', () => ({ envelope: new Uint8Array(9), chunks: [] }), 'event-not-canonical'],
+    ['a malformed envelope', () => ({ envelope: new Uint8Array(9), chunks: [] }), 'event-not-canonical'],
     [
-      'a changed byte',
+      'an event with a changed byte',
       (other) => {
         const made = other.forge('library.tagged', tag('x'))
         const envelope = Uint8Array.from(made.envelope)
@@ -90,31 +90,31 @@ describe('accepting events', () => {
       },
       'event-signature',
     ],
-    ['another’s signature', (other) => other.forge('library.tagged', tag('x'), {}, other.root), 'event-signature'],
-    ['another account', (other) => other.forge('library.tagged', tag('x'), { owner: other.did }), 'event-not-granted'],
-    ['a gap', (other) => other.forge('library.tagged', tag('x'), { seq: 9 }), 'event-missing-cause'],
-    ['another predecessor', (other) => other.forge('library.tagged', tag('x'), { prev: new Uint8Array(32) }), 'event-fork'],
-    ['a clock that goes back', (other) => other.forge('library.tagged', tag('x'), { time: [5, 0] }), 'event-sequence'],
+    ['an event signed by another key', (other) => other.forge('library.tagged', tag('x'), {}, other.root), 'event-signature'],
+    ['an event of another account', (other) => other.forge('library.tagged', tag('x'), { owner: other.did }), 'event-not-granted'],
+    ['an event after a gap in the sequence', (other) => other.forge('library.tagged', tag('x'), { seq: 9 }), 'event-missing-cause'],
+    ['an event with the wrong predecessor', (other) => other.forge('library.tagged', tag('x'), { prev: new Uint8Array(32) }), 'event-fork'],
+    ['an event dated before its predecessor', (other) => other.forge('library.tagged', tag('x'), { time: [5, 0] }), 'event-sequence'],
     [
-      'a clock that is ahead',
+      'an event dated too far in the future',
       (other) => other.forge('library.tagged', tag('x'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] }),
       'event-clock-ahead',
     ],
     [
-      'a cause that is not here',
+      'an event with an unknown cause',
       (other) =>
         other.forge('library.tagged', tag('x'), { deps: [{ device: store.account.did, seq: 1, id: new Uint8Array(32) }] }),
       'event-missing-cause',
     ],
-    ['a second event of one number', (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }), 'event-fork'],
+    ['an event that reuses a sequence number', (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }), 'event-fork'],
     [
-      'a forged second event of one number',
+      'a forged event that reuses a sequence number',
       (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }, other.root),
       'event-signature',
     ],
-    ['a payload of another shape', (other) => other.forge('library.tagged', [{ tag: 7 }]), 'event-schema'],
-    ['another payload', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [Buffer.from('no')] }), 'event-chunks'],
-    ['a payload too few', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [] }), 'event-chunks'],
+    ['a payload that violates its schema', (other) => other.forge('library.tagged', [{ tag: 7 }]), 'event-schema'],
+    ['a substituted payload', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [Buffer.from('no')] }), 'event-chunks'],
+    ['an event with a missing payload', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [] }), 'event-chunks'],
     [
       'a payload that is too large',
       (other) =>

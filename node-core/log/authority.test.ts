@@ -40,13 +40,13 @@ describe('grants', () => {
   })
 
   it.each<[string, Parameters<ReturnType<typeof begun>['grantOf']>[2]]>([
-    ['more than its granter may', { capabilities: ['read', 'share'] }],
-    ['for longer', { expires: null }],
-    ['in another’s name', { issuer: didOf(laptop) }],
+    ['with more capabilities than the issuer has', { capabilities: ['read', 'share'] }],
+    ['for longer than the issuer’s own grant', { expires: null }],
+    ['in another device’s name', { issuer: didOf(laptop) }],
     ['for another account', { account: didOf(thief) }],
-    ['the root', { device: didOf(keyOf(1)) }],
-    ['itself', { device: didOf(phone) }],
-  ])('never give %s', (_, fields) => {
+    ['to the root', { device: didOf(keyOf(1)) }],
+    ['to the issuer itself', { device: didOf(phone) }],
+  ])('cannot be issued %s', (_, fields) => {
     const history = signedHistory()
     history.genesis()
     history.grant(history.root, laptop)

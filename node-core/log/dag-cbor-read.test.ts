@@ -56,18 +56,18 @@ describe('reading DAG-CBOR', () => {
   })
 
   it.each([
-    ['a number in more bytes than it needs', '1805'],
-    ['an endless array', '9f01ff'],
+    ['a non-minimal number encoding', '1805'],
+    ['an indefinite-length array', '9f01ff'],
     ['a number as a key', 'a10102'],
-    ['a key twice', 'a2616101616102'],
-    ['a key twice, out of order', 'a3616201616102616203'],
-    ['a short float', 'f93c00'],
-    ['no number', 'fb7ff8000000000000'],
+    ['a duplicate key', 'a2616101616102'],
+    ['a duplicate key out of order', 'a3616201616102616203'],
+    ['a half-precision float', 'f93c00'],
+    ['NaN', 'fb7ff8000000000000'],
     ['an undefined value', 'f7'],
-    ['something after the end', '0000'],
+    ['trailing bytes', '0000'],
     ['too few bytes', '5818aa'],
     ['more entries than bytes', '9affffffff00'],
-    ['nothing', ''],
+    ['empty input', ''],
   ])('treats %s as the reference does', (_, hex) => {
     const bytes = Buffer.from(hex, 'hex')
     expect(outcome(() => decode(bytes))).toEqual(outcome(() => reference(bytes)))

@@ -90,8 +90,8 @@ describe('parseEnvelope', () => {
   const link = cidOf(digest('x'))
   const foreign = CID.createV1(0x55, link.multihash)
   const faults: [string, Record<string, unknown>][] = [
-    ['another version', { v: 2 }],
-    ['a field too many', { more: 1 }],
+    ['an unknown version', { v: 2 }],
+    ['an extra field', { more: 1 }],
     ...['v', 'owner', 'device', 'seq', 'prev', 'deps', 'time', 'type', 'chunks', 'sig'].map(
       (name): [string, Record<string, unknown>] => [`no ${name}`, { [name]: undefined }],
     ),
@@ -284,16 +284,16 @@ describe('a chain', () => {
   })
 
   it.each<[string, ErrorCode, Partial<Envelope>]>([
-    ['a number left out', 'event-sequence', { seq: 3 }],
-    ['a number again', 'event-sequence', { seq: 1 }],
-    ['another predecessor', 'event-sequence', { prev: digest('other') }],
+    ['a skipped sequence number', 'event-sequence', { seq: 3 }],
+    ['a repeated sequence number', 'event-sequence', { seq: 1 }],
+    ['the wrong predecessor', 'event-sequence', { prev: digest('other') }],
     ['no predecessor', 'event-sequence', { prev: null }],
     ['the same time', 'event-sequence', { time: [200, 0] }],
     ['an earlier time', 'event-sequence', { time: [199, 9] }],
     ['an unknown cause', 'event-missing-cause', { deps: [{ device: elder, seq: 1, id: digest('never') }] }],
-    ['a cause under another number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
+    ['a cause with the wrong sequence number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
     ['another owner', 'event-not-granted', { owner: didOf(keyOf(7)) }],
-    ['a time after its grant', 'event-not-granted', { time: [10_000, 0] }],
+    ['a time after its grant expired', 'event-not-granted', { time: [10_000, 0] }],
   ])('refuses %s', (_, expected, fields) => {
     expect(code(going(), next(fields))).toBe(expected)
   })

@@ -66,7 +66,7 @@ describe('verifying a log', () => {
 
   it.each<[string, string, Value[], [number, string][]]>([
     [
-      'changed payload',
+      'a changed payload',
       'UPDATE chunk SET sealed = (SELECT sealed FROM chunk WHERE position = 4) WHERE position = 3 AND part = 0',
       [],
       [[3, 'seal-broken']],
@@ -85,13 +85,13 @@ describe('verifying a log', () => {
       [[3, 'event-chunks']],
     ],
     [
-      'a part too many',
+      'an extra part',
       "INSERT INTO chunk (id, digest, size, sealed) VALUES (?, x'00', 0, NULL)",
       [chunkKeyOf(1, 4, 1)],
       [[4, 'event-chunks']],
     ],
     [
-      'a part of no event',
+      'an orphaned part',
       "INSERT INTO chunk (id, digest, size, sealed) VALUES (?, x'00', 0, NULL)",
       [chunkKeyOf(1, 99, 0)],
       [[0, 'event-chunks']],
@@ -106,7 +106,7 @@ describe('verifying a log', () => {
       ],
     ],
     [
-      'a removed beginning',
+      'a removed first event',
       'DELETE FROM event WHERE position = 1',
       [],
       [
@@ -119,7 +119,7 @@ describe('verifying a log', () => {
       ],
     ],
     [
-      'a log cut short',
+      'a truncated log',
       'DELETE FROM event WHERE position = 5',
       [],
       [
@@ -128,21 +128,21 @@ describe('verifying a log', () => {
       ],
     ],
     [
-      'another type beside the envelope',
+      'a type column that differs from the envelope',
       "UPDATE event SET type = 'library.tagged' WHERE position = 5",
       [],
       [[5, 'event-not-canonical']],
     ],
     [
-      'another time beside the envelope',
+      'a time column that differs from the envelope',
       'UPDATE event SET milliseconds = milliseconds + 1 WHERE position = 5',
       [],
       [[5, 'event-not-canonical']],
     ],
-    ['another device beside the envelope', 'UPDATE event SET device = 1 WHERE position = 5', [], [[5, 'event-not-canonical']]],
-    ['another id', 'UPDATE event SET id = randomblob(32) WHERE position = 3', [], [[3, 'event-not-canonical']]],
+    ['a device column that differs from the envelope', 'UPDATE event SET device = 1 WHERE position = 5', [], [[5, 'event-not-canonical']]],
+    ['a changed event id', 'UPDATE event SET id = randomblob(32) WHERE position = 3', [], [[3, 'event-not-canonical']]],
     [
-      'bytes that are no envelope',
+      'a malformed envelope',
       "UPDATE event SET envelope = x'a0' WHERE position = 5",
       [],
       [

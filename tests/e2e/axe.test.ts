@@ -147,7 +147,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'a title that is looked for',
+    name: 'a title search',
     async show(screen) {
       await screen.at('/')
       await screen.page.getByRole('searchbox', { name: screen.say('library.find') }).fill('a')
@@ -164,7 +164,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'what is archived',
+    name: 'the archive',
     async show(screen) {
       await screen.talk('Why does my loop skip items?')
       // It is from the last language on.
@@ -205,7 +205,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'the question before deleting',
+    name: 'the delete confirmation',
     async show(screen) {
       await screen.talk()
       await screen.menu('reader.delete')
@@ -242,7 +242,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'the outline, and units chosen',
+    name: 'the outline, with units selected',
     covered: true,
     // There the outline stands beside the talk.
     size: { width: 1680, height: 900 },
@@ -274,7 +274,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'files held over the window',
+    name: 'files dragged over the window',
     async show(screen) {
       await screen.at('/help')
       const held = await screen.page.evaluateHandle(() => {
@@ -321,7 +321,7 @@ const states: readonly State[] = [
     },
   },
   {
-    name: 'the question before signing out',
+    name: 'the sign-out confirmation',
     async show(screen) {
       await screen.at('/settings/sessions')
       await screen.press('settings.leave')

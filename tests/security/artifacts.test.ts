@@ -147,15 +147,15 @@ describe('a running artifact', () => {
   })
 
   it.each([
-    ['itself', `location.href = world.http`],
-    ['itself, by a program', `location.href = 'javascript:fetch("' + world.http + '")'`],
-    ['itself, to a page of its own', `location.href = 'data:text/html,<script>fetch("' + world.http + '")</scr' + 'ipt>'`],
+    ['its own frame', `location.href = world.http`],
+    ['its own frame to a javascript: URL', `location.href = 'javascript:fetch("' + world.http + '")'`],
+    ['its own frame to a data: URL', `location.href = 'data:text/html,<script>fetch("' + world.http + '")</scr' + 'ipt>'`],
     [
-      'itself, later',
+      'its own frame after a delay',
       `document.head.insertAdjacentHTML('beforeend', '<meta http-equiv="refresh" content="0;url=' + world.http + '">')`,
     ],
-    ['the window', `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`],
-    ['the history', `try { parent.history.back() } catch {} history.back()`],
+    ['the top window', `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`],
+    ['through the history', `try { parent.history.back() } catch {} history.back()`],
   ])('cannot navigate %s', async (_, way) => {
     const { page } = await show('live', program(`tell('done'); ${way}`))
     await settled()

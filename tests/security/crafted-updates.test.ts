@@ -15,23 +15,23 @@ const crafted: Readonly<Record<string, Uint8Array>> = {
   'that claims more writers than it can hold': new Uint8Array(number(2 ** 40)),
   'that claims more runs than it can hold': new Uint8Array([1, ...number(2 ** 40), 1, 0]),
   'that claims a longer text than it holds': new Uint8Array([1, 1, 1, 0, 4, ...named, ...number(2 ** 31)]),
-  'with a number that has no end': new Uint8Array(1000).fill(255),
-  'with a deleted run beyond what a document can count': new Uint8Array([1, 1, 1, 0, 1, ...named, ...number(2 ** 32), 0]),
-  'with a gap beyond what a document can count': new Uint8Array([1, 1, 1, 0, 10, ...number(2 ** 32), 0]),
-  'that deletes beyond what a document can count': new Uint8Array([0, 1, 1, 1, ...number(2 ** 31), ...number(2 ** 31)]),
-  'with a run that stands behind itself': new Uint8Array([1, 1, 1, 0, 0x84, 1, 0, 1, 97, 0]),
-  'with a run that stands before itself': new Uint8Array([1, 1, 1, 0, 0x44, 1, 7, 1, 97, 0]),
+  'with an unterminated number': new Uint8Array(1000).fill(255),
+  'with a deleted run that overflows the document’s clock': new Uint8Array([1, 1, 1, 0, 1, ...named, ...number(2 ** 32), 0]),
+  'with a gap that overflows the document’s clock': new Uint8Array([1, 1, 1, 0, 10, ...number(2 ** 32), 0]),
+  'with a deletion that overflows the document’s clock': new Uint8Array([0, 1, 1, 1, ...number(2 ** 31), ...number(2 ** 31)]),
+  'with a run positioned after itself': new Uint8Array([1, 1, 1, 0, 0x84, 1, 0, 1, 97, 0]),
+  'with a run positioned before itself': new Uint8Array([1, 1, 1, 0, 0x44, 1, 7, 1, 97, 0]),
   'that names a writer twice': new Uint8Array([2, 1, 1, 0, 4, ...named, 1, 97, 1, 1, 1, 0x84, 1, 0, 1, 97, 0]),
   'with text that is not UTF-8': new Uint8Array([1, 1, 1, 0, 4, ...named, 1, 0xff, 0]),
-  'of more writers than are taken': of((doc) => {
+  'with more writers than the limit': of((doc) => {
     for (let client = 1; client < 600; client++) {
       doc.clientID = client
       doc.getText('note').insert(0, 'a')
     }
   }),
-  'with another kind of thing inside': of((doc) => void doc.getMap('note').set('a', 'x'.repeat(1000))),
-  'with documents inside': of((doc) => void doc.getArray('note').push([new Y.Doc()])),
-  'with nested things': of((doc) => {
+  'that contains a map instead of text': of((doc) => void doc.getMap('note').set('a', 'x'.repeat(1000))),
+  'that contains subdocuments': of((doc) => void doc.getArray('note').push([new Y.Doc()])),
+  'that contains nested types': of((doc) => {
     let inside = doc.getMap('note')
     for (let depth = 0; depth < 1000; depth++) inside = inside.set('a', new Y.Map())
   }),

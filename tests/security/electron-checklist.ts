@@ -121,13 +121,13 @@ export const points: readonly Point[] = [
   },
   {
     number: 2,
-    name: 'pages have no Node',
+    name: 'pages have no Node.js integration',
     wrong: together(says('nodeIntegration', 'false'), never(/nodeIntegrationIn(Worker|SubFrames)/)),
     without: [swap('nodeIntegration: false', 'nodeIntegration: true'), swap(/nodeIntegration: false,?/, '')],
   },
   {
     number: 3,
-    name: 'the preload’s world is apart',
+    name: 'the preload runs with context isolation',
     wrong: says('contextIsolation', 'true'),
     without: [swap('contextIsolation: true', 'contextIsolation: false'), swap(/contextIsolation: true,?/, '')],
   },
@@ -176,7 +176,7 @@ export const points: readonly Point[] = [
   },
   {
     number: 6,
-    name: 'the web’s own rules hold',
+    name: 'web security is enabled',
     wrong: never(/\bwebSecurity\b|disable-web-security/),
     without: [swap('sandbox: true', 'sandbox: true, webSecurity: false')],
   },
@@ -217,25 +217,25 @@ export const points: readonly Point[] = [
   },
   {
     number: 10,
-    name: 'no features of Blink switched on',
+    name: 'no extra Blink features are enabled',
     wrong: never(/\benableBlinkFeatures\b|enable-blink-features/),
     without: [swap('sandbox: true', 'sandbox: true, enableBlinkFeatures: "X"')],
   },
   {
     number: 11,
-    name: 'no page holds another by a webview',
+    name: 'the webview tag is disabled',
     wrong: together(says('webviewTag', 'false'), never(/<webview\b|allowpopups/)),
     without: [swap('webviewTag: false', 'webviewTag: true'), swap('<body', '<webview allowpopups></webview><body')],
   },
   {
     number: 12,
-    name: 'a webview that came all the same is not attached',
+    name: 'attaching a webview is prevented',
     wrong: prevents('will-attach-webview', '^\\(event\\)=>'),
     without: [swap('will-attach-webview', 'did-attach-webview')],
   },
   {
     number: 13,
-    name: 'pages stay where they are',
+    name: 'navigation away from the app is blocked',
     wrong: together(
       prevents('will-navigate', 'if\\(!mayNavigate\\(event\\.url\\)\\)'),
       prevents('will-redirect', 'if\\(!mayNavigate\\(event\\.url\\)\\)'),
@@ -264,7 +264,7 @@ export const points: readonly Point[] = [
   },
   {
     number: 15,
-    name: 'only web and mail addresses leave through the shell (case 21)',
+    name: 'only web and mail addresses are opened externally',
     wrong: together(
       (texts) => (callsOf(texts, 'openExternal').length === 1 ? [] : ['addresses leave at another place']),
       must(/if \(mayOpenOutside\(url\)\)\s*(void )?shell\.openExternal\(url\)/, 'addresses leave unseen'),
@@ -281,7 +281,7 @@ export const points: readonly Point[] = [
   },
   {
     number: 17,
-    name: 'every message is looked at: who sent it, and what it says (case 22)',
+    name: 'the sender and content of every IPC message are validated',
     wrong: together(
       (texts) => {
         const all = nodesOf(texts, 'ipcMain', ts.isPropertyAccessExpression).filter(({ text }) => /^ipcMain\.\w+$/.test(text))
@@ -311,7 +311,7 @@ export const points: readonly Point[] = [
   },
   {
     number: 18,
-    name: 'the page comes by a scheme of the app’s own, which has no more rights than it needs',
+    name: 'the page is served from a custom scheme with minimal privileges',
     wrong: together(
       (texts) =>
         callsOf(texts, 'registerSchemesAsPrivileged').some(
@@ -332,7 +332,7 @@ export const points: readonly Point[] = [
   },
   {
     number: 20,
-    name: 'the page gets a few functions, and nothing of Electron’s',
+    name: 'the page gets a few functions, and no Electron API',
     wrong: together(
       (texts) => {
         const [exposed, ...others] = callsOf(texts, 'exposeInMainWorld')

@@ -63,9 +63,9 @@ interface Bad {
   readonly place: RegExp
 }
 const bad: Bad[] = [
-  { what: 'nothing', name: 'empty.zip', bytes: () => Buffer.alloc(0), code: 'import-empty', place: /empty/ },
+  { what: 'an empty file', name: 'empty.zip', bytes: () => Buffer.alloc(0), code: 'import-empty', place: /empty/ },
   {
-    what: 'spaces alone',
+    what: 'a file of only whitespace',
     name: 'spaces.json',
     bytes: () => Buffer.from('  \n \t \n'),
     code: 'import-unknown-format',
@@ -73,14 +73,14 @@ const bad: Bad[] = [
   },
   { what: 'an empty archive', name: 'hollow.zip', bytes: () => craftZip([]), code: 'import-empty', place: /hollow\.zip|empty/ },
   {
-    what: 'words that are no JSON',
+    what: 'text that is not JSON',
     name: 'letter.json',
     bytes: () => Buffer.from('Dear all, this is a letter.'),
     code: 'import-unknown-format',
     place: /letter\.json|export/,
   },
   {
-    what: 'JSON of something else',
+    what: 'JSON that is not an export',
     name: 'config.json',
     bytes: () => Buffer.from('{"compilerOptions": {"strict": true}}'),
     code: 'import-unknown-format',
@@ -135,16 +135,16 @@ const bad: Bad[] = [
     code: 'import-damaged',
     place: /conversations\.json|flipped\.zip/,
   },
-  { what: 'a bomb', name: 'bomb.zip', bytes: () => bomb, code: 'import-bomb', place: /conversations\.json/ },
+  { what: 'a ZIP bomb', name: 'bomb.zip', bytes: () => bomb, code: 'import-bomb', place: /conversations\.json/ },
   {
-    what: 'a bomb inside an archive',
+    what: 'a ZIP bomb inside an archive',
     name: 'parcel.zip',
     bytes: () => craftZip([{ name: 'inner.zip', data: bomb }]),
     code: 'import-bomb',
     place: /inner\.zip|conversations\.json/,
   },
   {
-    what: 'a bomb that hides its size',
+    what: 'a ZIP bomb that understates its size',
     name: 'liar.zip',
     bytes: () => craftZip([{ name: 'conversations.json', data: zeros, method: 8, unpacked: 1000, crc: 0 }]),
     code: 'import-bomb',
@@ -158,7 +158,7 @@ const bad: Bad[] = [
     place: /long\.json/,
   },
   {
-    what: '../',
+    what: 'an entry name with ../',
     name: 'up.zip',
     bytes: () =>
       craftZip([
@@ -176,21 +176,21 @@ const bad: Bad[] = [
     place: /outside\.json/,
   },
   {
-    what: 'an absolute name',
+    what: 'an entry with an absolute path',
     name: 'absolute.zip',
     bytes: () => craftZip([{ name: '/etc/outside.json', data: good }]),
     code: 'import-unsafe-name',
     place: /outside\.json/,
   },
   {
-    what: 'a drive',
+    what: 'an entry name with a drive letter',
     name: 'drive.zip',
     bytes: () => craftZip([{ name: 'C:\\outside.json', data: good }]),
     code: 'import-unsafe-name',
     place: /outside\.json/,
   },
   {
-    what: 'a link',
+    what: 'a symlink entry',
     name: 'link.zip',
     bytes: () => craftZip([{ name: 'conversations.json', data: '/etc/passwd', mode: link }]),
     code: 'import-unsafe-name',
@@ -268,9 +268,9 @@ describe('a fault in a single conversation', () => {
     Buffer.concat([Buffer.from(`[${JSON.stringify(fine)},`), middle, Buffer.from(`,${JSON.stringify(second)}]`)])
 
   it.each([
-    ['no JSON', Buffer.from('{"id": !!}'), /not valid JSON/],
+    ['invalid JSON', Buffer.from('{"id": !!}'), /not valid JSON/],
     ['a string of 200 MB', Buffer.concat([Buffer.from('{"id":"long","title":"'), megabytes(200), Buffer.from('"}')]), /bytes/],
-    ['nested too deep', Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`), /deep|nest|level/],
+    ['JSON nested too deeply', Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`), /deep|nest|level/],
   ])('%s is reported by its position, and the other conversations are imported', async (_what, middle, reason) => {
     const report = await imported(damaged(middle))
     expect(report).toMatchObject({

@@ -24,18 +24,18 @@ afterAll(async () => {
 })
 
 const bodies: [string, string | Uint8Array][] = [
-  ['nothing', ''],
-  ['no JSON', '{'],
-  ['words', 'tuppence'],
+  ['an empty body', ''],
+  ['truncated JSON', '{'],
+  ['plain text', 'tuppence'],
   ['a list', '[]'],
   ['null', 'null'],
   ['a number', '1e999'],
-  ['half a string', '"\\ud800"'],
-  ['a prototype', '{"__proto__": {"capabilities": ["admin"]}, "constructor": {"prototype": {}}}'],
+  ['a lone surrogate', '"\\ud800"'],
+  ['prototype keys', '{"__proto__": {"capabilities": ["admin"]}, "constructor": {"prototype": {}}}'],
   ['broken UTF-8', Uint8Array.of(0x7b, 0xff, 0xfe, 0x22)],
   ['NULs', '\0'.repeat(1000)],
-  ['a deep nest', '['.repeat(100_000)],
-  ['a deep whole nest', `{"text":${'['.repeat(5000)}${']'.repeat(5000)}}`],
+  ['deep unclosed nesting', '['.repeat(100_000)],
+  ['deep valid nesting', `{"text":${'['.repeat(5000)}${']'.repeat(5000)}}`],
   ['wrong types', '{"secret": {"length": 43}, "session": ["a"], "text": 5, "target": null, "capabilities": "admin"}'],
 ]
 const bodied = Object.entries<Method>(api).filter(

@@ -85,7 +85,7 @@ describe('addresses', () => {
     ['NAT64', '64:ff9b::7f00:1', '64:ff9b::808:808', '64:ff9b:1::1'],
     ['Teredo and 6to4', '2001::1', '2001:0:53aa::1', '2002:7f00:1::', '2002:c0a8:101::1', '192.88.99.1'],
     ['documentation', '192.0.2.1', '198.51.100.1', '203.0.113.1', '2001:db8::1', '3fff::1'],
-    ['no address', '', 'localhost', '1.2.3', '127.1', '0x7f.0.0.1', '8.8.8.8 '],
+    ['malformed', '', 'localhost', '1.2.3', '127.1', '0x7f.0.0.1', '8.8.8.8 '],
   ])('that are %s are refused', (_, ...addresses) => {
     for (const address of addresses) expect(isPublicAddress(address), address).toBe(false)
   })

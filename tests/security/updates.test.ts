@@ -126,10 +126,10 @@ describe('the updater', () => {
   it.each([
     ['unsigned', () => JSON.stringify(release)],
     ['signed by somebody else', () => signed({}, stranger)],
-    ['of another channel', () => signed({ channel: 'beta' })],
-    ['of another system', () => signed({ system: 'darwin' })],
-    ['leading elsewhere', () => signed({ files: [{ ...release.files[0], name: '../../evil' } as Release['files'][0]] })],
-    ['cut off', () => signed().slice(0, 100)],
+    ['for another channel', () => signed({ channel: 'beta' })],
+    ['for another system', () => signed({ system: 'darwin' })],
+    ['naming a file outside its folder', () => signed({ files: [{ ...release.files[0], name: '../../evil' } as Release['files'][0]] })],
+    ['truncated', () => signed().slice(0, 100)],
   ])('refuses a release that is %s, before any file is loaded', async (_, text) => {
     answers['/stable-linux.json'] = serve(text())
     await expect(update()).rejects.toMatchObject({ why: 'untrusted' })
@@ -146,9 +146,9 @@ describe('the updater', () => {
   })
 
   it.each([
-    ['has other bytes', Buffer.alloc(program.length, 'evil program')],
-    ['is cut off', program.subarray(0, 200_000)],
-    ['is longer', Buffer.concat([program, Buffer.alloc(5_000_000)])],
+    ['has different content', Buffer.alloc(program.length, 'evil program')],
+    ['is truncated', program.subarray(0, 200_000)],
+    ['is longer than declared', Buffer.concat([program, Buffer.alloc(5_000_000)])],
     ['is empty', Buffer.alloc(0)],
   ])('refuses a file that %s', async (_, content) => {
     answers[`/${name}`] = serve(content)

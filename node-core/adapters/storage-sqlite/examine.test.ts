@@ -27,16 +27,16 @@ const overwrite = async (at: number, bytes: Uint8Array) => {
 }
 
 it.each<[string, () => Promise<unknown>, RegExp | undefined]>([
-  ['nothing', async () => {}, undefined],
+  ['no damage in an intact file', async () => {}, undefined],
   ['a missing file', () => rm(file), /^is missing/],
   ['an empty file', () => truncate(file, 0), /^is empty/],
-  ['a few bytes', () => truncate(file, 50), /^is truncated: 50 bytes found\.$/],
-  ['half of it', () => truncate(file, 50_000), /^is truncated: 50000 bytes found, \d+ expected\.$/],
-  ['zeros', () => overwrite(0, Buffer.alloc(200)), /^begins with zeros/],
-  ['other bytes', () => writeFile(file, 'a letter to a friend '.repeat(5000)), /^has no SQLite header/],
-  ['another mark', () => overwrite(68, Buffer.from([1, 2, 3, 4])), /another program/],
+  ['a file truncated to a few bytes', () => truncate(file, 50), /^is truncated: 50 bytes found\.$/],
+  ['a file truncated midway', () => truncate(file, 50_000), /^is truncated: 50000 bytes found, \d+ expected\.$/],
+  ['a zeroed header', () => overwrite(0, Buffer.alloc(200)), /^begins with zeros/],
+  ['a file that is not SQLite', () => writeFile(file, 'a letter to a friend '.repeat(5000)), /^has no SQLite header/],
+  ['another program’s application id', () => overwrite(68, Buffer.from([1, 2, 3, 4])), /another program/],
   ['a broken first page', () => overwrite(100, Buffer.alloc(4000, 0xa5)), /schema cannot be read/],
-  ['a broken page behind', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
+  ['a broken later page', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
 ])('detects %s', async (_what, damage, said) => {
   await damage()
   const { file: named, damages } = await examineStore(folder.path)

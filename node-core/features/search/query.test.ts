@@ -34,7 +34,7 @@ describe('query parsing', () => {
     ['東京都', [phrase('東京', '京都')], []],
     ['a a "a" A', [word('a')], []],
     ['- * "" -- "…" ™', [], []],
-  ])('%j', (text, required, excluded) => {
+  ])('splits %j into required and excluded terms', (text, required, excluded) => {
     expect(parseQuery(text)).toEqual({ required, excluded })
   })
 

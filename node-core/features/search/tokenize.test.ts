@@ -51,7 +51,7 @@ describe('tokenizing', () => {
     ['Brand™ © 2024 what‼ 1️⃣', ['brand', '2024', 'what', '1']],
     ['', []],
     ['\ud800 lone \udc00', ['lone']],
-  ])('%j', (text, expected) => {
+  ])('splits %j into terms', (text, expected) => {
     expect(terms(text)).toEqual(expected)
   })
 

@@ -66,20 +66,20 @@ const same = async () => {
 }
 
 const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
-  ['bytes that are nothing', () => ({ envelope: new Uint8Array(40).fill(7), chunks: [] }), 'event-not-canonical'],
+  ['an event of arbitrary bytes', () => ({ envelope: new Uint8Array(40).fill(7), chunks: [] }), 'event-not-canonical'],
   [
-    'an envelope with a byte more',
+    'an envelope with a trailing byte',
     () => altered(forged({}), (bytes) => Buffer.concat([bytes, Buffer.of(0)])),
     'event-not-canonical',
   ],
   [
-    'a number in more bytes than it takes',
+    'a non-minimal number encoding',
     // behind the map, its version and the name `seq`
     () => altered(forged({}), (bytes) => Buffer.concat([bytes.subarray(0, 8), Buffer.of(0x18), bytes.subarray(8)])),
     'event-not-canonical',
   ],
   [
-    'a changed byte',
+    'an event with a changed byte',
     () =>
       altered(forged({}), (bytes) => {
         bytes[bytes.indexOf('library.tagged') + 8] = 'T'.charCodeAt(0)
@@ -87,33 +87,33 @@ const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
       }),
     'event-signature',
   ],
-  ['another’s signature', () => other.forge('library.tagged', tag('x'), {}, other.root), 'event-signature'],
-  ['another account', () => forged({ owner: other.did }), 'event-not-granted'],
-  ['what its device may not do', () => forged({}, [{ device: other.did, name: 'x' }], 'device.renamed'), 'event-not-granted'],
-  ['a gap', () => forged({ seq: 9 }), 'event-missing-cause'],
-  ['another predecessor', () => forged({ prev: new Uint8Array(32) }), 'event-fork'],
-  ['a clock that goes back', () => forged({ time: [5, 0] }), 'event-sequence'],
-  ['a clock that is ahead', () => forged({ time: [first.clock.now() + limits.clockAheadMs + 1, 0] }), 'event-clock-ahead'],
+  ['an event signed by another key', () => other.forge('library.tagged', tag('x'), {}, other.root), 'event-signature'],
+  ['an event of another account', () => forged({ owner: other.did }), 'event-not-granted'],
+  ['an event beyond its device’s capabilities', () => forged({}, [{ device: other.did, name: 'x' }], 'device.renamed'), 'event-not-granted'],
+  ['an event after a gap in the sequence', () => forged({ seq: 9 }), 'event-missing-cause'],
+  ['an event with the wrong predecessor', () => forged({ prev: new Uint8Array(32) }), 'event-fork'],
+  ['an event dated before its predecessor', () => forged({ time: [5, 0] }), 'event-sequence'],
+  ['an event dated too far in the future', () => forged({ time: [first.clock.now() + limits.clockAheadMs + 1, 0] }), 'event-clock-ahead'],
   [
-    'a cause that nobody has',
+    'an event with an unknown cause',
     () => forged({ deps: [{ device: first.account.did, seq: 7, id: new Uint8Array(32) }] }),
     'event-missing-cause',
   ],
-  ['a second event of one number that is none otherwise', () => forged({ seq: 1, prev: null }), 'event-fork'],
-  ['a forged second event of one number', () => other.forge('x.y', [1], { seq: 1, prev: null }, other.root), 'event-signature'],
-  ['a payload of another shape', () => forged({}, [{ tag: 7 }]), 'event-schema'],
-  ['another payload', () => ({ ...forged({}), chunks: [Buffer.from('no')] }), 'event-chunks'],
-  ['a payload too few', () => ({ ...forged({}), chunks: [] }), 'event-chunks'],
+  ['an otherwise invalid event that reuses a sequence number', () => forged({ seq: 1, prev: null }), 'event-fork'],
+  ['a forged event that reuses a sequence number', () => other.forge('x.y', [1], { seq: 1, prev: null }, other.root), 'event-signature'],
+  ['a payload that violates its schema', () => forged({}, [{ tag: 7 }]), 'event-schema'],
+  ['a substituted payload', () => ({ ...forged({}), chunks: [Buffer.from('no')] }), 'event-chunks'],
+  ['an event with a missing payload', () => ({ ...forged({}), chunks: [] }), 'event-chunks'],
   ['a payload that is too large', () => forged({}, [new Uint8Array(300_000)], 'future.thing'), 'event-too-large'],
   [
-    'too many parts',
+    'an event with too many parts',
     () => {
       const made = forged({ chunks: Array.from({ length: 1001 }, (_, n) => Uint8Array.from({ length: 32 }, () => n & 255)) })
       return { ...made, chunks: [] }
     },
     'event-too-large',
   ],
-  ['a grant without its bytes', () => ({ ...forged({}, [1], 'device.renamed'), chunks: [null] }), 'event-chunks'],
+  ['a device event without its payload', () => ({ ...forged({}, [1], 'device.renamed'), chunks: [null] }), 'event-chunks'],
 ]
 
 describe.each(rows)('%s', (_, make, code) => {

@@ -209,7 +209,7 @@ describe('readTitle', () => {
     ['Consulta los precios', 'Consulta los precios'],
     ['Neznámé sloveso: co?', 'Neznámé sloveso: co?'],
     ['Promptedness', 'Promptedness'],
-  ])('%s', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
+  ])('extracts the prompt from %s', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
   it('skips titles that are not conversation turns', () => {
     expect(readTitle('Gave feedback: Good response', false)).toBeUndefined()
     expect(readTitle('Neco jineho', false)).toBeUndefined()
@@ -235,7 +235,7 @@ describe('parseActivityTime', () => {
     ['2024. 1. 15. 오후 1:33:45 KST', '2024-01-15T04:33:45Z'],
     ['15.1.2024 klo 12.33.45 EET', '2024-01-15T10:33:45Z'],
     ['١٥‏/٠١‏/٢٠٢٤ ١٢:٣٣:٤٥ UTC', '2024-01-15T12:33:45Z'],
-  ])('%s', (line, iso) => expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }))
+  ])('parses %s', (line, iso) => expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }))
   it('reports an unknown time zone by name', () =>
     expect(parseActivityTime('15 Jan 2024 12:33:45 XYZT')).toMatchObject({ time: utc('2024-01-15T12:33:45Z'), zone: 'XYZT' }))
   it.each([
