@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { separateProfile } from './profile.ts'
 
-it('moves the app’s files out of the library once, and leaves the library’s', () => {
+it('moves the app’s own files out of the library folder once, and leaves the library’s files', () => {
   const parent = mkdtempSync(join(tmpdir(), 'vivim-profile-'))
   onTestFinished(() => rmSync(parent, { recursive: true }))
   const library = join(parent, 'VIVIM')

@@ -44,7 +44,7 @@ it('continues when window state and preferences cannot be saved', () => {
   expect([choices.now.toldOfTray, told]).toEqual([true, 1])
 })
 
-it('does not report a failure for a key that the keychain stored', async () => {
+it('does not report a failure for a stored key when the list of names cannot be saved', async () => {
   const keychain = new MemoryKeychain()
   const door = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
   expect(await door.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})

@@ -20,7 +20,7 @@ describe('the node’s background work level', () => {
     [{ ...awake, battery: true, metered: true }, { ...usual, anyNetwork: true }, 'normal', true],
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
-  ] as const)('%o with %o', (facts, wishes, level, sync) => {
+  ] as const)('is derived from the system state %o and the user’s choices %o', (facts, wishes, level, sync) => {
     expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
   })
 })

@@ -32,7 +32,7 @@ describe('the tray summary', () => {
     [{ node: failed }, 'failed', 'trouble'],
     [{ node: { state: 'given-up', ends: 5 } }, 'given-up', 'trouble'],
     [{ node: { state: 'stopped' } }, 'stopped', 'on'],
-  ] as const)('%o: %s', (more, line, picture) => {
+  ] as const)('shows the status line and icon for %o: %s', (more, line, picture) => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 

@@ -36,6 +36,6 @@ it.each([
   [{ lock: { is: 'closed' } }, false],
   [{ paused: true }, false],
   [{ typed: true }, false],
-] as const)('comes back as it is with %o: %s', (change, expected) => {
+] as const)('decides whether a restart preserves the state %o: %s', (change, expected) => {
   expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
 })

@@ -65,7 +65,7 @@ describe('a release', () => {
       expect(() => offerOf(one, key, installation), one.slice(0, 80)).toThrow(expect.objectContaining({ why: 'untrusted' }))
   })
 
-  it('is refused when it is validly signed but for a different installation', () => {
+  it('is refused when it is validly signed but has the wrong channel or system, or invalid fields', () => {
     const refused = expect.objectContaining({ why: 'untrusted' })
     expect(() => of({ channel: 'beta' })).toThrow(refused)
     expect(() => of({ system: 'win32' })).toThrow(refused)

@@ -45,7 +45,7 @@ it('opens the library instead of a saved address outside the app', () => {
   }
 })
 
-it('saves only the parts of an address that are read again', () => {
+it('saves only the path and query of a URL, and falls back to the root for an invalid one', () => {
   expect(pathOf('app://vivim/c/abc?unit=abc-0#x')).toBe('/c/abc?unit=abc-0')
   for (const url of ['app://vivim//evil', 'app://vivim/c/%2f', 'nonsense', '']) expect(pathOf(url)).toBe('/')
 })

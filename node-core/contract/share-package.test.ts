@@ -15,7 +15,7 @@ it('hides the length, and fails closed on a flipped bit or another share’s id'
     await expect(openPackage('a', key, sealed.with(at, (sealed[at] ?? 0) ^ 1))).rejects.toMatchObject(invalid)
 })
 
-it('names the error for any malformed content under the right key', async () => {
+it('fails with a specific error for any malformed content under the right key', async () => {
   const framed = fc
     .json()
     .map((json) => new TextEncoder().encode(json))

@@ -89,7 +89,7 @@ describe('hosts and origins', () => {
     ['localhost:4747', 'null', 'foreign-origin'],
     ['localhost:4747', '', 'foreign-origin'],
     ['node.example.org', 'https://other.example:8443', 'foreign-origin'],
-  ])('%s from %s: %s', (host, origin, expected) => {
+  ])('check the host %s with the origin %s: %s', (host, origin, expected) => {
     expect(codeOf(() => hosts.check(host, origin))).toBe(expected)
   })
   const wide = createHosts(4747, {
@@ -121,7 +121,7 @@ describe('hosts and origins', () => {
     ['vivim.example.org:4747', undefined, true, 'foreign-host'],
     ['proxy.example', 'https://proxy.example', true, 'none'],
     ['evil.example', 'https://evil.example', true, 'foreign-host'],
-  ])('%s from %s, encrypted: %s: %s', (host, origin, secure, expected) => {
+  ])('check the host %s with the origin %s (TLS: %s): %s', (host, origin, secure, expected) => {
     expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
   })
   it('match with and without the scheme’s default port', () => {
@@ -190,7 +190,7 @@ describe('inputs', () => {
     })
     expect(read(parts({ id: 'a' }, { n: '5x', list: ['x', 'y'] }, undefined))).toMatchObject({ n: '5x', list: ['x', 'y'] })
   })
-  it('are read from path and body, where the path wins and prototype keys are ordinary fields', () => {
+  it('are read from path and body, where the path wins and a __proto__ key is rejected', () => {
     const read = inputReader(method('POST /api/v1/things/{id}'))
     const body: unknown = JSON.parse('{"id": "b", "n": 1, "__proto__": {"on": false}}')
     const merged = read(parts({ id: 'a' }, {}, body))

@@ -91,10 +91,26 @@ describe('accepting events', () => {
       'event-signature',
     ],
     ['an event signed by another key', (other) => other.forge('library.tagged', tag('x'), {}, other.root), 'event-signature'],
-    ['an event of another account', (other) => other.forge('library.tagged', tag('x'), { owner: other.did }), 'event-not-granted'],
-    ['an event after a gap in the sequence', (other) => other.forge('library.tagged', tag('x'), { seq: 9 }), 'event-missing-cause'],
-    ['an event with the wrong predecessor', (other) => other.forge('library.tagged', tag('x'), { prev: new Uint8Array(32) }), 'event-fork'],
-    ['an event dated before its predecessor', (other) => other.forge('library.tagged', tag('x'), { time: [5, 0] }), 'event-sequence'],
+    [
+      'an event of another account',
+      (other) => other.forge('library.tagged', tag('x'), { owner: other.did }),
+      'event-not-granted',
+    ],
+    [
+      'an event after a gap in the sequence',
+      (other) => other.forge('library.tagged', tag('x'), { seq: 9 }),
+      'event-missing-cause',
+    ],
+    [
+      'an event with the wrong predecessor',
+      (other) => other.forge('library.tagged', tag('x'), { prev: new Uint8Array(32) }),
+      'event-fork',
+    ],
+    [
+      'an event dated before its predecessor',
+      (other) => other.forge('library.tagged', tag('x'), { time: [5, 0] }),
+      'event-sequence',
+    ],
     [
       'an event dated too far in the future',
       (other) => other.forge('library.tagged', tag('x'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] }),
@@ -106,14 +122,22 @@ describe('accepting events', () => {
         other.forge('library.tagged', tag('x'), { deps: [{ device: store.account.did, seq: 1, id: new Uint8Array(32) }] }),
       'event-missing-cause',
     ],
-    ['an event that reuses a sequence number', (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }), 'event-fork'],
+    [
+      'an event that reuses a sequence number',
+      (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }),
+      'event-fork',
+    ],
     [
       'a forged event that reuses a sequence number',
       (other) => other.forge('library.tagged', tag('x'), { seq: 1, prev: null }, other.root),
       'event-signature',
     ],
     ['a payload that violates its schema', (other) => other.forge('library.tagged', [{ tag: 7 }]), 'event-schema'],
-    ['a substituted payload', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [Buffer.from('no')] }), 'event-chunks'],
+    [
+      'a substituted payload',
+      (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [Buffer.from('no')] }),
+      'event-chunks',
+    ],
     ['an event with a missing payload', (other) => ({ ...other.forge('library.tagged', tag('x')), chunks: [] }), 'event-chunks'],
     [
       'a payload that is too large',

@@ -139,7 +139,12 @@ describe('verifying a log', () => {
       [],
       [[5, 'event-not-canonical']],
     ],
-    ['a device column that differs from the envelope', 'UPDATE event SET device = 1 WHERE position = 5', [], [[5, 'event-not-canonical']]],
+    [
+      'a device column that differs from the envelope',
+      'UPDATE event SET device = 1 WHERE position = 5',
+      [],
+      [[5, 'event-not-canonical']],
+    ],
     ['a changed event id', 'UPDATE event SET id = randomblob(32) WHERE position = 3', [], [[3, 'event-not-canonical']]],
     [
       'a malformed envelope',

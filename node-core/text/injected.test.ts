@@ -11,7 +11,7 @@ it.each([
     '<task-notification>\n<status>done</status>\n</task-notification>\nRead the output file to retrieve the result: /tmp/a',
     'output',
   ],
-])('finds no words of the person in %j', (text, kind) => {
+])('finds no user text in %j', (text, kind) => {
   expect(withoutInjected(text)).toBe('')
   expect(findInjected(text)[0]?.kind).toBe(kind)
 })

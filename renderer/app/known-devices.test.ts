@@ -32,7 +32,7 @@ it('reports every new device, regardless of its grant’s time', () => {
   expect(told([device(1, { granted: 0 }), device(2, { state: 'invited', granted: 0 })], '')).toEqual([didOf(1), didOf(2)])
 })
 
-it('reports neither this device nor one without capabilities', () => {
+it('does not report this device, or revoked, expired and forked devices', () => {
   const gone = [device(1, { state: 'revoked' }), device(2, { state: 'expired' }), device(3, { state: 'forked' })]
   expect(told([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })

@@ -71,7 +71,7 @@ it('runs again after the current attempt when requested during it, whatever its 
   }
 })
 
-it('waits for pending writes and the current attempt to finish', async () => {
+it('waits for a pause in writing, and does not abort the running attempt', async () => {
   const { attempts, begun, asked, pass, ends } = tried()
   for (let n = 0; n < 5; n++) {
     attempts.whenQuiet()

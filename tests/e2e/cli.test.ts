@@ -270,7 +270,7 @@ describe('a running node', () => {
     expect(await run('capture', ' ')).toMatchObject({ code: 2 })
   })
 
-  it('adds tags and notes, and deletes', async () => {
+  it('tags, annotates and deletes a conversation', async () => {
     const [first] = (await run('list', '--limit', '1', '--json')).json().items
     expect(await run('tag', first.id, 'bread')).toMatchObject({ code: 0 })
     expect((await run('list', '--tag', 'bread', '--json')).json().items).toHaveLength(1)

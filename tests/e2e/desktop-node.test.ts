@@ -155,7 +155,7 @@ describe('the desktop app’s node', () => {
     expect(await app({ port: 0 }).next('failed')).toMatchObject({ code: 'keychain-wrong-passphrase' })
   })
 
-  it('falls back to another port only when the default port is taken', async () => {
+  it('falls back to another port when the configured port is taken, but not for an explicitly requested one', async () => {
     const other = createServer().listen(0, '127.0.0.1')
     await once(other, 'listening')
     const address = other.address()

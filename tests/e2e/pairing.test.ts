@@ -63,7 +63,7 @@ async function agree(): Promise<void> {
 }
 
 describe('pairing', () => {
-  it('lets a phone in by the link, after a look at its number on both screens, and throws it out at once', async () => {
+  it('pairs a phone by link after its number is compared on both screens, and revokes it immediately', async () => {
     const context = await phoneContext()
     const phone = await context.newPage()
     const { link } = await begin()

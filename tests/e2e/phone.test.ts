@@ -360,7 +360,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('keeps node responses only in its encrypted store, and caches only the app’s files outside it', async () => {
+  it('caches the app’s files, but no API response, in the service worker’s cache', async () => {
     const page = await openHeld(context, node.origin, 2)
     const cached = await page.evaluate(async () => {
       const paths: string[] = []

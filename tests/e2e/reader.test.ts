@@ -329,7 +329,7 @@ describe('navigation', () => {
 })
 
 describe('find in conversation', () => {
-  it('finds and highlights loose matches in the whole conversation, forwards and backwards', async () => {
+  it('finds and highlights matches regardless of case and accents, forwards and backwards', async () => {
     await open('bread')
     await said('Why does').waitFor()
     await page.keyboard.press('Control+f')

@@ -68,7 +68,7 @@ describe('the staged app', () => {
   })
 })
 
-it('blows the fuses that keep the binary to its own code', () => {
+it('sets the Electron fuses that restrict the binary to its own code', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableNodeOptionsEnvironmentVariable: false,

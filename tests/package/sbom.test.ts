@@ -11,7 +11,7 @@ const lock: { packages: Record<string, { name?: string; version: string; dev?: b
 const bill = billOfMaterials({ electron: true })
 const purls = bill.components.map(({ purl }) => purl).sort()
 
-it('lists every package in the lockfile as npm wrote it', () => {
+it('lists exactly the production packages in the lockfile', () => {
   // npm marks what is there for development alone. The pinned Node runs the repository's scripts; no package brings it.
   const entries = Object.entries(lock.packages).filter(
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),

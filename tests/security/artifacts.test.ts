@@ -154,7 +154,10 @@ describe('a running artifact', () => {
       'its own frame after a delay',
       `document.head.insertAdjacentHTML('beforeend', '<meta http-equiv="refresh" content="0;url=' + world.http + '">')`,
     ],
-    ['the top window', `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`],
+    [
+      'the top window',
+      `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`,
+    ],
     ['through the history', `try { parent.history.back() } catch {} history.back()`],
   ])('cannot navigate %s', async (_, way) => {
     const { page } = await show('live', program(`tell('done'); ${way}`))

@@ -101,7 +101,7 @@ describe('the built node', () => {
       expect((await ask(path)).status, path).toBe(200)
   })
 
-  it('bears malformed bodies and what is no HTTP at all', async () => {
+  it('survives malformed bodies and non-HTTP input', async () => {
     const bodies = [
       '{',
       '[]',
@@ -146,7 +146,7 @@ describe('the built node', () => {
     expect((await http.json('status.get')).account.conversations).toBe(1)
   })
 
-  it('refuses tokens that are forged, changed, or of a session that ended; streams end with it', async () => {
+  it('refuses forged or modified tokens and those of an ended session, and closes that session’s streams', async () => {
     const [header, payload, signature] = http.token.split('.')
     const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
     const { privateKey } = generateKeyPairSync('ed25519')
@@ -207,7 +207,7 @@ describe('the built node', () => {
     expect((await http.ask('auth.renew', right)).status).toBe(401)
   })
 
-  it('takes a device in by its key, and has nothing for it from the moment it is revoked', async () => {
+  it('signs a device in with its key, and refuses it as soon as it is revoked', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const device = didOf(publicKey)
     const encryption = Buffer.alloc(32, 1).toString('base64url')
@@ -252,7 +252,7 @@ describe('the built node', () => {
     for (const file of ['cmdline', 'environ']) expect(await readFile(join(process_, file), 'utf8')).not.toMatch(/horse|#link=/)
   })
 
-  it('fails closed where a bit of what is stored was flipped', async () => {
+  it('fails closed when a stored bit is flipped', async () => {
     await node.stop()
     const data = join(machine.folder, 'flipped')
     const columns: [table: string, column: string][] = [

@@ -270,7 +270,11 @@ describe('a fault in a single conversation', () => {
   it.each([
     ['invalid JSON', Buffer.from('{"id": !!}'), /not valid JSON/],
     ['a string of 200 MB', Buffer.concat([Buffer.from('{"id":"long","title":"'), megabytes(200), Buffer.from('"}')]), /bytes/],
-    ['JSON nested too deeply', Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`), /deep|nest|level/],
+    [
+      'JSON nested too deeply',
+      Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`),
+      /deep|nest|level/,
+    ],
   ])('%s is reported by its position, and the other conversations are imported', async (_what, middle, reason) => {
     const report = await imported(damaged(middle))
     expect(report).toMatchObject({

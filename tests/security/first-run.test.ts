@@ -36,7 +36,7 @@ it('asks for the passphrase, for each session', async () => {
   await expectRefused(await browserSession(node))
 })
 
-it('does not let a session create a link that is a proof', async () => {
+it('does not let a session create a link that counts as proof of ownership', async () => {
   const session = await browserSession(node, { proof: true })
   expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
 })

@@ -170,7 +170,7 @@ describe('a request to a third-party address', () => {
     expect(await codeOf(get(web, 'https://good.example/'))).toBe('unavailable')
   })
 
-  it('fails at its limit, and on a certificate for another host', async () => {
+  it('fails on an oversized response, a missing page, and a certificate for another host', async () => {
     answers.set('/long', { body: Buffer.alloc(1001) })
     const web = webOf({ 'good.example': [PUBLIC], 'stranger.example': [PUBLIC] })
     expect(await codeOf(get(web, `https://good.example:${port}/long`))).toBe('too-large')

@@ -128,7 +128,10 @@ describe('the updater', () => {
     ['signed by somebody else', () => signed({}, stranger)],
     ['for another channel', () => signed({ channel: 'beta' })],
     ['for another system', () => signed({ system: 'darwin' })],
-    ['naming a file outside its folder', () => signed({ files: [{ ...release.files[0], name: '../../evil' } as Release['files'][0]] })],
+    [
+      'naming a file outside its folder',
+      () => signed({ files: [{ ...release.files[0], name: '../../evil' } as Release['files'][0]] }),
+    ],
     ['truncated', () => signed().slice(0, 100)],
   ])('refuses a release that is %s, before any file is loaded', async (_, text) => {
     answers['/stable-linux.json'] = serve(text())

@@ -33,7 +33,7 @@ describe('a killed writer', () => {
   })
   afterEach(() => rm(directory, { recursive: true }))
 
-  it('loses no acknowledged transaction and leaves none by half, over repeated kills; its lock goes with it', async () => {
+  it('loses no acknowledged transaction and leaves none partial over repeated kills, and releases its lock', async () => {
     const seed = testSeed
     let random = seed
     for (let kill = 0; kill < sized(5, 20); kill++) {

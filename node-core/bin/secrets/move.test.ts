@@ -111,36 +111,39 @@ describe('moving the keys', () => {
   it.each([
     ['os', 'file', ['filled', 'placed', 'marked', 'emptied']],
     ['file', 'os', ['filled', 'marked', 'emptied']],
-  ] as const)('from %s to %s, cut off after each step: it opens, and moves at the next try', async (from, to, steps) => {
-    for (const last of steps) {
-      const { directory, os, open } = await store(from)
-      // What a power cut leaves: the disk as it was at that step. What comes after it is undone.
-      const cut = `${directory}-cut`
-      const keptOs = new Map<string, Uint8Array>()
-      let copied: Promise<unknown> = Promise.resolve()
-      const keychain = open((step) => {
-        if (step === last) copied = snapshot(directory, cut, os, keptOs)
-      })
-      await keychain.moveTo(to, names, passphrase())
-      await copied
+  ] as const)(
+    'from %s to %s still opens after an interruption at each step, and completes on the next try',
+    async (from, to, steps) => {
+      for (const last of steps) {
+        const { directory, os, open } = await store(from)
+        // What a power cut leaves: the disk as it was at that step. What comes after it is undone.
+        const cut = `${directory}-cut`
+        const keptOs = new Map<string, Uint8Array>()
+        let copied: Promise<unknown> = Promise.resolve()
+        const keychain = open((step) => {
+          if (step === last) copied = snapshot(directory, cut, os, keptOs)
+        })
+        await keychain.moveTo(to, names, passphrase())
+        await copied
 
-      const later = new MemoryKeychain()
-      for (const [entry, secret] of keptOs) await later.set(entry, secret)
-      const opened = await found(cut, later)
-      const place = opened === later ? 'os' : 'file'
-      await finishMove(cut, place)
-      await found(cut, later)
-      if (place === 'file') {
-        await removeCopies(later, await openFile(cut), names)
-        expect(await left(later), last).toEqual([])
-      } else expect(await hasFileKeychain(cut), last).toBe(false)
-      await found(cut, later)
-      if (place === to) continue
-      const again = new StoreKeychain(opened, { directory: cut, random: randomBytes, cost, openOs: async () => later })
-      await again.moveTo(to, names, passphrase())
-      await found(cut, later)
-    }
-  })
+        const later = new MemoryKeychain()
+        for (const [entry, secret] of keptOs) await later.set(entry, secret)
+        const opened = await found(cut, later)
+        const place = opened === later ? 'os' : 'file'
+        await finishMove(cut, place)
+        await found(cut, later)
+        if (place === 'file') {
+          await removeCopies(later, await openFile(cut), names)
+          expect(await left(later), last).toEqual([])
+        } else expect(await hasFileKeychain(cut), last).toBe(false)
+        await found(cut, later)
+        if (place === to) continue
+        const again = new StoreKeychain(opened, { directory: cut, random: randomBytes, cost, openOs: async () => later })
+        await again.moveTo(to, names, passphrase())
+        await found(cut, later)
+      }
+    },
+  )
 
   it('does not touch a key file that no move created', async () => {
     const { directory } = await store('file')

@@ -362,7 +362,7 @@ describe('an invalid backup', () => {
     expect(await readdir(at('restored'))).toEqual(['lock.db'])
   })
 
-  it('is rejected when it is not a backup or belongs to another phrase', async () => {
+  it('is rejected when it is missing or the phrase is invalid or belongs to another account', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
     await expect(restoreBackup(at('good'), partsFor(newPhrase(random)))).rejects.toMatchObject({ code: 'phrase-mismatch' })

@@ -108,7 +108,7 @@ it('resumes after an interruption at any step', async () => {
   }
 })
 
-it('waits for the process that has the store open', async () => {
+it('refuses to apply while the store is open, and applies once it is closed', async () => {
   await put({ ...arrived, ...old })
   const lock = await lockDirectory(data)
   await expect(applyStagedRestore(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })

@@ -56,7 +56,7 @@ const read = (bytes: Uint8Array, now = store.clock.now(), account: Did = store.a
 const publish = (name?: string) => records.handlers['account.publish']({ on: true, name }, call())
 
 describe('an account’s record', () => {
-  it('is served to those its owner allows, also after a restart', async () => {
+  it('is served only while it is published, also after a restart', async () => {
     await expect(records.recordOf(store.account.did)).rejects.toMatchObject({ code: 'not-found' })
     await publish('Hanna')
     records = await openAgain()

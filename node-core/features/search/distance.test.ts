@@ -30,7 +30,7 @@ describe('the edit distance of two words', () => {
     )
   })
 
-  it('gives the same results when reused for successive words', () => {
+  it('gives the same results when it reuses the prefix of the previous word', () => {
     fc.assert(
       fc.property(anyWord, fc.array(anyWord, { maxLength: 40 }), fc.integer({ min: 1, max: 3 }), (word, others, limit) => {
         const distances = new Distances(codes(word), limit)

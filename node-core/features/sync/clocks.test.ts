@@ -47,7 +47,7 @@ const same = async () => {
 }
 
 describe('events written while a node’s clock was ahead', () => {
-  it('reach other nodes with its later events when it starts a sync', async () => {
+  it('reach other nodes, along with its later events, when it starts a sync', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })

@@ -315,7 +315,7 @@ describe('deletion', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('takes concurrent tags and titles with it, and leaves a concurrent note as a standalone note', async () => {
+  it('removes concurrent tags and titles too, and leaves a concurrent note as a standalone note', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })

@@ -152,7 +152,7 @@ describe('a scope', () => {
     )
   }, 120_000)
 
-  it('is delivered immediately to an empty node', async () => {
+  it('is included in the first exchange with an empty node', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 1), conversation(2, 2), conversation(3, 3)])
     await first.call('conversations.edit', { conversation: idOf(first, 1) as never, starred: true })

@@ -4,7 +4,7 @@ import { countFilters, filterInput, libraryDefaults, searchDefaults, toggled } f
 const now = new Date(2026, 2, 31, 15, 30).getTime()
 
 describe('filters', () => {
-  it('only exclude archived items when nothing is selected', () => {
+  it('by default exclude only archived items in the library, and nothing in search', () => {
     expect(filterInput(searchDefaults, now)).toEqual({})
     expect(filterInput(libraryDefaults, now)).toEqual({ archived: false })
     expect(countFilters(libraryDefaults, libraryDefaults)).toBe(0)

@@ -25,7 +25,7 @@ describe('the reading position', () => {
     expect(place([80, 2000, 80], 400)).toEqual({ index: 1, above: 220 })
   })
 
-  it('is exact in the header and at the very end', () => {
+  it('is measured correctly in the header and at the very end', () => {
     expect(place([80, 80], 99)).toEqual({ index: -1, above: 99 })
     expect(place([80, 80], 240)).toEqual({ index: 1, above: 60 })
   })

@@ -71,7 +71,7 @@ it('applies the log of an uploaded database, and warns if it is missing', async 
   expect(both.report).toMatchObject({ messages: { total: 3, added: 1 }, warnings: [] })
 })
 
-it('names a locked database', async () => {
+it('reports a locked database', async () => {
   runOpencode('delete').exec('BEGIN EXCLUSIVE')
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'database-locked', fault: { ref: 'opencode.db' } })
 }, 20_000)
@@ -80,7 +80,7 @@ it.each([
   ['opencode.db', readFileSync(fixture).subarray(0, 1500)],
   ['renamed.sqlite', readFileSync(fixture).fill(0xff, 100, 512)],
   ['state.vscdb', Buffer.alloc(4096, 7)],
-])('names the corrupt database %s', async (name, bytes) => {
+])('reports the corrupt database %s', async (name, bytes) => {
   writeFileSync(join(data, name), bytes)
   await expect(importInto(store, join(data, name))).rejects.toMatchObject({
     fault: { ref: name, reason: { code: 'database-damaged' } },

@@ -184,7 +184,7 @@ describe('no exported data is lost', () => {
     const studio = { name: 'T', createdAt: 1, tokenCount: 1, messages: [{ versions: [version], currentlySelected: 0 }] }
     expect((await first(lmstudio, studio)).extra).toEqual({ raw: { 'content.0': { pinned: true } } })
   })
-  it('claude code and codex: keeps fields of result blocks per line, and counts progress lines', async () => {
+  it('claude code and codex: keeps extra fields of result blocks, and counts progress lines', async () => {
     const base = { sessionId: 's', uuid: 'u', timestamp: '2026-01-02T03:04:05.000Z' }
     const session = [
       {

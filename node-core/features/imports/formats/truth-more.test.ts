@@ -34,7 +34,7 @@ const told = ({ id, role, time, parts }: { id: string; role: string; time?: numb
 })
 
 describe.each(cases)('%s', (name, format) => {
-  it('counts as the generator does, in later exports too, with ids that hold', async () => {
+  it('matches the generator’s counts, also for later exports, with stable ids', async () => {
     let grown = 0
     for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })

@@ -239,7 +239,7 @@ describe('openSource of a folder', () => {
     await expect(openFolder({ entries: 1 })).rejects.toMatchObject({ code: 'import-bomb' })
   })
 
-  it('rejects an empty folder, a missing one, and a special file', async () => {
+  it('rejects an empty folder, a missing path, and a path of the wrong kind', async () => {
     await expect(openFolder()).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([{ kind: 'folder', path: join(folder, 'none') }])).rejects.toMatchObject({ code: 'not-found' })
     await expect(fileAccess(join(folder, 'none.json'))).rejects.toMatchObject({ code: 'not-found' })

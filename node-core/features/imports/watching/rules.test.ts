@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('retries unchanged files only when they did not cause the failure, and isolates the file that did', () => {
+  it('splits a failed batch to isolate the bad file, and retries later when the files are not at fault', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

@@ -200,7 +200,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('of an undone import is erased after the retention period, unless another import also contains it', async () => {
+  it('of an undone import is erased after the retention period, except what another import also contains', async () => {
     const other = withPicture('b', picture)
     const first = await store.import([withPicture('a', picture), other])
     const second = await store.import([other])

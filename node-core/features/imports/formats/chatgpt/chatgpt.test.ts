@@ -162,7 +162,7 @@ describe('conversations', () => {
       },
     ])
   })
-  it('recognizes empty group chats', async () => {
+  it('reports no error for an empty group chat file', async () => {
     const { conversations, unreadable } = await readAll(
       chatgpt,
       sourceOf({ 'conversations.json': [conversation([hello])], 'group_chats.json': { chats: [] } }),

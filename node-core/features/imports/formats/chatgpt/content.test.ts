@@ -127,7 +127,7 @@ describe('contents', () => {
       extra: { content: { snippet: 's' } },
     })
   })
-  it('reads custom instructions as collapsed, labelled text', async () => {
+  it('reads custom instructions as collapsed text, and records which field each came from', async () => {
     expect(
       await one(
         raw(
@@ -205,7 +205,7 @@ describe('contents', () => {
     const content = { content_type: 'smell_o_vision', notes: ['oak'] }
     expect((await one(raw('m', content))).parts).toEqual([{ type: 'unknown', kind: 'smell_o_vision', raw: content }])
   })
-  it('attaches citations to the text, or leaves them in place when there is no text', async () => {
+  it('attaches citations to the text, or keeps them as metadata when there is no text', async () => {
     const metadata = { citations: [{ start_ix: 0 }], content_references: [{ type: 'webpage' }] }
     expect((await one(raw('m', { content_type: 'text', parts: ['x'] }, { metadata }))).parts).toEqual([
       { type: 'text', text: 'x', citations: [{ start_ix: 0 }, { type: 'webpage' }] },
