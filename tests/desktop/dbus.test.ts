@@ -54,7 +54,7 @@ describe('a D-Bus call', () => {
     expect(await isOnBattery(address)).toBe(false)
   })
 
-  it('says whether the machine is on battery', async (test) => {
+  it('reports whether the machine is on battery', async (test) => {
     await requires(test, 'posix')
     await using bus = await startSystemBus({ OnBattery: true })
     expect(await isOnBattery(bus.address)).toBe(true)

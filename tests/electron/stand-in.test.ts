@@ -47,7 +47,7 @@ const heard = async (what: string): Promise<unknown[]> => {
 }
 
 describe('a window', () => {
-  it('is a page at the app’s own address, shown once it has painted', async () => {
+  it('loads a page at the app’s URL, and is shown after its first paint', async () => {
     const [window] = await app.drive.windows()
     expect(window).toMatchObject({ url: 'try://host/start?a=1', title: 'Trial', visible: true, focused: true })
     expect(await heard('request')).toContain('try://host/start?a=1')

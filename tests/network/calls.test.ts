@@ -127,7 +127,7 @@ it('holds a direct video call with mute and camera, and sends a file', async () 
   await sendFile(ada, bo, 9_000_001)
 })
 
-it('does both through coturn when relaying is forced', async () => {
+it('holds a video call and sends a file through coturn when relaying is forced', async () => {
   for (const { call } of [ada, bo]) await call('calls.configure', { relayOnly: true })
   await press(bo.page, 'Video call')
   await press(ada.card, 'Accept')

@@ -25,7 +25,7 @@ const chooseBus = (address: string): void => {
 beforeEach((context) => requires(context, 'secret-service'))
 
 describe('without a Secret Service', () => {
-  it('fails where the bus has none, and where the service or the bus goes away later', async () => {
+  it('fails when the bus has no such service, and when the service or the bus disappears later', async () => {
     const bus = await SessionBus.start()
     try {
       chooseBus(bus.address)
@@ -50,7 +50,7 @@ describe('without a Secret Service', () => {
     await expect(open()).rejects.toMatchObject(unavailable)
   })
 
-  it('does not hang where a bus accepts and never answers, or answers with something else', async () => {
+  it('does not hang when a bus never replies or sends an invalid reply', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'vivim-bus-'))
     for (const answer of [undefined, 'HTTP/1.1 400 Bad Request\r\n', 'REJECTED EXTERNAL\r\n']) {
       const path = join(folder, `${answer?.length ?? 0}`)

@@ -47,7 +47,7 @@ describe('with a Secret Service', () => {
     expect(await (await open(service)).get('a')).toEqual(secret)
   })
 
-  it('never says “no such entry” while it is locked', async () => {
+  it('never reports an entry as missing while it is locked', async () => {
     const bus = await running()
     const keychain = await open(newService())
     await keychain.set('a', secret)

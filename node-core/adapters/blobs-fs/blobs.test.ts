@@ -78,7 +78,7 @@ describe('FsBlobs', () => {
     expect((await stat(directory)).mode & 0o777).toBe(0o700)
   })
 
-  it('finds its files again at the next start, and clears what a crash left half-written', async () => {
+  it('finds its files after a restart, and removes partial files left by a crash', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1, 2, 3)))
     await writeFile(join(directory, 'incoming', 'half'), 'x')

@@ -100,7 +100,7 @@ describe('a new store', () => {
     expect(await (await use(start(undefined, { credentialsDirectory: credentials }))).get('account:a')).toEqual(secret)
   })
 
-  it('asks for a passphrase twice where there is no keychain, and again when the two differ or it is short', async () => {
+  it('asks for a passphrase twice when there is no keychain, and again when the two differ or it is too short', async () => {
     const first = start(['short', 'long enough', 'long enougg', 'long enough', 'long enough'])
     await use(first)
     expect(first.said()).toMatch(/no keychain.*\n.*Enter.*\n/)

@@ -32,7 +32,7 @@ describe('activePath', () => {
     expect(ids(activePath(conversation(fork)))).toBe('a b')
     expect(ids(activePath(conversation(fork, 'gone')))).toBe('a b')
   })
-  it('takes the last of equally new leaves', () => {
+  it('chooses the last of several equally new leaves', () => {
     expect(ids(activePath(conversation([message('a', null), message('b', 'a'), message('c', 'a')])))).toBe('a c')
   })
   it('gives a message without a time the time of its parent', () => {

@@ -115,7 +115,7 @@ describe('rows', () => {
       [true, true],
     ])
   })
-  it('gives a unit the definitions of its message', () => {
+  it('gives a unit the link and footnote definitions of its message', () => {
     const [first, second] = talk({ text: 'See [the notes][1]' }, { text: '[1]: https://example.org' })
     if (!first || !second) throw new Error('There are two.')
     const other = { ...second, id: `${first.message}-1` as UnitId, message: first.message, first: false }

@@ -73,7 +73,7 @@ describe('no exported data is lost', () => {
     ['message', 'Hi you', 'Hi you'],
     ['author', { author: 'me', content: { content_type: 'text', parts: [] } }, 'me'],
     ['metadata', { author: user, metadata: 'facts', content: { content_type: 'text', parts: [] } }, 'facts'],
-  ])('chatgpt: a %s of another type is an unknown part', async (kind, raw, value) => {
+  ])('chatgpt: keeps a %s of an unexpected type as an unknown part', async (kind, raw, value) => {
     expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
   })
   it('chatgpt: keeps citations without text, a call’s language and the developer role', async () => {

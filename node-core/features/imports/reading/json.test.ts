@@ -79,7 +79,7 @@ describe('jsonElements', () => {
     )
   })
 
-  it('takes the list under conversations or chats, or the object itself', async () => {
+  it('reads the list under “conversations” or “chats”, or else the object itself', async () => {
     expect(await valuesOf('{"x":{"conversations":[9]},"conversations":[1,{"a":2}],"y":[3]}')).toEqual([1, { a: 2 }])
     expect(await valuesOf(' {"chats" : [ "a" , null ] } ')).toEqual(['a', null])
     expect(await valuesOf('{"messages":[1],"conversations":{"no":"list"}}')).toEqual([

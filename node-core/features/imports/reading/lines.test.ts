@@ -38,7 +38,7 @@ describe('lines', () => {
     ])
   })
 
-  it('drops a byte order mark, and says where a line is not UTF-8', async () => {
+  it('drops a byte order mark, and reports the position of invalid UTF-8', async () => {
     const bytes = Buffer.concat([Buffer.from('\ufeffa\nb'), Buffer.from([0xe2, 0x82, 0x0a]), Buffer.from('c \ufffd')])
     expect(await collect(lines(memoryFile('a.jsonl', bytes)))).toEqual([
       { number: 1, text: 'a' },

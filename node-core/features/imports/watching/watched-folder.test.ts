@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
 import { testStore } from '../../../../tests/kit/store.ts'
 import { watchedFolder } from './watched-folder.ts'
 
-it('looks again soon where something changed during a look', async () => {
+it('scans again soon when a file changed during a scan', async () => {
   const place = temporaryFolder()
   const path = join(place.path, 'downloads')
   mkdirSync(path)

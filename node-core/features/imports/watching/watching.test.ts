@@ -55,7 +55,7 @@ describe('watched folders', () => {
       },
     ])
 
-  it('import sessions once, again when they grow, and only what is new', async () => {
+  it('import a session once, and only its new content when it grows', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     put('s2.jsonl', session('s2', 'Weft and shed'))
     const { watching, idle, imports } = kit()

@@ -5,7 +5,7 @@ import { idOfPointer } from './assets.ts'
 import { chatgpt } from './chatgpt.ts'
 
 describe('messages', () => {
-  it('takes the model of the message, else of the conversation', async () => {
+  it('uses the message’s model, and falls back to the conversation’s', async () => {
     const { conversations } = await read(
       conversation(
         [

@@ -186,7 +186,7 @@ describe('open webui', () => {
 })
 
 describe('detailParts', () => {
-  it('takes reasoning, calls and programs out of the text, in their order', () => {
+  it('extracts reasoning, calls and code from the text, in order', () => {
     const content = [
       '<details type="reasoning" done="true" duration="3">',
       '<summary>Thought for 3 seconds</summary>',
