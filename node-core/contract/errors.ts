@@ -83,6 +83,8 @@ export const catalogue = {
   // delivery
   'profile-needed': entry(409, 'Create a profile first, for example with “vivim profile set”.'),
   'network-off': entry(503, 'Networking is off. Turn it on, or give this node a public URL.', true),
+  'invite-missing': entry(400, 'There is no invite link in that text. Paste the whole message.'),
+  'invite-own': entry(400, 'That is your own invite. Send it to a friend.'),
   'invite-incomplete': entry(400, 'The invite link is cut off. Copy the whole link.'),
   'invite-damaged': entry(400, 'The invite link was changed on the way. Ask your friend to send it again.'),
   'invite-unknown': entry(404, 'Your friend’s VIVIM does not know this invite. Ask for a new one.'),

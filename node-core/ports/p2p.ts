@@ -100,6 +100,8 @@ export interface Peer {
   onDisconnect(listener: (id: string) => void): void
   onAddresses(listener: () => void): void
   stop(): Promise<void>
+  /** Frees what native transports still hold, so that the process can exit. Call it after the last `stop`. */
+  release(): Promise<void>
 }
 
 /** Error: `cannot-listen`. */

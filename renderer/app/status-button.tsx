@@ -1,6 +1,8 @@
 import { CircleAlert, CloudOff } from 'lucide-react'
 import { Link } from 'wouter'
+import { network } from '../../node-core/contract/api/network.ts'
 import type { CacheStats } from '../offline/offline.ts'
+import { useRead } from '../queries/social.ts'
 import { useStatus } from '../queries/status.ts'
 import { useText } from './language.tsx'
 import { useReachable } from './live-context.tsx'
@@ -12,6 +14,7 @@ export function StatusButton() {
   const text = useText()
   const reachable = useReachable()
   const { data: status } = useStatus()
+  const { data: peer } = useRead(network['network.status'], {})
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
   // The recovery phrase reminder waits until the library has something to lose.
@@ -22,7 +25,7 @@ export function StatusButton() {
       ? 'trouble'
       : status && status.imports.running + status.imports.waiting > 0
         ? 'importing'
-        : status?.reach === 'network'
+        : status?.reach === 'network' || peer?.state === 'running'
           ? 'network'
           : 'local'
   return (

@@ -13,8 +13,8 @@ packages="$packages xauth webkit2gtk-driver android-boringssl"
 command -v firefox >/dev/null || ! grep -qx 'ID=debian' /etc/os-release || packages="$packages firefox-esr"
 # A real ActivityPub server, and a DNS server.
 packages="$packages snac2 dnsmasq-base curl openssl"
-# NAT routers and STUN for the peer-to-peer tests.
-packages="$packages nftables coturn"
+# NAT routers, UPnP and STUN for the peer-to-peer tests.
+packages="$packages nftables coturn miniupnpd-nftables"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
 # The cluster.

@@ -48,7 +48,7 @@ export async function startCoturn(network: Network, secret: string): Promise<Asy
 export async function befriend(ada: NodeClient['call'], bo: NodeClient['call']): Promise<[ada: Did, bo: Did]> {
   await ada('profile.set', { handle: 'ada', name: 'Ada' })
   await bo('profile.set', { handle: 'bo', name: 'Bo' })
-  for (const call of [ada, bo]) await expect.poll(async () => (await call('delivery.invite', {})).reachable, patient).toBe(true)
+  for (const call of [ada, bo]) await expect.poll(async () => (await call('delivery.invite', {})).reach, patient).not.toBe('none')
   const { id: circle } = await ada('circles.create', { name: 'Friends' })
   await ada('circles.invite', { circle, who: (await bo('delivery.invite', {})).link })
   await expect.poll(async () => (await bo('circles.list', {})).items, patient).toHaveLength(1)

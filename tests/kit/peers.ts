@@ -1,7 +1,7 @@
 /** The built product and other servers, started on hosts of a test internet (`internet.ts`). */
 
 import type { ChildProcess } from 'node:child_process'
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -11,7 +11,7 @@ import { expect } from 'vitest'
 import { changeSettings } from '../../node-core/bin/change-settings.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import type { Settings } from '../../node-core/config.ts'
-import { type Host, kuboProgram } from './internet.ts'
+import { type Home, type Host, kuboProgram } from './internet.ts'
 import { newMachine } from './product.ts'
 import { socketOf } from './socket-of.ts'
 
@@ -95,7 +95,7 @@ export function stunOn(host: Host): void {
 export async function kuboOn(
   host: Host,
   sockets: readonly string[] = [],
-): Promise<{ address: string; knownAddresses(): Promise<string> } & AsyncDisposable> {
+): Promise<{ address: string; knownAddresses(): Promise<string>; freeze(): void } & AsyncDisposable> {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-kubo-'))
   const env = { ...process.env, IPFS_PATH: folder, IPFS_TELEMETRY: 'off' }
   const run = (...args: string[]) => promisify(execFile)('ip', host.place([kuboProgram, ...args]).slice(1), { env })
@@ -110,10 +110,45 @@ export async function kuboOn(
   await printed(daemon, /Daemon is ready/)
   return {
     address: `${listen}/p2p/${config.Identity.PeerID}`,
+    freeze: () => void daemon.kill('SIGSTOP'),
     knownAddresses: async () => (await run('swarm', 'addrs')).stdout,
     async [Symbol.asyncDispose]() {
       daemon.kill('SIGKILL')
       await rm(folder, { recursive: true, force: true, maxRetries: 5 })
     },
+  }
+}
+
+const UPNP_CHAINS = `table inet filter {
+  chain miniupnpd {}
+  chain prerouting_miniupnpd {}
+  chain postrouting_miniupnpd {}
+  chain prerouting { type nat hook prerouting priority -100; jump prerouting_miniupnpd; }
+}\n`
+
+/** Runs miniupnpd on a home's router, as version 1 or 2 of the Internet Gateway Device. */
+export async function upnpOn({ router }: Home, version: 1 | 2) {
+  const nft = (...args: string[]): string => execFileSync('ip', router.place(['nft', ...args]).slice(1), { encoding: 'utf8' })
+  nft(UPNP_CHAINS)
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-upnp-'))
+  const settings = [
+    'ext_ifname=eth0',
+    'listening_ip=switch',
+    'ipv6_disable=yes',
+    'secure_mode=yes',
+    `force_igd_desc_v1=${version === 1 ? 'yes' : 'no'}`,
+    'uuid=5c1f0a52-7d3e-4b8a-9a41-2f6e8d0c3b17',
+  ]
+  await writeFile(join(folder, 'conf'), `${settings.join('\n')}\n`)
+  const daemon = router.start(['miniupnpd', '-d', '-f', join(folder, 'conf'), '-P', join(folder, 'pid')])
+  let output = ''
+  daemon.stderr?.on('data', (chunk) => {
+    output += chunk
+  })
+  await printed(daemon, /HTTP listening/)
+  return {
+    output: () => output,
+    rules: () => nft('list', 'table', 'inet', 'filter'),
+    [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
   }
 }

@@ -38,6 +38,7 @@ export async function processNode(machine: Machine, handle: string, flags: reado
     download: <Name extends Named<'download'>>(name: Name, input: InputOf<Name>): Promise<Buffer> => send(name, input),
     invite: async (): Promise<string> => (await call('delivery.invite', {})).link,
     output: (): string => serving.output(),
+    pid: (): number => serving.child.pid ?? 0,
     stop: (): Promise<unknown> => serving.stop(),
     /** Starts the stopped node again, on the same port. */
     async start(): Promise<void> {

@@ -1,8 +1,9 @@
 /** Slow variants of `home-to-home.test.ts`, through the API. They run in the soak suite. */
 import { randomBytes } from 'node:crypto'
 import { beforeEach, expect, it, vi } from 'vitest'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { newInternet } from '../kit/internet.ts'
-import { eventually, type NodeOnHost } from '../kit/peers.ts'
+import { eventually, type NodeOnHost, nodeOn } from '../kit/peers.ts'
 import { publicNetwork } from '../kit/public-network.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
@@ -50,4 +51,83 @@ it.for(['cone', 'symmetric'] as const)('shares between two %s NATs, and again af
   for (const home of homes) home.renumber()
   await expectShare(ada, bo, circle, 24)
   await expectShare(bo, ada, circle, 2)
+})
+
+it('keeps three reservations, and loses nothing when the relay in use freezes', async () => {
+  await using internet = newInternet()
+  await using network = await publicNetwork(internet, 3)
+  await using ada = await network.connected(internet.home('symmetric').host(), 'ada')
+  await using bo = await network.connected(internet.home('symmetric').host(), 'bo')
+  for (const node of [ada, bo])
+    for (const { address } of network.kubos)
+      await eventually(async () => (await node.call('network.status', {})).addresses.join()).toContain(`${address}/p2p-circuit`)
+  const circle = await befriend(ada, bo)
+  const path = (await bo.peer(ada.peerId))?.address ?? ''
+  const inUse = network.kubos.filter(({ address }) => path.startsWith(address))
+  expect(inUse).toHaveLength(1)
+  inUse[0]?.freeze()
+  await expectShare(ada, bo, circle, 24)
+})
+
+it('lets a reachable friend relay and hold messages for its friends only', async () => {
+  await using internet = newInternet()
+  const flags = ['--network', 'internet']
+  const host = internet.publicHost()
+  await using hal = await nodeOn(host, 'hal', flags)
+  await using ada = await nodeOn(internet.home('symmetric').host(), 'ada', flags)
+  await using bo = await nodeOn(internet.home('symmetric').host(), 'bo', flags)
+  for (const node of [ada, bo]) await befriend(hal, node)
+  expect((await ada.call('help-offers.list', {})).items).toEqual([])
+  await hal.machine.done(['connect', 'help', '--friends', 'on'])
+  for (const node of [ada, bo])
+    await patiently(() => node.call('help-offers.list', {})).toMatchObject({ items: [{ id: hal.did }] })
+  expect(await ada.call('network.status', {})).toMatchObject({ reach: 'lan', relays: [] })
+  await ada.call('help-offers.answer', { id: hal.did, accept: true })
+  await bo.call('help-offers.answer', { id: hal.did, accept: false })
+  for (const node of [ada, bo]) expect((await node.call('help-offers.list', {})).items).toEqual([])
+  await eventually(() => ada.call('network.status', {})).toMatchObject({ reach: 'internet', relays: [{ mailbox: true }] })
+
+  const circle = await befriend(ada, bo)
+  await expectShare(ada, bo, circle, 24)
+  await ada.stop()
+  const { id } = await bo.call('library.capture', { text: 'While you were away' })
+  await bo.call('shares.create', { items: [id], policy: { circles: [circle] } })
+  await eventually(() => bo.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
+  await bo.stop()
+  await ada.start()
+  await eventually(async () => JSON.stringify(await ada.call('feed.list', {}))).toContain('While you were away')
+
+  // Following the helper is not enough: the helper must have chosen the person.
+  const relays = (await ada.call('network.status', {})).relays.map(({ address }) => address)
+  await using eve = await nodeOn(internet.home().host(), 'eve', flags)
+  await eve.call('people.follow', { who: await hal.invite() })
+  await eventually(() => eve.call('people.get', { person: hal.did })).toMatchObject({ following: 'accepted' })
+  await eve.call('network.configure', { relays })
+  await eventually(() => eve.call('network.status', {})).toMatchObject({ relays: [{ state: 'refused', mailbox: false }] })
+})
+
+it('does not count a global IPv6 address as reachable until someone has come in through it', async () => {
+  await using internet = newInternet()
+  const host = internet.publicHost()
+  await using ada = await nodeOn(host, 'ada', ['--network', 'internet', '--p2p-listen', `/ip6/${host.address6}/tcp/4001`])
+  expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: false })
+  await using bo = await nodeOn(internet.publicHost(), 'bo', ['--network', 'internet'])
+  await befriend(ada, bo)
+  expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: true })
+})
+
+it('stops dialling reachable hosts on its own subnet for a contact once it hosts another account', async () => {
+  await using internet = newInternet()
+  const home = internet.home()
+  // Without a mode there is no mDNS, so only the invite names the address.
+  const flags = ['--p2p-listen', '/ip4/0.0.0.0/tcp/4001']
+  await using neighbour = await nodeOn(home.host(), 'neighbour', flags)
+  await using personal = await nodeOn(home.host(), 'personal', flags)
+  await using hosting = await nodeOn(home.host(), 'hosting', flags)
+  const { code } = await hosting.call('hosting.create-invite', {})
+  await hosting.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
+  const { shortLink: who } = await neighbour.call('delivery.invite', {})
+  await expect(hosting.call('people.lookup', { who })).rejects.toMatchObject({ code: 'peer-unreachable' })
+  expect(await neighbour.peer(hosting.peerId)).toBeUndefined()
+  expect(await personal.call('people.lookup', { who })).toMatchObject({ id: neighbour.did })
 })

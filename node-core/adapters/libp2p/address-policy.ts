@@ -30,7 +30,7 @@ const thisMachine: Machine = {
 const hostOf = (address: string): string => address.split('/')[2] ?? ''
 const socketOf = (address: string): string => address.split('/', 5).join('/')
 const familyOf = (ip: string): 'ipv4' | 'ipv6' => (isIP(ip) === 6 ? 'ipv6' : 'ipv4')
-/** Nodes have TCP and QUIC. The native webrtc-direct listener can crash its process if it is closed during a handshake. */
+/** Nodes have TCP and QUIC. An older node can crash if its webrtc-direct listener is closed during a handshake. */
 const isForBrowsers = (address: string): boolean => address.includes('/webrtc-direct')
 export const isLoopback = (address: string): boolean => /^\/(ip4\/127\.|ip6\/::1\/)/.test(address)
 export const isLinkLocal = (address: string): boolean => /^\/(ip4\/169\.254\.|ip6\/fe[89ab].:|ip6zone\/)/i.test(address)

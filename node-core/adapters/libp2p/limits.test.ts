@@ -38,6 +38,14 @@ describe('the address policy', () => {
     expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)
   })
 
+  it('keeps other people’s addresses out of the subnet on a node that hosts accounts', async () => {
+    const hosting = createAddressPolicy({ listen: [], internet: true, dialsSubnets: () => false }, machine)
+    const addresses = ['/ip4/192.168.1.9/tcp/22', '/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1']
+    expect(addresses.map(hosting.mayDial)).toEqual([false, false, true])
+    hosting.addNeighbour('/ip4/192.168.1.9/tcp/1')
+    expect(addresses.map(hosting.mayDial)).toEqual([false, true, true])
+  })
+
   it('stays on the local network in LAN mode, in both directions', () => {
     const addresses = ['/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1', '/ip4/192.168.2.9/tcp/1']
     expect(addresses.map(lan.mayDial)).toEqual([true, false, false])

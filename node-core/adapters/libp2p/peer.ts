@@ -149,6 +149,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     onConnect: (listener) => stack.addEventListener('peer:identify', ({ detail }) => listener(`${detail.peerId}`), on),
     onDisconnect: (listener) => stack.addEventListener('connection:close', ({ detail }) => listener(`${detail.remotePeer}`), on),
     onAddresses: (listener) => void addressListeners.push(listener),
+    release: async () => await stack.services.webRtcLifetime?.release(`${stack.peerId}`),
     async stop() {
       stopping.abort()
       await Promise.race([Promise.all([stack.stop(), mapping]), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])

@@ -21,7 +21,6 @@ import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
-import { withUnusedWebRtcPort } from './webrtc-port.ts'
 
 /** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
 interface TransportManager {
@@ -34,6 +33,7 @@ export type Stack = Libp2p<{
   dht: KadDHT
   pubsub: GossipSub
   ipfs?: KadDHT
+  webRtcLifetime?: { release(peer: string): Promise<void> }
   mdns?: PeerDiscovery
   internals: { transports: TransportManager }
 }>
@@ -56,11 +56,12 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   }
   if (wants('/webrtc-direct')) {
     try {
-      const { webRTC, webRTCDirect } = await import('@libp2p/webrtc')
+      const { webRTC } = await import('@libp2p/webrtc')
+      const { lastingWebRtcDirect } = await import('./webrtc-listener.ts')
       services['webRtcLifetime'] = (await import('./webrtc-lifetime.ts')).webRtcLifetime
       const certificate = (await import('../x509/webrtc-certificate.ts')).webRtcCertificate(key)
       // Without an explicit list, both transports contact public STUN servers.
-      transports.push(webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } }))
+      transports.push(lastingWebRtcDirect({ certificate, rtcConfiguration: { iceServers: [] } }))
       const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
       hasWebRtc = !confined
       if (hasWebRtc) transports.push(webRTC({ rtcConfiguration }))
@@ -108,7 +109,7 @@ export async function createStack(
     nodeInfo: { userAgent: 'vivim' },
     datastore: new BoundedDatastore(),
     addresses: {
-      listen: listen.map(withUnusedWebRtcPort),
+      listen: [...listen],
       appendAnnounce: [...(options.announce ?? [])],
       announceFilter,
     },

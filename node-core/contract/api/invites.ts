@@ -68,7 +68,16 @@ export const invites = defineMethods({
       'Connects with the person whose invite link is in the text. Waits up to 20 seconds, then keeps trying in the background.',
     input: z.strictObject({ text: z.string().max(MAX_PASTED_LENGTH) }),
     output: connection,
-    errors: ['profile-needed', 'network-off', 'invite-incomplete', 'invite-damaged', 'too-large', ...inviteFailures],
+    errors: [
+      'profile-needed',
+      'network-off',
+      'invite-missing',
+      'invite-own',
+      'invite-incomplete',
+      'invite-damaged',
+      'too-large',
+      ...inviteFailures,
+    ],
   },
   'invites.connections': {
     ...reads,

@@ -34,7 +34,7 @@ const accepted = defineCollection({ name: 'invites.accepted', schema })
 
 function read(text: string) {
   const found = findInvite(text)
-  if (!found) throw new VivimError('bad-request', 'The text holds no invite link.')
+  if (!found) throw new VivimError('invite-missing')
   return { link: found.link, short: readShortInvite(found) }
 }
 
@@ -115,7 +115,7 @@ export function acceptInvites(context: FeatureContext, { delivery, people, accep
     const { link, short } = read(text)
     await people.requireProfile(account)
     const inviter = short?.account ?? ((await delivery.resolve(account, link)).id as Did)
-    if (inviter === account) throw new VivimError('bad-request', 'That is your own invite. Send it to a friend.')
+    if (inviter === account) throw new VivimError('invite-own')
     if (await people.isBlocked(account, inviter)) throw new VivimError('forbidden', 'Unblock this person first.')
     if (short?.once && short.once.expires <= clock.now()) throw new VivimError('invite-expired')
     if (delivery.mode() === 'off' && !delivery.publicUrl() && !(await delivery.isHome(inviter)))

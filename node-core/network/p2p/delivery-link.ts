@@ -10,6 +10,7 @@ import type { Clock } from '../../ports/clock.ts'
 import type { PeerTarget, RecordRules } from '../../ports/p2p.ts'
 import { type Contact, compareCards, type Delivery, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
+import { reachabilityOf } from './reach.ts'
 import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
 import { activeRelays } from './settings.ts'
 import { within } from './within.ts'
@@ -23,6 +24,7 @@ const DHT_TIMEOUT_MS = 10_000
 const OFFLINE_MS = 3000
 const REPUBLISH_MS = 3_600_000
 const RECONNECT_MS = 300_000
+const REDIAL_MS = [3000, 30_000]
 const MAX_CARD_ADDRESSES = 8
 const MAX_CONTACTS_DIALLED = 48
 /** While it has no more peers than this, a node stores its cards again whenever one connects. */
@@ -131,6 +133,11 @@ export function linkDelivery(
       const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()
       const targets = contacts.map(targetOfContact).filter(({ addresses }) => addresses?.length)
       await Promise.allSettled(targets.slice(0, MAX_CONTACTS_DIALLED).map((target) => peer.connect(target)))
+    })
+    // Its contacts cannot dial it after they restart, so it tries them again soon.
+    peer.onDisconnect((id) => {
+      if (reachabilityOf(host) !== 'lan' || peer.isConnected(id)) return
+      for (const wait of REDIAL_MS) tasks.later(`redial ${wait}`, wait, async () => reconnect())
     })
     onCard = () => {
       publish()

@@ -42,6 +42,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
   let settings = initial
   let serving = false
   let peer: Peer | undefined
+  let release: Peer['release'] | undefined
   let failure: unknown
   const exclusive = createLock()
   const isWanted = (): boolean => serving && modeOf(settings) !== 'off'
@@ -59,6 +60,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       const base = { ...peerOptionsOf(settings, instance.did), ...options, key: instance.privateKey }
       const started = await startPeer(Object.assign(base, ...amendments.map((amend) => amend(settings))))
       peer = started
+      release = started.release
       for (const attach of attachments) await attach(started)
       // An unreachable bootstrap peer is common, so it is not logged.
       const tasks = scheduler.scope(() => {}, started.stopped)
@@ -96,9 +98,12 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       settings = { ...settings, ...changes }
       return Object.keys(changes).every((key) => key === 'declinedHelpers') ? Promise.resolve() : apply()
     },
-    stop() {
+    async stop() {
       serving = false
-      return apply()
+      await apply()
+      const last = release
+      release = undefined
+      await last?.().catch(failed('releasing the peer'))
     },
   }
 }

@@ -45,9 +45,6 @@ function AddFriendDialog({ close, invite, circle }: Props & { close: () => void 
         <PasteInvite invite={invite} close={close} />
         <HelpOffers />
       </NeedsProfile>
-      <div>
-        <Button onClick={close}>{text('friends.close')}</Button>
-      </div>
     </Modal>
   )
 }

@@ -1,0 +1,116 @@
+/** The main journey: two fresh installs behind home routers, driven only through their browsers, with kubo as the only relay. */
+import { readFile } from 'node:fs/promises'
+import type { Page } from 'playwright-core'
+import { expect, it } from 'vitest'
+import { changeSettings } from '../../node-core/bin/change-settings.ts'
+import { axeFindings } from '../kit/axe.ts'
+import { launchChromiumAt } from '../kit/chromium.ts'
+import { type Host, newInternet } from '../kit/internet.ts'
+import { goTo } from '../kit/navigate.ts'
+import { newMachine } from '../kit/product.ts'
+import { noisePicture, publicNetwork } from '../kit/public-network.ts'
+import { requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
+import { press } from '../kit/social-browser.ts'
+
+/** A Claude Code session with one question. */
+function session(id: string, text: string, ...blocks: object[]): Buffer {
+  const common = { sessionId: id, timestamp: '2026-10-01T10:00:00.000Z', cwd: '/home/ada', version: '2.0.0' }
+  const lines = [
+    {
+      ...common,
+      type: 'user',
+      uuid: `${id}-1`,
+      parentUuid: null,
+      message: { role: 'user', content: [{ type: 'text', text }, ...blocks] },
+    },
+    {
+      ...common,
+      type: 'assistant',
+      uuid: `${id}-2`,
+      parentUuid: `${id}-1`,
+      message: { role: 'assistant', content: [{ type: 'text', text: 'Here you go.' }] },
+    },
+  ]
+  return Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+}
+
+async function importAndShare(page: Page, name: string, buffer: Buffer, title: string): Promise<void> {
+  await goTo(page, 'Import')
+  await page.locator('main input[type=file]').first().setInputFiles({ name, mimeType: 'application/octet-stream', buffer })
+  await goTo(page, 'Library')
+  await page.getByRole('main').getByText(title).first().click()
+  await page
+    .getByRole('main')
+    .getByRole('button', { name: /^Share/ })
+    .first()
+    .click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('checkbox', { name: 'Bo', exact: true }).check()
+  await press(dialog, 'Share')
+  await press(dialog, 'Done')
+}
+
+it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
+  'connects two %s homes from one pasted invite, and carries a conversation, a 1 MB picture and a reply',
+  { timeout: 300_000 },
+  async (nat, test) => {
+    for (const requirement of ['network', 'nat', 'kubo', 'chromium'] as const) await requires(test, requirement)
+    await using internet = newInternet()
+    await using network = await publicNetwork(internet)
+    await using cleanup = new AsyncDisposableStack()
+    async function firstRun(host: Host, name: string): Promise<Page> {
+      const machine = cleanup.use(await newMachine({ place: host.place }))
+      await changeSettings(machine.data, network.settings)
+      const [node, browser] = await Promise.all([machine.serve(), launchChromiumAt(machine.folder, host.place)])
+      cleanup.defer(() => browser.close())
+      const page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
+      page.setDefaultTimeout(60_000)
+      await page.goto(node.link)
+      await page.getByLabel('Display name').fill(name)
+      expect(host.sockets()).toEqual([])
+      await press(page, 'Connect over the internet')
+      await page.getByText('Friends can reach you over the internet.').waitFor()
+      await press(page, 'Continue')
+      await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
+      await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()
+      await press(page, 'Open your library')
+      await goTo(page, 'People')
+      await press(page, 'Add a friend')
+      return page
+    }
+    const [ada, bo] = await Promise.all([firstRun(internet.home(nat).host(), 'Ada'), firstRun(internet.home(nat).host(), 'Bo')])
+
+    await press(ada, 'Create an invite')
+    await press(ada, 'Copy invite')
+    await ada.getByRole('button', { name: 'Copied' }).waitFor()
+    const message = await ada.evaluate(() => navigator.clipboard.readText())
+    expect(message).toMatch(/^Ada invites you to VIVIM.* vivim:\/\/invite\/[\w-]{1,235}$/)
+    expect(await axeFindings(ada)).toEqual([])
+    await bo.getByRole('textbox', { name: 'Got an invite?' }).fill(message)
+    await press(bo, 'Accept invite')
+    await bo.getByText('You are connected with Ada.').waitFor()
+    await ada.getByText('You are connected with Bo.').waitFor()
+    for (const page of [ada, bo]) await page.getByRole('dialog').press('Escape')
+
+    const { VIVIM_TEST_IMPORT: file, VIVIM_TEST_IMPORT_TITLE: title = 'Why is my sourdough flat' } = process.env
+    await importAndShare(ada, 'first.jsonl', file ? await readFile(file) : session('one', title), title)
+    await goTo(bo, 'Feed')
+    await bo.getByRole('article').getByText(title).first().waitFor()
+    const source = { type: 'base64', media_type: 'image/png', data: noisePicture().toString('base64') }
+    await importAndShare(
+      ada,
+      'second.jsonl',
+      session('two', 'What is in this picture', { type: 'image', source }),
+      'What is in this picture',
+    )
+    await press(bo, '1 new post')
+    const post = bo.getByRole('article').filter({ hasText: 'What is in this picture' })
+    await post.getByRole('link', { name: /^Reply/ }).click()
+    await bo.waitForFunction(() => [...document.images].some(({ naturalWidth }) => naturalWidth === 600))
+    await bo.getByRole('textbox', { name: 'Your reply' }).fill('Only noise')
+    await press(bo, 'Send')
+    await goTo(ada, 'Notifications')
+    await ada.getByText('Only noise').waitFor()
+  },
+)

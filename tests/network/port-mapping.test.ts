@@ -1,0 +1,59 @@
+/** UPnP against Debian's miniupnpd. */
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { beforeEach, expect, it, vi } from 'vitest'
+import { newInternet } from '../kit/internet.ts'
+import { eventually, nodeOn, upnpOn } from '../kit/peers.ts'
+import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
+import { sized, soak } from '../kit/soak.ts'
+
+vi.setConfig({ testTimeout: 300_000 })
+beforeEach(async (test) => {
+  for (const requirement of ['network', 'nat'] as const) await requires(test, requirement)
+  requiresPrograms(test, 'miniupnpd')
+})
+
+it.for([1, 2] as const)('sends an IGDv%i router the same number of requests in every hour', async (version) => {
+  await using internet = newInternet()
+  const home = internet.home()
+  const host = home.host()
+  await using router = await upnpOn(home, version)
+  const hours = sized(3, 48)
+  const child = host.start([process.execPath, join(import.meta.dirname, 'port-mapper.child.ts'), `${hours}`])
+  const { requests, changes } = JSON.parse(child.stdout ? await text(child.stdout) : '')
+  const mapped = { externalHost: home.router.address, externalPort: 19_000 }
+  expect(changes).toMatchObject([
+    [
+      { ...mapped, protocol: 'tcp' },
+      { ...mapped, protocol: 'udp' },
+    ],
+  ])
+  // One address check a minute, and three renewals of two ports.
+  expect(requests.slice(1)).toEqual(Array(hours - 1).fill(66))
+  expect(router.output()).toContain(`WANIPConnection:${version}#AddPortMapping`)
+  expect(router.rules()).not.toContain('19000')
+})
+
+it.for([1, 2] as const)('becomes reachable behind an IGDv%i router, and follows its new address', async (version, test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
+  await using internet = newInternet()
+  const home = internet.home()
+  const laptop = home.host()
+  await using router = await upnpOn(home, version)
+  await using ada = await nodeOn(laptop, 'ada', ['--network', 'internet'])
+  await using bo = await nodeOn(internet.home().host(), 'bo', ['--network', 'internet'])
+  const status = () => ada.call('network.status', {})
+  await eventually(status).toMatchObject({ reachability: 'public', reach: 'internet' })
+  expect(await bo.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })
+
+  const address = home.renumber()
+  const hosts = async () => new Set((await status()).addresses.map((one) => one.split('/')[2]))
+  await expect.poll(hosts, { timeout: 120_000, interval: 500 }).toEqual(new Set([laptop.address, address]))
+  const { link } = await ada.call('invites.create', {})
+  expect(await bo.call('invites.accept', { text: link })).toMatchObject({ state: 'connected' })
+  expect((await bo.peer(ada.peerId))?.address).toContain(address)
+
+  await ada.call('network.configure', { portMapping: false })
+  expect(await status()).toMatchObject({ reach: 'lan' })
+  expect(router.rules()).not.toContain(laptop.address)
+})
