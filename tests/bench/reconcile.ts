@@ -32,9 +32,11 @@ async function pairWith(history: number) {
   // The shared history is written to both ledgers only. Reconciliation never reads a post that both sides have.
   for (const node of [author, reader]) {
     const ledger = createLedger(node.context, node.context.scheduler.scope('filling the ledger'))
+    await ledger.tree(node.did, `circle ${circle}`)
     for (let n = 0; n < history; n++)
       ledger.note(node.did, { scope: `circle ${circle}`, id: `post ${n}`, version: 1, removed: false, epoch: 1 })
     await ledger.flush(node.did)
+    say('Restarting…')
     await node.stop()
     await node.start()
   }

@@ -52,10 +52,13 @@ export function createLedger(context: FeatureContext, tasks: Scheduler) {
   async function write(account: Did, items: readonly Item[]): Promise<void> {
     const statements: Statement[] = []
     const written: [scope: string, head: Head][] = []
+    let current: { scope: string; rows: ReturnType<typeof rowsOf> } | undefined
     for (const { scope, proof, expires = null, id, version, removed, epoch } of items) {
       const head = { id, version, removed, epoch }
-      if (!supersedes(head, await read(account, scope, id))) continue
-      const { parameters, nameOf, seal } = rowsOf(account, scope)
+      const tree = trees.peek(`${account} ${scope}`)
+      if (!supersedes(head, tree ? tree.get(id) : await read(account, scope, id))) continue
+      if (current?.scope !== scope) current = { scope, rows: rowsOf(account, scope) }
+      const { parameters, nameOf, seal } = current.rows
       const name = nameOf(id)
       const sealed = [seal('head', name, Buffer.from(JSON.stringify(head))), proof ? seal('proof', name, proof) : null]
       statements.push({
