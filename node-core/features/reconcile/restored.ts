@@ -12,10 +12,9 @@ interface State {
   released: Set<string>
   heard: Map<string, Set<Did>>
 }
-export type Restored = ReturnType<typeof createRestored>
 
 /** One stale or removed member must not be enough, unless there is nobody else. */
-export const isConfirmed = ({ owner, others }: Pick<Group, 'owner' | 'others'>, heard: ReadonlySet<Did>): boolean =>
+const isConfirmed = ({ owner, others }: Pick<Group, 'owner' | 'others'>, heard: ReadonlySet<Did>): boolean =>
   others.length === 0 || heard.has(owner) || 2 * others.filter((who) => heard.has(who)).length > others.length
 
 export function createRestored(context: FeatureContext) {
