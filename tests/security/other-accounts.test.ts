@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'token']
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses
+  `accountOnly suspended uses group
   stream subscription route input place pictures
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
