@@ -5,6 +5,17 @@ import { parseDeepLink, pathOf } from './link.ts'
 const conversation = 'a'.repeat(26)
 const unit = `${conversation}-${'b'.repeat(12)}a-0`
 
+it('opens the extension’s confirmation and the share preview, with valid ids only', () => {
+  for (const [kind, id] of [
+    ['extension', 'f'.repeat(64)],
+    ['share', 'a'.repeat(26)],
+  ]) {
+    const link = parseDeepLink(`vivim://${kind}/${id}`)
+    expect(link && pathOf(link)).toBe(`/import/${kind}/${id}`)
+    for (const rest of ['x', `${id}/x`, `${id}?more=1`]) expect(parseDeepLink(`vivim://${kind}/${rest}`)).toBeUndefined()
+  }
+})
+
 describe('links of the app’s scheme', () => {
   it('say what to show', () => {
     expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })

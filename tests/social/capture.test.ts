@@ -146,7 +146,9 @@ describe('pasting', () => {
 
   it('splits copied text by speaker, and keeps other text whole', async () => {
     expect(await texts((await paste('You said:\nHow far?\nChatGPT said:\nTen miles.')).id)).toEqual(['How far?', 'Ten miles.'])
-    expect(await paste('Only an answer.')).toMatchObject({ messages: 1, incomplete: true })
+    const whole = await paste('Only an answer.')
+    expect(whole).toMatchObject({ messages: 1, incomplete: true })
+    expect((await node.call('conversations.get', { conversation: whole.id as ConversationId })).updated).toBeGreaterThan(0)
   })
 
   it('imports saved share pages, and refuses an empty one', async () => {

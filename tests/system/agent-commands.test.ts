@@ -33,5 +33,7 @@ it('continues pasted text, shares the session, and lets an agent only draft', { 
   const { files } = await node.call('agents.set-up', { target: 'command', on: true })
   expect(execFileSync(files[0]?.path ?? '', ['list'], { env: environment, encoding: 'utf8' })).toContain(id)
   await appendFile(path, '{"type":"user","message":{"ro\n')
+  expect((await done(['share', '--last', '--preview'])).stderr).toContain('.jsonl line 3')
+  await appendFile(path, '{"type":"progress"}\n')
   expect((await vivim(['share', '--last', '--link', '--yes'])).stderr).toContain('could not be read whole')
 })

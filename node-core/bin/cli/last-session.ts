@@ -70,7 +70,7 @@ export async function importLastSession(
   host: AgentHost,
   signal: AbortSignal,
   only?: AgentClient,
-): Promise<{ id: ConversationId; program: string; title: string | null }> {
+): Promise<{ id: ConversationId; program: string; title: string | null; warnings: string[] }> {
   const folder = process.cwd()
   const candidates = Object.entries(sessionFinders).flatMap(([program, find]): Candidate[] => {
     const file = (only ?? program) === program && find(host, folder)
@@ -84,7 +84,7 @@ export async function importLastSession(
     throw new VivimError('not-found', `No session of Codex, Claude Code, Gemini CLI or opencode was started in ${folder}.`)
   const run = { import: (await newest.start(node, signal)).id }
   for await (const { event } of node.events('imports.events', run, signal)) if (event === 'done') break
-  const { state, error, conversations } = await node.call('imports.report', run, signal)
+  const { state, error, conversations, warnings } = await node.call('imports.report', run, signal)
   const [imported] = (await node.call('conversations.list', { ...run, unchanged: true }, signal)).items
   const [damage] = conversations.unreadable
   if (state !== 'done' || !imported || damage) {
@@ -92,5 +92,10 @@ export async function importLastSession(
     const next = imported ? ` “vivim share ${imported.id}” shares what could be read.` : ''
     throw new VivimError('import-damaged', `The newest session, of ${newest.program}, could not be read whole. ${reason}${next}`)
   }
-  return { id: imported.id, program: newest.program, title: imported.title }
+  return {
+    id: imported.id,
+    program: newest.program,
+    title: imported.title,
+    warnings: warnings.map(({ ref, reason }) => `${ref}: ${reason}.`),
+  }
 }

@@ -67,8 +67,9 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
 async function lastSession({ connect, config, signal, terminal }: Context, words: readonly string[]): Promise<ConversationId> {
   if (words.length > 0) throw new VivimError('bad-request', 'Give either ids or --last.')
   await using node = await connect()
-  const { id, program, title } = await importLastSession(node, config(), signal)
+  const { id, program, title, warnings } = await importLastSession(node, config(), signal)
   if (!terminal.json) terminal.say(`Imported the ${program} session “${truncate(oneLine(title ?? ''), 60)}” as ${id}.`)
+  if (!terminal.json) for (const warning of warnings) terminal.say(oneLine(warning))
   return id
 }
 

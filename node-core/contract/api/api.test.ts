@@ -17,7 +17,8 @@ describe('the list of methods', () => {
     for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
     // Deny by default: whoever may call without a capability is named here.
     if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
-    if (method.callers === 'open') expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$/)
+    if (method.callers === 'open')
+      expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$|^extension\.info$/)
     // Unknown fields are refused.
     expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
   })

@@ -33,6 +33,7 @@ export const capture = defineMethods({
     summary: 'Tells the browser extension how to open the app.',
     kind: 'json',
     callers: 'open',
+    scope: 'node',
     input: z.strictObject({}),
     output: z.object({ desktop: z.boolean() }),
     errors: [],

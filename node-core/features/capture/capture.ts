@@ -30,17 +30,17 @@ async function* limited(bytes: Bytes): AsyncIterable<Uint8Array> {
 }
 
 /** The prefix fixes the import's format, so an add-only token cannot send an archive or another format's edits. */
-async function* wrapped(bytes: Bytes): AsyncIterable<Uint8Array> {
+async function* wrapped(bytes: Bytes, time: number): AsyncIterable<Uint8Array> {
   yield Buffer.from('{"vivimCapture":')
   yield* limited(bytes)
-  yield Buffer.from('}')
+  yield Buffer.from(`,"time":${time}}`)
 }
 
 export function createCapture(context: FeatureContext, { jobs, web, importedBy }: CaptureDeps): Feature<typeof capture> {
   async function save(account: Did, name: string, bytes: Bytes, signal: AbortSignal): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
-    const { id } = await jobs.receive(owner, name, wrapped(bytes))
+    const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now()))
     const late = new AbortController()
     const cancelTimer = context.after(WAIT_MS, () => late.abort())
     const until = AbortSignal.any([signal, late.signal])

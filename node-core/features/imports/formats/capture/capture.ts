@@ -1,6 +1,6 @@
 /** Imports one captured conversation, and share pages that were saved from a browser. */
 import { z } from 'zod'
-import { type Capture, captureLimits, chatSites, parseOrUndefined, valueAt } from '../../../../contract/capture.ts'
+import { type Capture, captureLimits, chatSites, parseOrUndefined } from '../../../../contract/capture.ts'
 import type { Conversation } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/import-reasons.ts'
 import { importError } from '../../reading/errors.ts'
@@ -52,9 +52,9 @@ export const capture: Format = {
     for (const file of files) {
       if (!(await isCapture(file))) continue
       const json = decode(await file.bytes(captureLimits.bytes + 1024, context.signal))
-      const { data } = captureSchema.safeParse(valueAt(parseOrUndefined(json), 'vivimCapture'))
+      const { data } = z.object({ vivimCapture: captureSchema, time: z.int() }).safeParse(parseOrUndefined(json))
       if (!data) throw importError('import-damaged', file.path, importReason('not-of-export', { place: 'vivimCapture' }))
-      yield* itemsOf(file.path, data, context)
+      yield* itemsOf(file.path, data.vivimCapture, context, data.time)
     }
   },
 }
@@ -75,11 +75,13 @@ export const sharePage: Format = fileFormat({
 })
 
 /** Throws `site-changed` instead of saving a conversation without content. */
-async function* itemsOf(ref: string, captured: Capture, context: FormatContext): AsyncIterable<ImportItem> {
+async function* itemsOf(ref: string, captured: Capture, context: FormatContext, time?: number): AsyncIterable<ImportItem> {
   const parsed: Parsed | undefined = await readers[captured.site](captured, context)
   if (!parsed || !hasContent(parsed.conversation)) throw importError('site-changed', ref, importReason('capture-changed'))
   const { conversation, incomplete } = parsed
   await attachFiles(conversation, captured, context)
+  // Text has no date, and would be listed last in the library.
+  if (time && conversation.source === 'transcript') conversation.updated ??= time
   if (incomplete) {
     conversation.tags = [...(conversation.tags ?? []), INCOMPLETE_TAG]
     yield { type: 'warning', ref, reason: importReason('capture-incomplete') }
