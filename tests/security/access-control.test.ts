@@ -367,6 +367,10 @@ const special: Record<string, Record<string, unknown>> = {
   'help-offers.answer': { id: values.did, accept: true },
   'calls.offer': { peer: values.did },
   'calls.poll': { peer: values.did },
+  'drafts.get': { place: 'share' },
+  'drafts.set': { place: 'share' },
+  'live.subscribe': { stream: id, subscription: 'one', route: 'GET /api/v1/status' },
+  'live.unsubscribe': { stream: id, subscription: 'one' },
   'watching.set': { kind: 'exports' },
 }
 const form = '--b\r\nContent-Disposition: form-data; name="files"; filename="a"\r\n\r\nbytes\r\n--b--\r\n'
