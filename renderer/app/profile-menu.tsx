@@ -17,7 +17,7 @@ const entries: readonly (readonly [path: string, name: MessageId, icon: LucideIc
 ]
 
 /** A native popover, so that the first screen loads no menu library. */
-export function ProfileMenu() {
+export function ProfileMenu({ settled }: { settled: boolean }) {
   const text = useText()
   const id = useId()
   const menu = useRef<HTMLDivElement>(null)
@@ -26,9 +26,7 @@ export function ProfileMenu() {
     <>
       <button type="button" className={css.me} popoverTarget={id} aria-label={text('places.menu')} title={text('places.menu')}>
         <ErrorBoundary fallback={blank}>
-          <Suspense fallback={blank}>
-            <OwnAvatar blank={blank} />
-          </Suspense>
+          <Suspense fallback={blank}>{settled ? <OwnAvatar blank={blank} /> : blank}</Suspense>
         </ErrorBoundary>
       </button>
       <div id={id} ref={menu} popover="auto" className={css.menu}>

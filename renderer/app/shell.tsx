@@ -47,7 +47,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
   const [path] = useLocation()
   useShortcuts({ palette: openPalette })
   useCommands({ palette: openPalette })
-  // Chat and call code loads after the first screen has its data.
+  // Code that the first screen does not need loads after it has its data.
   const [settled, setSettled] = useState(false)
   usePreload(async () => setSettled(true), 0)
   return (
@@ -69,13 +69,11 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Bell size={20} strokeWidth={1.75} aria-hidden />
           <span className="visually-hidden">{text('social.nav.notifications')}</span>
           <ErrorBoundary fallback={null}>
-            <Suspense>
-              <UnreadBadge />
-            </Suspense>
+            <Suspense>{settled && <UnreadBadge />}</Suspense>
           </ErrorBoundary>
         </Link>
         <StatusButton />
-        <ProfileMenu />
+        <ProfileMenu settled={settled} />
       </header>
       <ErrorBoundary fallback={null}>
         <Suspense>{settled && <LiveSocial />}</Suspense>
@@ -98,7 +96,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
       <main id="main" className={css.main} tabIndex={-1}>
         <ErrorBoundary fallback={null}>
           <Suspense>
-            <NewDevices />
+            {settled && <NewDevices />}
             {settled && <DeliveryWarnings />}
             <UnsyncedWarning />
           </Suspense>

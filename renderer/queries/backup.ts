@@ -2,8 +2,8 @@ import { useMutation } from '@tanstack/react-query'
 import { backups } from '../../node-core/contract/api/backups.ts'
 import type { Input, Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useRead, useReload } from './api.ts'
 import { type SavingState, useSaving } from './saving.ts'
-import { useRead, useReload } from './social.ts'
 
 export type ScheduledBackups = Output<(typeof backups)['backups.schedule']>
 

@@ -1,5 +1,5 @@
 import { type PersonDetails, people } from '../../node-core/contract/api/people.ts'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 /** The first 200 people whom the user follows, then the first 200 followers. */
 export function useContacts(): PersonDetails[] {

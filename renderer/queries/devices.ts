@@ -5,7 +5,7 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems, useRead } from './social.ts'
+import { useItems, useRead } from './api.ts'
 
 export type Device = Output<(typeof devices)['devices.list']>['items'][number]
 export type { Pairing }

@@ -1,6 +1,6 @@
 import { conversations } from '../../node-core/contract/api/conversations.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 export type Facets = Output<(typeof conversations)['facets.get']>
 

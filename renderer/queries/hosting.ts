@@ -1,5 +1,5 @@
 import { hosting } from '../../node-core/contract/api/hosting.ts'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 export const useRole = () => useRead(hosting['hosting.role'], {})
 

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'react'
 import { nodes, type OtherNode, type RevokedChanges } from '../../node-core/contract/api/nodes.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems } from './social.ts'
+import { useItems } from './api.ts'
 
 export type { OtherNode }
 

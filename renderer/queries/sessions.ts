@@ -3,7 +3,7 @@ import { auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Capability, Output, SessionId } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 type SessionList = Output<(typeof auth)['sessions.list']>
 export type SessionEntry = SessionList['items'][number]

@@ -1,6 +1,6 @@
 import { accounts } from '../../node-core/contract/api/account.ts'
 import type { Output } from '../../node-core/contract/method.ts'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 export type Status = Output<(typeof accounts)['status.get']>
 

@@ -3,7 +3,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { assistant, tokens } from '../../node-core/contract/api/tokens.ts'
 import type { Input } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useRead } from './social.ts'
+import { useRead } from './api.ts'
 
 export const useTokens = () => useRead(tokens['tokens.list'], {}, { watch: true })
 

@@ -2,7 +2,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type FolderSuggestion, type WatchedFolder, watching } from '../../node-core/contract/api/watching.ts'
 import type { Input } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems } from './social.ts'
+import { useItems } from './api.ts'
 
 export type { FolderSuggestion, WatchedFolder }
 
