@@ -21,14 +21,14 @@ export default function DeliveryWarnings() {
   return (
     <div className={css.news} role="status">
       <Notice kind="warning">
-        {clock && <p>{text(clock.aheadMs > 0 ? 'delivery.clock.ahead' : 'delivery.clock.behind', { minutes })}</p>}
+        {clock && <p>{text(clock.aheadMs > 0 ? 'repair.clock.ahead' : 'repair.clock.behind', { minutes })}</p>}
         {group && (
           <>
-            <p>{text('delivery.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>
+            <p>{text('repair.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>
             <div className={css.actions}>
-              <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('delivery.held.check')}</Link>
+              <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('repair.held.check')}</Link>
               <Button kind="quiet" onClick={() => resume.mutate(group.id)}>
-                {text('delivery.held.resume')}
+                {text('repair.held.resume')}
               </Button>
             </div>
           </>
