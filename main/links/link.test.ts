@@ -16,8 +16,8 @@ it('opens the extension’s confirmation and the share preview, with valid ids o
   }
 })
 
-describe('links of the app’s scheme', () => {
-  it('say what to show', () => {
+describe('links with the app’s URL scheme', () => {
+  it('are parsed into the screen to show', () => {
     expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
     expect(parseDeepLink(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
     expect(parseDeepLink('VIVIM://search/?q=%20night%0Atrain%E2%80%AE%20')).toEqual({ kind: 'search', words: 'night train' })
@@ -66,7 +66,7 @@ describe('links of the app’s scheme', () => {
     expect(parseDeepLink(text)).toBeUndefined()
   })
 
-  it('lead to screens of the page and nowhere else, whatever they are', () => {
+  it('can only lead to the app’s own screens', () => {
     const piece = fc.constantFrom(
       'vivim://',
       'open',

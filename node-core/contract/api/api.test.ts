@@ -8,7 +8,7 @@ import { type Api, api } from './index.ts'
 const methods: [string, Method][] = Object.entries(api)
 
 describe('the list of methods', () => {
-  it.each(methods)('%s is named, placed and guarded', (name, method) => {
+  it.each(methods)('%s has a valid name, route and access rule', (name, method) => {
     expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
     expect(method.summary).toMatch(/\.$/)
     const { path, pathFields } = addressOf(method)
@@ -23,7 +23,7 @@ describe('the list of methods', () => {
     expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
   })
 
-  it('gives no address twice', () => {
+  it('has no duplicate routes', () => {
     const addresses = methods.map(([, method]) => method.http.replaceAll(/\{\w+\}/g, '{}'))
     expect(new Set(addresses).size).toBe(addresses.length)
   })
