@@ -1,12 +1,14 @@
 /** Slow variants of `home-to-home.test.ts`, through the API. They run in the soak suite. */
 import { randomBytes } from 'node:crypto'
 import { beforeEach, expect, it, vi } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { newInternet } from '../kit/internet.ts'
 import { eventually, type NodeOnHost, nodeOn } from '../kit/peers.ts'
 import { publicNetwork } from '../kit/public-network.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
+import { socketOf } from '../kit/socket-of.ts'
 
 vi.setConfig({ testTimeout: 400_000 })
 beforeEach(async (test) => {
@@ -125,9 +127,11 @@ it('stops dialling reachable hosts on its own subnet for a contact once it hosts
   await using personal = await nodeOn(home.host(), 'personal', flags)
   await using hosting = await nodeOn(home.host(), 'hosting', flags)
   const { code } = await hosting.call('hosting.create-invite', {})
-  await hosting.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
+  const { did } = await hosting.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
+  const user = socketClient(socketOf(hosting.machine), did)
+  await user.call('profile.set', { handle: 'user' })
   const { shortLink: who } = await neighbour.call('delivery.invite', {})
-  await expect(hosting.call('people.lookup', { who })).rejects.toMatchObject({ code: 'peer-unreachable' })
+  await expect(user.call('people.lookup', { who })).rejects.toMatchObject({ code: 'peer-unreachable' })
   expect(await neighbour.peer(hosting.peerId)).toBeUndefined()
   expect(await personal.call('people.lookup', { who })).toMatchObject({ id: neighbour.did })
 })
