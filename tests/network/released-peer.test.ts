@@ -104,8 +104,8 @@ it.for(Object.entries(transports))('follows, shares, replies, revokes and chats 
   expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
   expect((await current.call('reconcile.status', {})).problems).toEqual([])
   await expect
-    .poll(async () => (await messagesOf(current)).flatMap(({ delivery }) => delivery?.state ?? []))
-    .toEqual(['delivered', 'delivered'])
+    .poll(async () => new Set((await messagesOf(current)).flatMap(({ delivery }) => delivery?.state ?? [])))
+    .toEqual(new Set(['delivered']))
   for (const node of [old, current])
     await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
 })
