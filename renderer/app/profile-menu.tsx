@@ -1,26 +1,18 @@
-import { CircleHelp, CircleUserRound, type LucideIcon, Search, Send, Settings, UserRound } from 'lucide-react'
-import { lazy, Suspense, useId, useRef } from 'react'
-import { Link } from 'wouter'
+import { CircleUserRound } from 'lucide-react'
+import { lazy, Suspense, useId, useRef, useState } from 'react'
 import { ErrorBoundary } from '../components/boundary.tsx'
-import type { MessageId } from '../messages/shape.ts'
 import { useText } from './language.tsx'
 import css from './shell.module.css'
 
 const OwnAvatar = lazy(() => import('./own-avatar.tsx'))
-
-const entries: readonly (readonly [path: string, name: MessageId, icon: LucideIcon])[] = [
-  ['/profile', 'places.profile', UserRound],
-  ['/shares', 'social.nav.shares', Send],
-  ['/search', 'app.search', Search],
-  ['/settings', 'app.settings', Settings],
-  ['/help', 'app.help', CircleHelp],
-]
+const ProfileLinks = lazy(() => import('./profile-links.tsx'))
 
 /** A native popover, so that the first screen loads no menu library. */
 export function ProfileMenu({ settled }: { settled: boolean }) {
   const text = useText()
   const id = useId()
   const menu = useRef<HTMLDivElement>(null)
+  const [opened, setOpened] = useState(false)
   const blank = <CircleUserRound size={24} strokeWidth={1.5} aria-hidden />
   return (
     <>
@@ -29,13 +21,10 @@ export function ProfileMenu({ settled }: { settled: boolean }) {
           <Suspense fallback={blank}>{settled ? <OwnAvatar blank={blank} /> : blank}</Suspense>
         </ErrorBoundary>
       </button>
-      <div id={id} ref={menu} popover="auto" className={css.menu}>
-        {entries.map(([path, name, Icon]) => (
-          <Link key={path} href={path} onClick={() => menu.current?.hidePopover()}>
-            <Icon size={18} strokeWidth={1.75} aria-hidden />
-            {text(name)}
-          </Link>
-        ))}
+      <div id={id} ref={menu} popover="auto" onToggle={() => setOpened(true)} className={css.menu}>
+        <ErrorBoundary fallback={null}>
+          <Suspense>{(settled || opened) && <ProfileLinks close={() => menu.current?.hidePopover()} />}</Suspense>
+        </ErrorBoundary>
       </div>
     </>
   )

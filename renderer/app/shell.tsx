@@ -98,7 +98,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Suspense>
             {settled && <NewDevices />}
             {settled && <DeliveryWarnings />}
-            <UnsyncedWarning />
+            {settled && <UnsyncedWarning />}
           </Suspense>
         </ErrorBoundary>
         <ScreenBoundary>
