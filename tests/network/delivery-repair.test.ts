@@ -49,16 +49,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     const relay = hasMailbox ? await loopbackRelay({ relayDirectory: true }) : undefined
     const settings = relay ? { ...peerSettings, relays: [relay.address], listed: true } : {}
     const nodes = await Promise.all(handles.map((handle) => chatNode({ handle, settings, ...options[handle] })))
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail')
-        for (const n of nodes)
-          console.log(
-            'DEBUG',
-            n.address,
-            n.did,
-            JSON.stringify(await n.call('delivery.status', {}).catch(() => 0)),
-            JSON.stringify(await n.call('reconcile.status', {}).catch(() => 0)),
-          )
+    onTestFinished(async () => {
       await Promise.all(nodes.map((node) => node.close()))
       await relay?.[Symbol.asyncDispose]()
       // A node that is stopping answers `unavailable`.
