@@ -367,6 +367,8 @@ const special: Record<string, Record<string, unknown>> = {
   'help-offers.answer': { id: values.did, accept: true },
   'calls.offer': { peer: values.did },
   'calls.poll': { peer: values.did },
+  'shares.of-conversations': { conversations: [id] },
+  'shares.set-words': { words: ['secret'] },
   'drafts.get': { place: 'share' },
   'drafts.set': { place: 'share' },
   'live.subscribe': { stream: id, subscription: 'one', route: 'GET /api/v1/status' },

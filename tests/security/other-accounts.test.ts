@@ -34,6 +34,7 @@ type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
   `accountOnly suspended uses group
+  accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   stream subscription route input place pictures
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
@@ -49,6 +50,7 @@ const otherFields = new Set(
 /** Inputs of each method that takes ids, made of A's. Several where an id can stand in several ways. */
 const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<string, unknown>[] } = {
   'conversations.list': ({ import: one }) => [{ import: one }],
+  'continuations.prepare': ({ conversation }) => [{ id: conversation }],
   'conversations.get': ({ conversation }) => [{ conversation }],
   'conversations.tree': ({ conversation }) => [{ conversation }],
   'conversations.messages': ({ conversation, message }) => [
@@ -177,7 +179,10 @@ describe('another account’s ids', () => {
     }
     // a listing's cursor and the position of hints are no names of anything: they are tried where they could tell something;
     // and any key may be let into one's own account
+    // The agent methods are for the operator alone, which hosting.test.ts checks.
     expect(taking.filter((name) => !inputs[name]).sort()).toEqual([
+      'agents.continue',
+      'agents.set-up',
       'devices.grant',
       'events.stream',
       'hosting.accounts',
@@ -338,6 +343,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
 
   const special: Record<string, Record<string, unknown>> = {
     'chats.send': { chat, text: 'taken' },
+    'shares.file': { items: [ids.conversation] },
     'shares.create': { items: [ids.conversation], policy: { public: true } },
   }
   const cases = Object.entries<Method>(api).flatMap(([name, method]) => {

@@ -1,8 +1,10 @@
 /** Separates a person's words from what their agent program added, also in conversations that were imported without that. */
 import { z } from 'zod'
+import type { unit } from '../../../contract/api/conversations.ts'
 import type { ShareSource } from '../../../contract/api/shares.ts'
 import { findInjected, type Injected, withoutInjected } from '../../../text/injected.ts'
-import type { Unit } from './select.ts'
+
+type Unit = z.output<typeof unit>
 
 type Include = NonNullable<ShareSource['include']>
 
