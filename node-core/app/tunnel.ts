@@ -33,7 +33,7 @@ export function createNodeTunnel(
   const providers: Record<TunnelProviderName, () => Promise<TunnelProvider>> = {
     relay: async () => relay,
     ssh: async () => (await import('../adapters/tunnel/ssh.ts')).sshProvider,
-    cloudflared: async () => (await import('../adapters/tunnel/hosted.ts')).cloudflaredProvider,
+    cloudflared: async () => (await import('../adapters/tunnel/hosted.ts')).cloudflaredProvider(directory),
     tailscale: async () => (await import('../adapters/tunnel/hosted.ts')).tailscaleProvider,
     tor: async () => (await import('../adapters/tunnel/tor.ts')).torProvider(join(directory, 'tor'), outbound.proxies),
     i2p: async () => (await import('../adapters/tunnel/i2p.ts')).i2pProvider(join(directory, 'i2p'), outbound.proxies),

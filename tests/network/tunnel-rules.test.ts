@@ -83,7 +83,7 @@ it('federates from a temporary address only when asked, and from a lasting one e
 
   await node.call('tunnel.up', { provider: 'cloudflared', target: 'home', url: 'https://vivim.example.org/' })
   await eventually(publicUrl).toBe('https://vivim.example.org')
-  expect(await programArgs()).toMatch(/^tunnel --no-autoupdate run --url http:\/\/127\.0\.0\.1:\d+ home$/)
+  expect(await programArgs()).toMatch(/^tunnel --config .+ --no-autoupdate run --url http:\/\/127\.0\.0\.1:\d+ home$/)
 
   await node.call('tunnel.up', { provider: 'tailscale' })
   await eventually(publicUrl).toBe('https://laptop.tail0000.ts.net')

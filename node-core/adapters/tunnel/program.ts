@@ -4,10 +4,13 @@ import { addAbortListener, once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Writable } from 'node:stream'
 import { TunnelError } from '../../ports/tunnel.ts'
+import { locateProgram } from './locate.ts'
 
 export interface Program {
   readonly name: string
   readonly args: readonly string[]
+  /** Added to the node's environment. */
+  readonly env?: Readonly<Record<string, string>>
   /** Completes “<name> is not installed. …”. */
   readonly install: string
   /** Called for each line of output. Returns true if the line may explain a later exit. */
@@ -21,21 +24,24 @@ const KILL_AFTER_MS = 5000
 
 /**
  * Stops the program when descriptor 3 closes, as it does if the node is killed. An orphan would keep forwarding the public
- * address to a port that another program may take. Arguments pass through "$@" and are never parsed by the shell. Apps that
- * start from a desktop have a short PATH.
+ * address to a port that another program may take. Arguments pass through "$@" and are never parsed by the shell. The longer PATH
+ * is for programs that this one starts, such as a ProxyCommand.
  */
 const WATCHDOG = `PATH="$PATH:/usr/local/bin:/opt/homebrew/bin:/usr/sbin"
 (read -r _ <&3 || kill $$) >/dev/null 2>&1 &
 exec "$@" 3<&-`
 
 /** Resolves once the program has stopped after `signal` aborted. Rejects with a `TunnelError` if it ends by itself. */
-export async function runProgram({ name, args, install, onLine, advice }: Program, signal: AbortSignal): Promise<void> {
+export async function runProgram(program: Program, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return
+  const { name, args, install, onLine, advice } = program
+  const env = { ...process.env, ...program.env }
+  const path = locateProgram(name) ?? name
   // On Windows, libuv puts children in a job object that ends with the parent.
   const child =
     process.platform === 'win32'
-      ? spawn(name, args, { stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true })
-      : spawn('/bin/sh', ['-c', WATCHDOG, 'sh', name, ...args], { stdio: ['ignore', 'pipe', 'pipe', 'pipe'] })
+      ? spawn(path, args, { env, stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true })
+      : spawn('/bin/sh', ['-c', WATCHDOG, 'sh', path, ...args], { env, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] })
   const watchdog = (child.stdio[3] as Writable | undefined)?.on('error', () => {})
   let lastLine = ''
   for (const input of [child.stdout, child.stderr])

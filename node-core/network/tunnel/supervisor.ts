@@ -25,6 +25,8 @@ export interface Supervisor {
 
 const MAX_RETRY_MS = 30_000
 const MAINTENANCE_MS = 60_000
+/** A restart changes a temporary address, so a short outage must not cause one. */
+const MAX_FAILED_CHECKS = 5
 
 const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal, ref: false }).catch(() => {})
@@ -46,9 +48,14 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
     if (result && checked === serving) reachability = result
   }
 
-  /** Runs while the provider is connected. A new name can take a while to resolve, so a failed check is repeated. */
+  /**
+   * Runs while the provider is connected. Throws when an address that has answered stops answering. One that never has is left
+   * alone: a new name can take a while to resolve, and some networks cannot reach their own public address.
+   */
   async function maintain(endpoint: TunnelEndpoint, url: string, signal: AbortSignal): Promise<void> {
     problem = undefined
+    let hasAnswered = false
+    let failedChecks = 0
     for (let round = 1; !signal.aborted; round++) {
       const { usable, error } = await endpoint.certify(new URL(url).hostname)
       if (signal.aborted) return
@@ -59,7 +66,12 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
         if (!traitsOf(settings).temporary) settings = { ...settings, address: url }
         deps.onAddress(url)
       }
-      if (reachability !== 'reachable') await check()
+      await check()
+      if (signal.aborted) return
+      hasAnswered ||= reachability === 'reachable'
+      failedChecks = serving && (reachability === 'unreachable' || reachability === 'other-node') ? failedChecks + 1 : 0
+      if (hasAnswered && failedChecks >= MAX_FAILED_CHECKS)
+        throw new TunnelError('connection', 'The address stopped answering, so the tunnel is restarting. Check your connection.')
       await pause(backoff({ first: 1000, most: MAINTENANCE_MS }, round), signal)
     }
   }

@@ -1,0 +1,79 @@
+/** Scripts imitate how cloudflared chooses its origin and protocol, and how Tailscale's macOS app chooses its mode. */
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import type { TunnelSettings } from '../../contract/tunnel.ts'
+import type { TunnelProvider } from '../../ports/tunnel.ts'
+import { cloudflaredProvider, tailscaleProvider } from './hosted.ts'
+
+const ADDRESS = 'https://four-random-test-words.trycloudflare.com'
+const NOT_FOUND = `echo 'ERR Register tunnel error from server side error="Unauthorized: Tunnel not found"'`
+/** The user's configuration has ingress rules, and the network blocks UDP. */
+const cloudflared = (before = '', after = '') => `
+config="$HOME/config.yml" protocol=quic
+while [ $# -gt 0 ]; do
+  case $1 in --config) config=$2 ;; --url) url=$2 ;; --protocol) protocol=$2 ;; run) protocol=auto ;; esac
+  shift
+done
+[ -s "$config" ] || exit 1
+grep -q ingress "$config" && url=another-service
+echo "$url" > "$HOME/published"
+echo 'INF |  ${ADDRESS}  |'
+[ $protocol = quic ] && echo 'ERR Failed to dial a quic connection' && exit 1
+${before}
+echo 'INF Registered tunnel connection connIndex=0'
+${after}
+exec sleep 600`
+
+describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
+  let home: string
+  beforeEach(async () => {
+    home = await mkdtemp(join(tmpdir(), 'vivim-tunnel-'))
+    await writeFile(join(home, 'config.yml'), 'ingress:\n  - service: http://localhost:8123\n')
+    vi.stubEnv('HOME', home)
+    vi.stubEnv('PATH', `${home}:${process.env['PATH']}`)
+  })
+  afterEach(async () => {
+    vi.unstubAllEnvs()
+    await rm(home, { recursive: true })
+  })
+
+  /** Returns the address. Stops the provider once it has connected, unless `stay` is set. */
+  async function run(provider: TunnelProvider, settings: Omit<TunnelSettings, 'on'>, script: string, stay = false) {
+    await writeFile(join(home, settings.provider), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+    const stop = new AbortController()
+    let address: string | undefined
+    await provider({
+      settings: { ...settings, on: true },
+      endpoint: { port: 4000, forward() {} },
+      signal: stop.signal,
+      warn() {},
+      connected(url) {
+        address = url
+        if (!stay) stop.abort()
+      },
+    })
+    return address
+  }
+  const provider = () => cloudflaredProvider(join(home, 'tunnel'))
+  const quick = { provider: 'cloudflared' } as const
+
+  it.each([quick, { ...quick, target: 'home', url: ADDRESS }])('publishes only the node, without UDP: %o', async (settings) => {
+    expect(await run(provider(), settings, cloudflared())).toBe(ADDRESS)
+    expect(await readFile(join(home, 'published'), 'utf8')).toBe('http://127.0.0.1:4000\n')
+  })
+
+  it('ends cloudflared when Cloudflare has deleted the tunnel', async () => {
+    await expect(run(provider(), quick, cloudflared('', NOT_FOUND), true)).rejects.toThrow(/no longer knows.*new address/)
+  })
+
+  it('waits for a new tunnel that Cloudflare does not know yet', async () => {
+    await expect(run(provider(), quick, cloudflared(NOT_FOUND, 'exit 1'), true)).rejects.toThrow(/cloudflared stopped/)
+  })
+
+  it('runs the Tailscale app as a command', async () => {
+    const script = `[ "$TAILSCALE_BE_CLI" = 1 ] || exit 0\necho https://laptop.tail0000.ts.net/\nexec sleep 600`
+    expect(await run(tailscaleProvider, { provider: 'tailscale' }, script)).toBe('https://laptop.tail0000.ts.net')
+  })
+})
