@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { accounts } from '../node-core/contract/api/account.ts'
 import { auth } from '../node-core/contract/api/auth.ts'
+import { live } from '../node-core/contract/api/live.ts'
 import { defineMethods } from '../node-core/contract/method.ts'
 import { createClient, type Fetch, requestJson, type TokenProvider } from './client.ts'
 
@@ -83,4 +84,16 @@ describe('a call', () => {
     })
     expect(ended.requests).toHaveLength(1)
   })
+})
+
+it.each([
+  ['four-random-test-words.trycloudflare.com', 'POST'],
+  ['vivim.example.org', 'GET'],
+])('opens the live stream at %s with %s', async (hostname, verb) => {
+  vi.stubGlobal('location', { hostname })
+  onTestFinished(() => void vi.unstubAllGlobals())
+  const fetch: Fetch = async (_, init) => new Response(`event: ready\ndata: {"stream":"${init?.method}"}\n\n`)
+  const client = createClient(fetch, { token: () => 'token', renew: async () => false }, () => undefined)
+  const first = await client.listen(live['live.stream'], {}, new AbortController().signal).next()
+  expect(first.value).toEqual({ event: 'ready', data: { stream: verb } })
 })

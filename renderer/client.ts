@@ -1,5 +1,6 @@
 /** The node API client. Routes, inputs and outputs come from the contract. */
 import { z } from 'zod'
+import { live } from '../node-core/contract/api/live.ts'
 import { catalogue, type ErrorCode, VivimError } from '../node-core/contract/errors.ts'
 import type { Method, Output } from '../node-core/contract/method.ts'
 import { readEvents, toRequest } from '../node-core/contract/request.ts'
@@ -59,7 +60,8 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
   return {
     call: (method, input, signal) => renewing(() => requestJson(fetch, method, input, access.token(), signal), signal),
     async *listen(method, input, signal, opened) {
-      const response = await renewing(() => send(fetch, method, input, 'text/event-stream', access.token(), signal), signal)
+      const route = method.http === live['live.stream'].http && isQuickTunnel() ? live['live.open'] : method
+      const response = await renewing(() => send(fetch, route, input, 'text/event-stream', access.token(), signal), signal)
       opened?.()
       if (!response.body) return
       try {
@@ -82,6 +84,9 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
       }, upload.signal),
   }
 }
+
+/** Cloudflare's quick tunnels hold back a response to GET until it ends, but stream a response to POST. */
+const isQuickTunnel = (): boolean => typeof location === 'object' && location.hostname.endsWith('.trycloudflare.com')
 
 /** Sends one JSON request and parses the response. */
 export async function requestJson<M extends Method>(

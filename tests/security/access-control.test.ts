@@ -204,6 +204,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'drafts.set': 'share',
   'shares.add-picture': 'share',
   'live.stream': 'read',
+  'live.open': 'read',
   'live.subscribe': 'read',
   'live.unsubscribe': 'read',
   'watching.list': 'admin',

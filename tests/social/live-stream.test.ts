@@ -2,6 +2,7 @@ import { afterAll, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import type { LiveEvent } from '../../node-core/contract/api/live.ts'
 import { follow } from '../kit/feed.ts'
+import { redeem } from '../kit/hosting.ts'
 import { tokenOf } from '../kit/realtime.ts'
 import { socialNode } from '../kit/social.ts'
 
@@ -71,4 +72,18 @@ it('refuses writes, downloads, closed streams and API tokens', async () => {
   expect((await fetch(url, { headers })).status).toBe(403)
   const body = JSON.stringify(input)
   expect((await fetch(`${url}/${live.stream}/subscriptions`, { method: 'POST', headers, body })).status).toBe(403)
+})
+
+it('opens the stream with POST, for proxies that buffer GET', async () => {
+  const { link } = await alice.call('links.create', {})
+  const response = await (await redeem(alice.url, link)).send('live.open', {})
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
+  let text = ''
+  while (reader && !text.includes('event: ready')) {
+    const { value, done } = await reader.read()
+    if (done) break
+    text += value
+  }
+  await reader?.cancel()
+  expect(text).toContain('event: ready')
 })

@@ -43,6 +43,15 @@ export const live = defineMethods({
     output: liveEvent,
     errors: [],
   },
+  'live.open': {
+    ...read,
+    kind: 'events',
+    http: 'POST /api/v1/live/stream',
+    summary: 'The same stream, for proxies that buffer responses to GET.',
+    input: store['events.stream'].input,
+    output: liveEvent,
+    errors: [],
+  },
   'live.subscribe': {
     ...read,
     http: 'POST /api/v1/live/stream/{stream}/subscriptions',

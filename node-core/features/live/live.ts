@@ -9,6 +9,7 @@ import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
 import type { Feature, FeatureContext } from '../feature.ts'
 
 type LiveCall = Call<(typeof live)['live.stream']>
+type LiveInput = { lastEventId?: string | undefined }
 
 interface LiveDeps {
   readonly changes: Handler<(typeof store)['events.stream']>
@@ -43,7 +44,7 @@ export function createLive(context: Pick<FeatureContext, 'random' | 'scheduler'>
     throw new VivimError('conflict', 'That stream is not open.')
   }
 
-  async function* open(input: { lastEventId?: string | undefined }, owner: LiveCall): AsyncGenerator<LiveEvent> {
+  async function* open(input: LiveInput, owner: LiveCall): AsyncGenerator<LiveEvent> {
     const id = toBase32(context.random(16))
     const closing = new AbortController()
     const signal = AbortSignal.any([owner.signal, closing.signal])
@@ -114,13 +115,16 @@ export function createLive(context: Pick<FeatureContext, 'random' | 'scheduler'>
     }
   }
 
+  const openForSession = (input: LiveInput, call: LiveCall): AsyncGenerator<LiveEvent> => {
+    // Limits on tokens are checked per HTTP route, which a subscription would bypass.
+    if (call.session?.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens use the WebSocket.')
+    return open(input, call)
+  }
+
   return {
     handlers: {
-      'live.stream'(input, call) {
-        // Limits on tokens are checked per HTTP route, which a subscription would bypass.
-        if (call.session?.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens use the WebSocket.')
-        return open(input, call)
-      },
+      'live.stream': openForSession,
+      'live.open': openForSession,
       async 'live.subscribe'({ stream: id, subscription, route, input }, call) {
         if (call.session?.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens use the WebSocket.')
         const stream = streamOf(id, call)
