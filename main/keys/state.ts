@@ -56,5 +56,5 @@ function failedState({ code, message }: VivimError, trouble: KeychainProblem, re
  * @param found the problem reported by the keychain adapter
  * @param backend Electron's `safeStorage` backend, which reveals KWallet running without a Secret Service
  */
-export const classifyKeychainProblem = (found: 'none' | 'locked' | 'silent', backend: string): KeychainProblem =>
+export const classifyKeychainProblem = (found: Exclude<KeychainProblem, 'wallet'>, backend: string): KeychainProblem =>
   found === 'none' && backend.startsWith('kwallet') ? 'wallet' : found

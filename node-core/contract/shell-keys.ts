@@ -4,9 +4,10 @@ import { did } from './api/fields.ts'
 
 /**
  * Why the system keychain is unusable. `none`: absent or unencrypted (`basic_text`). `wallet`: a KDE wallet without Secret
- * Service. `locked`: not unlocked. `silent`: not responding.
+ * Service. `locked`: not unlocked. `silent`: not responding. `module`: the native module did not load. `runtime`: the same on
+ * Windows, where it needs the Visual C++ runtime.
  */
-export const keychainProblem = z.enum(['none', 'wallet', 'locked', 'silent'])
+export const keychainProblem = z.enum(['none', 'wallet', 'module', 'runtime', 'locked', 'silent'])
 export type KeychainProblem = z.output<typeof keychainProblem>
 
 /** Selects the screen that a window shows. Only `open` shows the library. */

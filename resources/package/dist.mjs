@@ -13,6 +13,7 @@ import { writeReleases } from './release.mjs'
 import { billOfMaterials } from './sbom.mjs'
 import { stage } from './stage.mjs'
 import { updatesOf } from './updates.mjs'
+import { addWindowsRuntime } from './windows-runtime.mjs'
 
 const dist = join(root, 'dist')
 
@@ -33,6 +34,8 @@ export async function makePackages() {
   for (const line of warnings(system, updates !== undefined, notarise)) say(`ATTENTION: ${line}`)
   const app = join(dist, 'app')
   stage(system, app, { updates, fetch: fetchPackage })
+  if (system === 'win32')
+    addWindowsRuntime(app, process.env['VIVIM_VC_RUNTIME'] ?? join(process.env['SystemRoot'] ?? 'C:/Windows', 'System32'))
   writeSbom(join(dist, 'vivim-desktop.cdx.json'), true)
   const output = join(dist, 'packages')
   const made = await pack(system, { app, output, updatesUrl: updates?.url, notarise }).catch((error) =>

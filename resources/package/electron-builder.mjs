@@ -39,7 +39,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   disableDefaultIgnoredFiles: true,
   asar: { smartUnpack: false },
   // Native modules cannot be loaded from inside an asar archive.
-  asarUnpack: ['**/*.node'],
+  asarUnpack: ['**/*.node', '**/*.dll'],
   electronFuses: { ...fuses },
   electronLanguages: ['ar', 'de', 'en', 'en-US', 'es', 'ja'],
   protocols: [{ name: product.name, schemes: [product.scheme], role: 'Viewer' }],

@@ -1,7 +1,7 @@
 /** The system’s keychain where the machine code that opens it is missing, as for a processor that nobody packed it for. */
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { classifyKeychainError } from '../../node-core/adapters/keychain-os/classify-error.ts'
+import { classifyKeychainError, describeLoadFailure } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
 
 it('reports the keychain as unavailable when the native module is missing', async () => {
@@ -9,7 +9,13 @@ it('reports the keychain as unavailable when the native module is missing', asyn
   const error: unknown = await openOsKeychain({ random: randomBytes }).catch((reason) => reason)
   expect(error).toMatchObject({
     code: 'keychain-unavailable',
-    detail: 'The native keychain module is missing for this processor.',
+    detail: describeLoadFailure(process.platform),
   })
-  expect(classifyKeychainError(error)).toBe('none')
+  expect(classifyKeychainError(error)).toBe(process.platform === 'win32' ? 'runtime' : 'module')
+})
+
+it('names the Visual C++ runtime only on Windows', () => {
+  const platforms = ['win32', 'darwin', 'linux'] as const
+  const failures = platforms.map((platform) => classifyKeychainError(new Error(describeLoadFailure(platform))))
+  expect(failures).toEqual(['runtime', 'module', 'module'])
 })

@@ -2,11 +2,21 @@
 
 import { VivimError } from '../../contract/errors.ts'
 
-/** `none`: no keychain is installed. `locked`: it was not unlocked. `silent`: a timeout or unrecognized error. */
-export type KeychainFailure = 'none' | 'locked' | 'silent'
+/**
+ * `none`: no keychain is installed. `module`, `runtime`: our native module did not load, on Windows for `runtime`. `locked`: it
+ * was not unlocked. `silent`: a timeout or unrecognized error.
+ */
+export type KeychainFailure = 'none' | 'module' | 'runtime' | 'locked' | 'silent'
+
+export const describeLoadFailure = (platform: NodeJS.Platform): string =>
+  platform === 'win32'
+    ? 'The Windows keychain module could not be loaded. Install the Microsoft Visual C++ Redistributable (x64), or reinstall VIVIM.'
+    : 'The native keychain module is missing for this processor. Reinstall VIVIM, or keep the keys in a passphrase file.'
 
 const signs: readonly (readonly [RegExp, KeychainFailure])[] = [
-  [/missing for this processor|no session bus|not provided by any|ServiceUnknown|NameHasNoOwner/, 'none'],
+  [/Visual C\+\+ Redistributable/, 'runtime'],
+  [/missing for this processor/, 'module'],
+  [/no session bus|not provided by any|ServiceUnknown|NameHasNoOwner/, 'none'],
   // GNOME and KDE messages, then macOS messages for a disallowed or cancelled prompt.
   [/dismissed|is locked|interaction is not allowed|user canceled|user name or passphrase/i, 'locked'],
 ]

@@ -7,6 +7,7 @@ import type { AsyncEntry } from '@napi-rs/keyring'
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
+import { describeLoadFailure } from './classify-error.ts'
 import { probeSessionBus } from './session-bus.ts'
 
 const LIMIT = 2048
@@ -41,7 +42,7 @@ async function loadedEntry(): Promise<typeof AsyncEntry> {
   try {
     return (await import('@napi-rs/keyring')).AsyncEntry
   } catch (cause) {
-    throw new VivimError('keychain-unavailable', 'The native keychain module is missing for this processor.', { cause })
+    throw new VivimError('keychain-unavailable', describeLoadFailure(process.platform), { cause })
   }
 }
 

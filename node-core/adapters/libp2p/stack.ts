@@ -21,6 +21,7 @@ import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
+import { supportsWebRtc } from './webrtc-support.ts'
 
 /** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
 interface TransportManager {
@@ -54,7 +55,8 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
       missing.push('QUIC')
     }
   }
-  if (wants('/webrtc-direct')) {
+  if (wants('/webrtc-direct') && !supportsWebRtc()) missing.push('WebRTC')
+  else if (wants('/webrtc-direct')) {
     try {
       const { webRTC } = await import('@libp2p/webrtc')
       const { lastingWebRtcDirect } = await import('./webrtc-listener.ts')

@@ -1,6 +1,11 @@
 /** Explains the state of the network, with a remedy for each finding. */
 import type { NetworkFinding, NetworkStatus } from '../../contract/api/network.ts'
 
+const loadRemedies: Partial<Record<NodeJS.Platform, string>> = {
+  darwin: 'WebRTC needs macOS 14 on Apple silicon, or macOS 26 on Intel. If you have that, reinstall VIVIM.',
+  win32: 'Install the Microsoft Visual C++ Redistributable (x64), or reinstall VIVIM.',
+}
+
 interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly' | 'ipfs'> {
   readonly relayedPeers: number
   readonly missingTransports: readonly string[]
@@ -54,7 +59,7 @@ export function diagnose({
         'transport-missing',
         'warning',
         `${missingTransports.join(' and ')} could not be loaded.`,
-        'Reinstall VIVIM. Other transports still work.',
+        `${loadRemedies[process.platform] ?? 'Reinstall VIVIM.'} Other transports still work.`,
       ),
     mode === 'lan' &&
       finding('lan-only', 'info', 'Only your local network is used.', 'Choose internet mode to reach people elsewhere.'),

@@ -1,0 +1,18 @@
+import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { addWindowsRuntime } from '../../resources/package/windows-runtime.mjs'
+
+it('puts the Visual C++ runtime beside the modules that import it, and fails without it', () => {
+  const app = mkdtempSync(join(tmpdir(), 'vivim-runtime-'))
+  onTestFinished(() => rmSync(app, { recursive: true }))
+  for (const [name, imports] of Object.entries({ '@napi-rs/keyring': 'VCRUNTIME140.dll', 'sqlite': 'KERNEL32.dll' })) {
+    mkdirSync(join(app, 'node_modules', name), { recursive: true })
+    writeFileSync(join(app, 'node_modules', name, 'module.node'), `MZ\0${imports}\0`)
+  }
+  expect(() => addWindowsRuntime(app, app)).toThrow(/needs vcruntime140.dll.*Install the Microsoft Visual C/)
+  writeFileSync(join(app, 'vcruntime140.dll'), 'runtime')
+  addWindowsRuntime(app, app)
+  expect(globSync('node_modules/**/*.dll', { cwd: app })).toEqual([join('node_modules/@napi-rs/keyring/vcruntime140.dll')])
+})
