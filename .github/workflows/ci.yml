@@ -28,6 +28,11 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
+      # Some test servers come from conda-forge.
+      - if: runner.os == 'Linux'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - if: runner.os == 'Linux'
         run: sh resources/scripts/ci-debian.sh
       - run: npm test

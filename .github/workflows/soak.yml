@@ -17,5 +17,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: sh resources/scripts/ci-debian.sh
       - run: npm run test:soak
