@@ -11,14 +11,14 @@ export interface Redis extends AsyncDisposable {
   readonly url: string
 }
 
-export async function startRedis(): Promise<Redis> {
+export async function startRedis(options: readonly string[] = []): Promise<Redis> {
   await using cleanup = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'vivim-redis-'))
   cleanup.defer(() => rm(folder, { recursive: true, force: true }))
   const port = await freePort()
   const service = createService({
     program: programPath('redis-server'),
-    args: ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--appendonly', 'no'],
+    args: ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--appendonly', 'no', ...options],
     cwd: folder,
     logFile: join(folder, 'log'),
     async ready() {

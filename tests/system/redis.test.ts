@@ -1,9 +1,11 @@
 /** The Redis adapters, on a real server. Two sets of adapters stand for two processes. */
+import { createClient } from '@redis/client'
 import fastify from 'fastify'
 import { afterAll, afterEach, beforeEach, expect, it } from 'vitest'
 import { openRedis, type RedisAdapters } from '../../node-core/adapters/redis/redis.ts'
 import { rateLimits } from '../../node-core/http/rate-limit.ts'
 import { type Redis, startRedis } from '../../resources/cluster/redis.ts'
+import { freePort } from '../../resources/cluster/service.ts'
 import { presenceSuite } from '../acceptance/presence.ts'
 import { pubSubSuite } from '../acceptance/pubsub.ts'
 import { requiresPrograms } from '../kit/requires.ts'
@@ -110,4 +112,19 @@ it('limits an address across processes, and in each process while Redis is down'
   await redis.service.kill()
   expect(await statuses('192.0.2.3', first, first, first, first)).toEqual([200, 200, 200, 429])
   await redis.service.start()
+})
+
+it('shares presence through a server in cluster mode', async () => {
+  await using server = await startRedis(['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())])
+  const admin = await createClient({ url: server.url }).connect()
+  await admin.sendCommand(['CLUSTER', 'ADDSLOTSRANGE', '0', '16383'])
+  await expect.poll(() => admin.sendCommand(['CLUSTER', 'INFO']), patient).toContain('cluster_state:ok')
+  admin.destroy()
+  using first = await openRedis(server.url, (error) => errors.push(error))
+  using second = await openRedis(server.url, (error) => errors.push(error))
+  for (const scope of ['ada', '', '}{']) {
+    await first.presence.put(scope, 'k', { counter: 1, value: 'online' }, 60_000)
+    expect((await second.presence.get(scope, 'k'))?.value).toBe('online')
+  }
+  expect(errors).toEqual([])
 })

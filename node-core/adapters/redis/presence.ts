@@ -1,5 +1,6 @@
 /**
  * Presence in Redis. A scope is a hash of `counter:json` values and a sorted set of their expiry times on Redis's clock.
+ * The two keys share a hash tag, because Redis Cluster runs a script only on keys of one slot.
  * While Redis is down, each process uses its own memory.
  */
 import type { PresenceEntry, PresenceStore } from '../../ports/presence.ts'
@@ -33,7 +34,14 @@ function parseEntry(text: string): PresenceEntry {
 export function redisPresence({ client, attempt }: Connection, fallback: PresenceStore): PresenceStore {
   const run = <Reply>(script: keyof typeof scripts, scope: string, ...args: string[]) =>
     attempt(() =>
-      client.sendCommand<Reply>(['EVAL', scripts[script], '2', `vivim:presence:${scope}`, `vivim:expiry:${scope}`, ...args]),
+      client.sendCommand<Reply>([
+        'EVAL',
+        scripts[script],
+        '2',
+        `vivim:{presence:${scope}}`,
+        `vivim:{presence:${scope}}:expiry`,
+        ...args,
+      ]),
     )
   return {
     async put(scope, key, entry, ttlMs) {

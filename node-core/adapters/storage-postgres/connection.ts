@@ -64,8 +64,26 @@ export function isConnectionError(error: unknown): boolean {
   return state === undefined ? !(error instanceof VivimError) : /^(08|57P|53300|25P03)/.test(state)
 }
 
-export const databaseAway = (cause?: unknown): VivimError =>
-  new VivimError('unavailable', 'The database cannot be reached.', { cause })
+/** Matched against an error's code and message. Clients see these texts too, so they name no host. */
+const explanations: readonly (readonly [RegExp, string])[] = [
+  [/ERR_TLS_CERT_ALTNAME_INVALID/, 'Its certificate is for another name. Use the host name that your provider gives.'],
+  [/CERT_HAS_EXPIRED|CERT_NOT_YET_VALID/, 'Its certificate is out of date. Renew it, or check this machine’s clock.'],
+  [
+    /SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF|UNABLE_TO_GET_ISSUER/,
+    'Its certificate is not from a trusted authority. Add sslrootcert=FILE to the database URL, with your provider’s CA certificate.',
+  ],
+  [/does not support SSL/, 'It does not offer TLS. Turn TLS on there, or remove sslmode from the database URL.'],
+  [/ENOTFOUND|EAI_AGAIN/, 'Its host name was not found. Check the database URL.'],
+  [/ECONNREFUSED/, 'The connection was refused. Check that PostgreSQL is running, and the port in the database URL.'],
+  [/ETIMEDOUT|E(HOST|NET)UNREACH|timeout/, 'It did not answer in time. Check the network and the firewall.'],
+  [/^53300/, 'It has too many connections. Raise max_connections.'],
+]
+
+export function databaseAway(cause?: unknown): VivimError {
+  const text = cause instanceof Error ? `${(cause as NodeJS.ErrnoException).code} ${cause.message}` : ''
+  const explanation = explanations.find(([sign]) => sign.test(text))?.[1]
+  return new VivimError('unavailable', ['The database cannot be reached.', explanation].filter(Boolean).join(' '), { cause })
+}
 
 /** Constraint violations and invalid SQL are bugs, so they map to `internal`. */
 export function toStorageError(cause: unknown): VivimError {
