@@ -152,6 +152,7 @@ export const settings = z.strictObject({
   rateLimit: integerSetting(1, MAX_INTEGER)
     .default(3000)
     .describe('Unauthenticated requests per minute from one address or host.'),
+  userRateLimit: integerSetting(1, MAX_INTEGER).default(12_000).describe('API calls per minute by one hosted user.'),
   logRequests: z.boolean().default(false).describe('Log every request (never its content).'),
 })
 export type Settings = z.output<typeof settings>
@@ -219,6 +220,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   allowLoopbackPeers: 'true or false',
   directories: 'up to 8 addresses without a path, like https://relay.example.org',
   rateLimit: 'a whole number from 1',
+  userRateLimit: 'a whole number from 1',
   logRequests: 'true or false',
 }
 /** Never printed, and never accepted on the command line, which other users can read. */

@@ -1,4 +1,4 @@
-/** Applies the hosted user's role to every API call: suspension, the permitted methods, and limits on what they reveal. */
+/** Applies the hosted user's role to every API call: the rate limit, suspension, permitted methods and what they reveal. */
 import type { Api } from '../contract/api/index.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
@@ -7,6 +7,7 @@ import type { Answer, Dispatch } from '../dispatch.ts'
 import type { Hosting } from '../features/hosting/hosting.ts'
 import { userMayCall } from '../features/hosting/rules.ts'
 import { stagedBytes } from '../features/imports/staged.ts'
+import { createRateLimiter } from '../util/rate-limiter.ts'
 import { stagingDirectory } from './files.ts'
 import type { OpenedStore } from './store.ts'
 
@@ -18,6 +19,8 @@ export function restrictHostedUsers(
   store: OpenedStore,
   hosted: ReadonlySet<string>,
 ): Dispatch {
+  /** One process serves an account, so its count needs no sharing in a cluster. */
+  const mayCall = createRateLimiter(store.clock, store.config.userRateLimit, 60_000)
   /** Bytes of the uploads in progress, by account. */
   const uploading = new Map<Did, number>()
 
@@ -54,6 +57,7 @@ export function restrictHostedUsers(
 
   async function callAsUser(account: Did, ...call: Call): Promise<Answer> {
     const [name, , , { body }] = call
+    if (!mayCall(account)) throw new VivimError('too-many-requests', 'This account has made too many requests. Wait a minute.')
     const state = await hosting.stateOf(account)
     if (state.state !== 'active') throw new VivimError('account-suspended')
     const method = dispatch.methods[name]
