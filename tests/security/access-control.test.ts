@@ -400,12 +400,12 @@ beforeAll(async () => {
 })
 afterAll(() => door[Symbol.asyncDispose]())
 
-describe('every door, every caller', () => {
+describe('access control', () => {
   it('has a row for every method', () => {
     expect(Object.keys(table).sort()).toEqual(Object.keys(api).sort())
   })
 
-  it.each(Object.entries<Method>(api))('%s', async (name, method) => {
+  it.each(Object.entries<Method>(api))('admits only the listed callers to %s', async (name, method) => {
     const { path, options } = requestFor(name, method)
     const who = table[name]
     const [a, b] = door.accounts
@@ -486,7 +486,7 @@ describe('every door, every caller', () => {
     }
   })
 
-  it('GET /ws', async () => {
+  it('admits only the listed callers to the WebSocket', async () => {
     const [a, b] = door.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     /** As whom a token is connected; a code where it is not, or may not say anything. */
@@ -526,7 +526,7 @@ describe('every door, every caller', () => {
   })
 
   // what stands beside the methods tells everybody the same, whoever asks
-  it.each(Object.entries(openRoutes))('%s', async (_name, { path }) => {
+  it.each(Object.entries(openRoutes))('serves %s without a session', async (_name, { path }) => {
     const [a, b] = door.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     const of = path.replace('{did}', a)
