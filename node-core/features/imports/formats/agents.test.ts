@@ -216,6 +216,26 @@ it('tells Cline’s tool results from the person’s feedback', async () => {
   expect(task?.messages[2]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Again' }])
 })
 
+it('keeps a Cline prompt that is only an image, and folds a tool’s screenshot', async () => {
+  const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data: 'iVBORw0KGgo=' } }
+  const user = (text: string) => ({ role: 'user', content: [{ type: 'text', text }, image] })
+  const [task] = await read({
+    'history.json': [
+      user('<task>\nFix it\n</task>'),
+      user('<environment_details>x</environment_details>'),
+      user('[TASK RESUMPTION] This task was interrupted.'),
+      user('[browser_action for launch] Result:'),
+    ],
+  })
+  expect(task?.messages.map(({ role, folded }) => `${role} ${!!folded}`)).toEqual([
+    'user false',
+    'user false',
+    'user false',
+    'tool true',
+  ])
+  expect(task?.messages[2]?.parts.map(({ type }) => type)).toEqual(['attachment'])
+})
+
 it('follows pi’s branches through entries that are not messages', async () => {
   const entry = (id: string, parentId: string | null, role: string) => ({
     type: 'message',

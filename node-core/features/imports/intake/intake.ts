@@ -10,6 +10,7 @@ import type { Reader } from '../../../ports/storage.ts'
 import { type PrepareContext, prepareConversation, unvouchedParts } from '../../library/index.ts'
 import { documentBatches } from '../../search/index.ts'
 import type { Writer } from '../../writer.ts'
+import { createPromptKeeper } from './annotated-prompts.ts'
 import { annotationChanges } from './annotations.ts'
 import {
   addToBatch,
@@ -51,6 +52,7 @@ export function createIntake(parts: IntakeDeps): Intake {
   const onWay = new Set<Promise<void>>()
   /** Keys of conversations that are batched or in flight but not yet stored. */
   const pending = new Set<string>()
+  const keepAnnotatedPrompts = createPromptKeeper(parts)
   let failed: { error: unknown } | undefined
 
   const context: PrepareContext = {
@@ -123,6 +125,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       if (failed) throw failed.error
       // Flush first, so that a duplicate within the export is diffed against its first copy.
       if (pending.has(keyOf(conversation))) await settle()
+      await keepAnnotatedPrompts(conversation)
       const compared = await compare(conversation)
       const { additions } = compared
       if (additions && overflows(batch, additions)) await close()

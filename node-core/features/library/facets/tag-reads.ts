@@ -12,13 +12,15 @@ const select =
   'SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL'
 export type TagRow = Tagging & { conversation: number; time: number }
 
-function open(library: Library, account: AccountRef, row: Row): TagRow {
+type TagSource = Pick<Library, 'reader' | 'keysOf'>
+
+function open(library: TagSource, account: AccountRef, row: Row): TagRow {
   const { target, tag } = openTagging(account.id, library.keysOf(account.id), row)
   return { target, tag, conversation: row.conversation, time: row.milliseconds }
 }
 
 /** All tags on any target within a conversation. */
-export async function taggingsIn(library: Library, account: AccountRef, local: number): Promise<TagRow[]> {
+export async function taggingsIn(library: TagSource, account: AccountRef, local: number): Promise<TagRow[]> {
   const rows = await library.reader.all<Row>(`${select} WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1`, [
     account.id,
     local,

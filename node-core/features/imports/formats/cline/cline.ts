@@ -45,14 +45,20 @@ async function startOf(file: ExportFile, files: readonly ExportFile[]): Promise<
 }
 
 const ownWords = /<(task|feedback|answer|user_message)>([\s\S]*)<\/\1>/
-/** `[read_file for 'a.ts'] Result:` and notices such as `[ERROR]` or `[TASK RESUMPTION]`. */
-const generated = /^\s*(?:\[\w+(?: for [^\n]*)?\] Result:|\[[A-Z ]+\]|# (?:task_progress|TODO LIST))/i
+/** Such as `[read_file for 'a.ts'] Result:`. */
+const resultHeading = /^\s*\[\w+(?: for [^\n]*)?\] Result:/i
+/** Such as `[ERROR]` or `[TASK RESUMPTION]`. */
+const notice = /^\s*(?:\[[A-Z ]+\]|# (?:task_progress|TODO LIST))/i
 
 /** The person's words are always in a tag. Other text after a result's heading is that result. */
 function sortPrompt(message: Message): void {
   const parts: Part[] = []
   const injected: string[] = []
   let inResult = false
+  // An image is the person's, unless it comes with a tool's result, as a browser screenshot does.
+  const hasOwnFile =
+    message.parts.some(({ type }) => type === 'attachment') &&
+    !message.parts.some((part) => part.type === 'tool-result' || (part.type === 'text' && resultHeading.test(part.text)))
   for (const part of message.parts) {
     const text = part.type === 'text' || part.type === 'tool-result' ? part.text : ''
     const start = /<(?:task|feedback|answer|user_message)>/.exec(text.slice(0, 1000))?.index
@@ -61,17 +67,18 @@ function sortPrompt(message: Message): void {
       start !== undefined &&
       /^(?:\s*|\[TASK RESUMPTION\][\s\S]*|(?:The user|New instructions)[\s\S]*)$/.test(text.slice(0, start))
     const own = isReply ? ownWords.exec(text.slice(start)) : null
-    inResult ||= generated.test(text)
+    inResult ||= resultHeading.test(text) || notice.test(text)
     if (own) {
       parts.push({ type: 'text', text: own[2]?.trim() ?? '' })
       injected.push(text.replace(own[0], '').trim())
     } else if (part.type !== 'text') parts.push(part)
-    else if (text.trimStart().startsWith('<environment_details>') || (inResult && parts[0]?.type === 'text')) injected.push(text)
+    else if (text.trimStart().startsWith('<environment_details>') || (inResult && (hasOwnFile || parts[0]?.type === 'text')))
+      injected.push(text)
     else parts.push(inResult ? { type: 'tool-result', text } : part)
   }
   message.parts = parts
   if (injected.some(Boolean)) message.extra = { ...message.extra, injected: injected.filter(Boolean) }
-  if (parts.some(({ type }) => type === 'text')) return
+  if (hasOwnFile || parts.some(({ type }) => type === 'text')) return
   message.role = 'tool'
   message.folded = true
 }
