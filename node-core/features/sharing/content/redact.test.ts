@@ -96,6 +96,12 @@ it('keeps tool input valid JSON, and keeps the line after a password', async () 
   })
 })
 
+it('reads the last row of a table in tool input', async () => {
+  const input = (password: string) =>
+    JSON.stringify({ content: `| User | Password |\n|---|---|\n| admin | ${password} |`, path: 'a.md' }, null, 2)
+  expect((await redact([{ text: input('Plum-Tart62') }], {})).texts).toEqual([input('[redacted secret]')])
+})
+
 it('gives each person and address one stand-in', async () => {
   expect(await redacted('/home/mirela/shop /Users/tomas/a mirela@box 81.2.69.142 81.2.69.160 81.2.69.142')).toBe(
     '~/shop ~user2/a user@box [redacted ip 1] [redacted ip 2] [redacted ip 1]',

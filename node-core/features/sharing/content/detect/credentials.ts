@@ -10,10 +10,16 @@ const leads = new RegExp(
   [
     String.raw`${run(String.raw`mysql\w* mariadb[\w-]* 7za? (?:un)?rar`)} -p(?=\S)`,
     String.raw`\bsshpass -p ?`,
+    // Any program that takes a user and then a password. Ports, paths and names are not passwords.
+    String.raw` (?:-[uU]|--user(?:name)?) [A-Za-z][\w.@-]{0,60} -[pP] (?=["']?[^\s/:]{0,40}(?:[A-Za-z]\d|[!#@]))(?=\S{8})(?!\S{0,60}[:/])`,
+    String.raw`\b(?:mc alias set \S{1,50} \S{1,200} \S{1,50}|operator unseal) `,
+    String.raw`\b(?:hashpw|checkpw|bcrypt\.(?:hash|compare)\w{0,4}|password_hash|make_password|generate_password_hash)\((?=b?["'])`,
+    String.raw`(?:pass(?:word|wd)?|pwd)\`? ?= ?(?:MD5|md5|SHA[12]?|sha[12]?|crypt)\((?=["'])`,
     `${run(String.raw`\w?freerdp\d?`)} /p:`,
     String.raw`\bAUTH (?=\S{0,100}\d)`,
     String.raw`\b[Ww]i[Ff]i\.begin\((?:"[^"\n]{1,50}"|\w{1,30}), ?(?=")`,
     String.raw`\b(?:[Cc]reds|[Cc]redentials|[Ll]ogin)(?: is| are|:) [\w.@-]{2,60} ?[/:] ?(?=[^\s/]{0,40}[\d!])`,
+    String.raw`\b(?:[Ll]og|[Ss]ign)(?:g?ed|g?ing)?[ -]?in (?:with|as|using) \`?[\w.@-]{2,60}\`?(?: / |:| and )(?=[^\s/]{0,40}[A-Za-z][^\s/]{0,40}[\d!])(?=[^\s/]{7})`,
     `${run(String.raw`(?:docker|podman|az|oc|cf|registry)\slogin mongo(?:sh|dump|restore|export|import)? nxc crackmapexec evil-winrm`)} -p +`,
     `${run('sqlcmd bcp (?:un)?zip mosquitto_[ps]ub ipmitool')} -P ?`,
     `${run('(?:redis|valkey)-cli')} -a +`,
@@ -29,7 +35,7 @@ const leads = new RegExp(
     String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["'A-Z]|\S*\d)(?:PASSWORD )?`,
     String.raw`\bSET PASSWORD FOR \S{1,100} ?= ?(?:PASSWORD\()?`,
     String.raw`(?:\bauth ?= ?|Auth|Credentials?|\.login|\.authenticate|\.basic)\((?:["'][^"'\n]{1,100}["']|\w{1,30}), ?(?=["'])`,
-    String.raw`\b(?:mysqli?(?:_connect)?|PDO|getConnection)\((?:(?:"[^"\n]{0,200}"|'[^'\n]{0,200}'|\$?\w{1,30}), ?){2}(?=["'])`,
+    String.raw`\b(?:mysqli?(?:_connect)?|PDO|getConnection|FTP(?:_TLS)?|ftp_login)\((?:(?:"[^"\n]{0,200}"|'[^'\n]{0,200}'|\$?\w{1,30}), ?){2}(?=["'])`,
     String.raw`\b(?:jwt\.(?:sign|verify|encode|decode)\((?:\{[^}\n]{0,200}\}|\w{1,30})|createHmac\(["']\w{1,10}["']), ?(?=["'])`,
   ].join('|'),
   'g',
@@ -55,6 +61,16 @@ const places = [
   /hooks\.(?:slack\.com\/\w{1,20}|zapier\.com\/hooks\/catch)\/([\w/]{14,200})/dg,
   /\/\/([\da-f]{32})@/dg,
   /\.(?:infura\.io\/v3|alchemy\.com\/v2)\/([\w-]{20,64})/dg,
+  // Secrets that are shown in groups: one-time password seeds and app passwords.
+  /\b(?:[Ss]ecret|[Kk]ey|[Ss]eed|SECRET|KEY)\b[^\n\0]{0,20}?[ "'`=]((?=[A-Z ]{0,40}[2-7])(?:[A-Z2-7]{4} ){3,15}[A-Z2-7]{4})\b/dg,
+  /\bapp[ _-]?password\W{0,3}(?:is|[:=])\W{0,3}((?:[a-z]{4} ){3}[a-z]{4})\b/dgi,
+  /\b(?:backup|recovery) codes?(?: are| is)?:?\s{1,4}((?:(?=[a-z -]{0,10}\d)[a-z\d]{4,6}[ -]?[a-z\d]{4,6}\b[\s,]{1,4}){0,20}(?=[a-z -]{0,10}\d)[a-z\d]{4,6}[ -]?[a-z\d]{4,6})\b/dgi,
+  /\b(?:cf_clearance|__cf_bm|li_at|__(?:Secure|Host)-[\w.-]{1,60})=([^\s;"'`\0]{16,4000})/dg,
+  // The token after a Twilio account id, and Kubernetes bootstrap tokens.
+  /\bAC[\da-f]{32}["']?[,:] ?["']?([\da-f]{32})\b/dg,
+  /\btoken[:=]? ?["']?([a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16})\b/dg,
+  // Cookies as browsers and test tools export them.
+  /"value": ?"([^\s"]{16,4000})"(?=[^{}]{0,200}"(?:domain|httpOnly|sameSite)")|"(?:domain|httpOnly|sameSite)"[^{}]{0,200}"value": ?"([^\s"]{16,4000})"/dg,
   // The keys of VIVIM's own share links.
   /\/s\/[a-z2-7]{26}#([\w-]{43})/dg,
 ]

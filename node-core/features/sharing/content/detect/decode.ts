@@ -46,9 +46,21 @@ function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, plai
   }
 }
 
+/** Turns the quotes around each string of several lines into line breaks, so that its first and last lines read like the others. */
+function unquoteBlocks(text: string, ranges: readonly Range[]): string {
+  const unquote = (string: string): string => (/(?<!\\)(?:\\\\)*\\n[^"]/.test(string) ? `\n${string.slice(1, -1)}\n` : string)
+  let result = ''
+  let copied = 0
+  for (const { start, end } of ranges) {
+    result += text.slice(copied, start) + text.slice(start, end).replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"/g, unquote)
+    copied = end
+  }
+  return result + text.slice(copied)
+}
+
 /** Decodes the strings of the JSON documents at `ranges`. Keys stay beside their values, as context. */
 export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
-  decode(text, ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
+  decode(unquoteBlocks(text, ranges), ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
 
 const escapes =
   /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|(?![\t\n\r])\p{Cc}\[[\d;]{0,20}m/gu

@@ -7,7 +7,7 @@ type Label = 'password' | 'token' | 'key' | 'pin'
 
 const passwordWords = anyOf(`
   pass(?:word|wd|phrase|code|wort) kennwort mot.de.passe mdp contrase[ñn]a clave senha palavra.passe parola(?:.d.ordine)?
-  wachtwoord has[łl]o heslo l[öo]senord adgangskode passord salasana jelsz[óo] [şs]ifre(?:m|si)? lozinka geslo kata.sandi mật.khẩu
+  wachtwoord has[łl]o heslo l[öo]senord(?:et)? adgangskoden? passord(?:et)? salasana(?:ni)? jelsz[óo] [şs]ifre(?:m|si)? lozinka geslo kata.sandi mật.khẩu
   парол[ья] κωδικός(?:.πρόσβασης)? パスワード 暗証番号 密码 密碼 口令 비밀번호 암호 كلمة.(?:المرور|السر) رمز.عبور סיסמה पासवर्ड รหัสผ่าน`)
 const keyWords = anyOf('key schl[üu]ssel cl[ée]f? chave chiave ключ токен 密钥 令牌 キー トークン')
 const keyword = new RegExp(
@@ -82,7 +82,7 @@ const joints: readonly { pattern: RegExp; form: 'assigned' | 'quoted' | 'loose' 
   {
     form: 'loose',
     pattern: new RegExp(
-      String.raw`\**(?: [^\s,;:=]{1,30}){0,7}?(?: ${anyOf('is was to as be ist lautet est es é è är er jest je это — là adalah هي')}(?: now| still| just)?:?| ?[:：])\s{1,2}`,
+      String.raw`\**(?: [^\s,;:=]{1,30}){0,7}?(?: ${anyOf(`is was to as be ist lautet est c['’]est es é è är er jest je это — là adalah هي`)}(?: now| still| just)?:?| ?[:：])\s{1,2}`,
       'y',
     ),
   },
@@ -121,6 +121,9 @@ const isSentence = (value: string): boolean => /^\p{Lu}[\p{L}'’]*(?: [\p{L}\d'
 function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): boolean {
   if (label === 'pin') return /^\d{3,8}$/.test(text) && text.length > 3
   if (text.length < 4 || isPlaceholder(text) || isLocation(text) || (!quoted && isCode(text))) return false
+  // Generated salts contain any printable character, including a few spaces.
+  if (quoted && text.length >= 40 && text.split(' ').length < text.length / 10 && /[ |<>]/.test(text) && isRandom(text))
+    return true
   if (label === 'key')
     return (text.length >= 16 && !/\s/.test(text) && isRandom(text) && !isUuid(text)) || /^\S+:\S+$/.test(base64Text(text) ?? '')
   if (isSentence(text)) return false
@@ -201,7 +204,7 @@ function inTables(text: string): Span[] {
     const separator = line.includes('|') ? '|' : /(?:^|")\w+(?:[,;\t][\w"][\w" ]*)+\r?$/.exec(line)?.[0].match(/[,;\t]/)?.[0]
     const columns = separator && !/\|\||[=(]/.test(line) ? columnLabels(line, separator) : []
     // In a table of settings, the names are in the first column and `valueAfter` reads the rows.
-    const isHeader = separator !== '|' || /^\r?\n[ |+:]*-{2}/.test(text.slice(index + line.length, index + line.length + 12))
+    const isHeader = separator !== '|' || /^\r?\n[ |+:]*-[-:| ]/.test(text.slice(index + line.length, index + line.length + 12))
     if (separator && isHeader && columns.some(Boolean)) table = { separator, columns, rows: 0 }
   }
   return spans

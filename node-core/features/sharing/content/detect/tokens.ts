@@ -45,7 +45,7 @@ const prefixes = anyOf(String.raw`
   gsk_ vivim_ ya29\. 1//0 whsec_ pypi-Ag do[opr]_v1_ GOCSPX- AGE-SECRET-KEY-1 npm_ hf_ AIza r8_ nvapi- tvly- csk- fc- fw_ pcsk_ lsv2_
   sbp_ sb_secret_ sntry[su]_ shp(?:at|ca|pa|ss)_ dapi dp\.(?:pt|st|sa|ct)\. pscale_ PMAK- pul- rubygems_ xkeysib- SG\. sq0(?:atp|csp)-
   hv[sb]\. ATATT ATBB AKCp NRAK- HRKU- dckr_pat_ tskey- fo1_ fm2_ nfp_ rnd_ re_ ntn_ secret_ lin_api_ figd_ ops_ey phx_ napi_ key-
-  EAA[A-Z] ABSK sgp_ sha256~ nsec1 [xz]prv`)
+  EAA[A-Z] ABSK sgp_ e2b_ sha256~ nsec1 [xz]prv`)
 const prefixed = new RegExp(
   String.raw`(?<![A-Za-z\d_])(?<![A-Za-z\d]-)${prefixes}[\w-]{4,4000}(?:[.+/][\w+/-]{8,4000}){0,3}={0,2}`,
   'g',
@@ -75,6 +75,13 @@ const publicNearby =
 const publicPrefix =
   /^(?:sha\d+|pk|phc|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]/
 
+/** A call or setting whose first long argument is a key. */
+const cipherLead =
+  /\b(?:Fernet|AES\w{0,4}(?:\.new)?|hmac\.new|SecretKeySpec|SecretBox|create(?:C|Dec)ipheriv|encrypt(?:ion)?)(?:\((?:["'][\w-]{1,20}["'], ?)?| ?[:=] ?)b?["'`]?$/
+/** A sentence that announces a key, right before the token. */
+const announcement =
+  /\b(?:my|our|your|new|api) (?:\w+ ){0,2}(?:key|token|secret)\b(?: is| below| here|[,.!?])(?:[^\n.!?]{0,60}[.!?])?\s{1,4}(?:`{1,3}\n?)?$/i
+
 /** Whether the sentence around a token calls it a key, a hash or identifier, or neither. */
 function calledA(text: string, start: number, end: number): 'key' | 'public' | undefined {
   const lead =
@@ -83,7 +90,8 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
       .split(/[\n\0]|[.!?;] /)
       .at(-1) ?? ''
   const key = Array.from(lead.matchAll(keyNearby)).at(-1)
-  if (/\bcookies?\b\W{1,5}\{/i.test(lead)) return 'key'
+  if (/\bcookies?\b\W{1,5}\{/i.test(lead) || cipherLead.test(lead)) return 'key'
+  if (/^[\s`]*$/.test(lead) && announcement.test(before(text, start, 120))) return 'key'
   if (publicNearby.test(lead.slice(key ? Math.max(0, key.index - 14) : -40))) return 'public'
   // In code, `findLabelled` decides what belongs to a name.
   if (key) return /[={]|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
