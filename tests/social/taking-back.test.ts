@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { fromBufferPromise } from 'yauzl'
 import { widensQuote } from '../../node-core/contract/api/shares.ts'
+import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
 import { selectUsed } from '../../node-core/log/quota.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
 import { type SocialNode, settled, socialNode } from '../kit/social.ts'
@@ -48,6 +49,28 @@ it('warns before a private post is quoted more widely, and removes the quote wit
     expect((await itemOf(node, id))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
   await newcomer.call('people.unfollow', { who: ada.did })
   await settled(newcomer, ada)
+})
+
+it('removes the quotes that reach further when a private post is narrowed', async () => {
+  const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
+  const ids: string[] = []
+  for (const policy of [{ public: true }, { people: [cy.did] }, { people: [bo.did] }])
+    ids.push(await publish(ada, 'News', policy, { quote }))
+  const quoted = () => Promise.all(ids.map(async (share) => (await ada.call('shares.get', { share })).content?.quote?.text))
+  await edit(quote, { policy: { link: true } })
+  expect(await quoted()).toEqual(['I am moving', 'I am moving', 'I am moving'])
+  await edit(quote, { policy: { people: [bo.did] } })
+  expect(await quoted()).toEqual([undefined, undefined, 'I am moving'])
+  expect((await itemOf(bo, ids[0] ?? ''))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
+})
+
+it('keeps control characters out of a shared file', async () => {
+  const text = 'red\u001b[31m bell\u0007 csi\u009b entity&#27;'
+  const { id } = await ada.call('library.capture', { text: `${text}\n\n\`\`\`\n${text}\n\`\`\`` })
+  const { html } = await ada.call('shares.file', { items: [id], title: text, comment: text })
+  expect(html).toContain('bell csi')
+  expect(html).not.toMatch(/[^\P{Cc}\n\t]/u)
+  expect(readShareFile(html)).toBeDefined()
 })
 
 it('removes the quote of someone else’s post when they redact the quoted text', async () => {

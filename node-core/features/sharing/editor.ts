@@ -17,6 +17,7 @@ import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
 import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
 import { markDue } from './publisher.ts'
+import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
 import { type Snapshot, type StoredShare, shares } from './store.ts'
 import { wordsOf } from './words.ts'
@@ -212,6 +213,7 @@ export async function saveShare(
     const { content } = snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot
     Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
+  await removeWiderQuotes(deps, open, account, old, policy)
   await records.update(async (batch) => {
     if (!isDeepStrictEqual(await batch.get(shares, id), existing))
       throw new VivimError('conflict', 'The share was changed meanwhile.')

@@ -1,6 +1,8 @@
-/** Removes a quote from the account's shares when its source is withdrawn, made private, or no longer has the quoted text. */
+/** Removes a quote from the account's shares when its source is withdrawn, narrowed, or no longer has the quoted text. */
 import { isDeepStrictEqual } from 'node:util'
+import { widensQuote } from '../../contract/api/shares.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Policy } from '../../contract/policy.ts'
 import { type StoredPost, textOf } from '../../contract/post.ts'
 import { withAllowance } from '../allowance.ts'
 import { digestOf } from './content/compose.ts'
@@ -17,33 +19,53 @@ function stillHas({ content }: StoredPost, quoted: string): boolean {
   return quoted.split(/\[redacted[ a-z\d]*\]|…$/).every((piece) => text.includes(piece))
 }
 
+async function removeQuote(deps: SharingDeps, open: OpenPackage, account: Did, share: StoredShare): Promise<void> {
+  const { context } = deps
+  const { id, snapshot: old } = share
+  if (!old) return
+  const whole = await open(account, { id, author: account }, old.package)
+  const { quote: _quote, ...content } = whole.content
+  const { quote: _id, ...source } = old.source
+  const snapshot = {
+    ...old,
+    ...excerptOf(content),
+    source,
+    time: Math.max(context.clock.now(), old.time + 1),
+    digest: digestOf(JSON.stringify(content), whole.files),
+    package: await storePackage(deps, account, id, { ...whole, content }),
+  }
+  const current = await context.records(account).update(async (batch) => {
+    const stored = await batch.get(shares, id)
+    if (!isDeepStrictEqual(stored, share)) return stored
+    batch.put(shares, id, { ...share, snapshot })
+    if (!share.draft) markDue(deps, batch, id)
+    return undefined
+  })
+  if (current && current.snapshot?.source.quote === old.source.quote) await removeQuote(deps, open, account, current)
+}
+
+/** Whether someone who is in the audience of `before` may be outside that of `after`. */
+const losesReaders = (before: Policy, after: Policy): boolean =>
+  !after.public &&
+  (widensQuote(after, { ...before, link: before.link && !after.link }) || after.except.some((id) => !before.except.includes(id)))
+
+/** Call before an own share gets `policy`. If that narrows it, removes the account's quotes of it that reach further. */
+export async function removeWiderQuotes(
+  deps: SharingDeps,
+  open: OpenPackage,
+  account: Did,
+  source: StoredShare,
+  policy: Policy,
+): Promise<void> {
+  if (source.draft || !losesReaders(source.policy, policy)) return
+  for (const { value } of await deps.context.records(account).all(shares))
+    if (value.snapshot?.content.quote?.id === source.id && (value.policy.link || losesReaders(value.policy, policy)))
+      await withAllowance('protective', () => removeQuote(deps, open, account, value))
+}
+
 /** Wraps `announce`. A quote goes before its source does, so a crash in between is repaired when the change is repeated. */
 export function withQuoteRemoval(deps: SharingDeps, open: OpenPackage): Announcer {
   const { announce, context } = deps
-
-  async function removeQuote(account: Did, share: StoredShare): Promise<void> {
-    const { id, snapshot: old } = share
-    if (!old) return
-    const whole = await open(account, { id, author: account }, old.package)
-    const { quote: _quote, ...content } = whole.content
-    const { quote: _id, ...source } = old.source
-    const snapshot = {
-      ...old,
-      ...excerptOf(content),
-      source,
-      time: Math.max(context.clock.now(), old.time + 1),
-      digest: digestOf(JSON.stringify(content), whole.files),
-      package: await storePackage(deps, account, id, { ...whole, content }),
-    }
-    const current = await context.records(account).update(async (batch) => {
-      const stored = await batch.get(shares, id)
-      if (!isDeepStrictEqual(stored, share)) return stored
-      batch.put(shares, id, { ...share, snapshot })
-      if (!share.draft) markDue(deps, batch, id)
-      return undefined
-    })
-    if (current && current.snapshot?.source.quote === old.source.quote) await removeQuote(account, current)
-  }
 
   async function removeQuotes(account: Did, source: StoredPost, isStale: (quoted: string) => boolean): Promise<void> {
     const records = context.records(account)
@@ -54,7 +76,8 @@ export function withQuoteRemoval(deps: SharingDeps, open: OpenPackage): Announce
         : [...(await records.all(shares, quoteGroup(source.id))), ...(await records.all(shares, 'draft'))]
     for (const { value } of candidates) {
       const quote = value.snapshot?.content.quote
-      if (quote?.id === source.id && isStale(quote.text)) await withAllowance('protective', () => removeQuote(account, value))
+      if (quote?.id === source.id && isStale(quote.text))
+        await withAllowance('protective', () => removeQuote(deps, open, account, value))
     }
   }
 

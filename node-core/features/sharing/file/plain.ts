@@ -46,7 +46,9 @@ export async function writeShareFile(
     invite: name && invite ? { name, link: invite } : undefined,
     blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
   })
-  const page = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared']) + body
+  const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
+  // Control characters can drive a terminal that prints the file.
+  const page = (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
   const manifest = JSON.stringify({ version: 1, ...share, page: hashOf(page) })
   const data = (await promisify(gzip)(manifest)).toString('base64')
   return `${page}${DATA_BLOCK} data-signature="${signer ? signManifest(manifest, signer) : ''}">${data}</script></body></html>\n`
