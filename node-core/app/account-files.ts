@@ -2,6 +2,7 @@
 import type { Did } from '../contract/ids.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import { fenceBlobs } from './cluster/fenced-blobs.ts'
 import { openBlobs, openStaging } from './files.ts'
 import type { OpenedStore } from './store.ts'
 
@@ -11,10 +12,12 @@ export interface AccountFiles {
   deleteAll(account: OpenAccount): Promise<void>
 }
 
-export async function openAccountFiles({ config, reader, random, accountOf, cluster }: OpenedStore): Promise<AccountFiles> {
+export async function openAccountFiles(store: OpenedStore): Promise<AccountFiles> {
+  const { config, reader, writer, random, accountOf, cluster } = store
   /** Closed accounts whose files are being deleted. */
   const deleting = new Map<Did, OpenAccount>()
-  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
+  const stored = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
+  const blobs = cluster ? fenceBlobs(stored, (queries) => writer.write(queries), cluster.membership.isValid) : stored
   return {
     blobs,
     async deleteAll(account) {

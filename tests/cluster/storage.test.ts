@@ -9,7 +9,10 @@ import { openPostgresKeychain } from '../../node-core/adapters/keychain-postgres
 import { openLeases } from '../../node-core/adapters/storage-postgres/leases.ts'
 import { replaceParameters } from '../../node-core/adapters/storage-postgres/statements.ts'
 import { openPostgresStorage, type PostgresOptions } from '../../node-core/adapters/storage-postgres/storage.ts'
+import { fenceBlobs } from '../../node-core/app/cluster/fenced-blobs.ts'
 import { migrations as productMigrations } from '../../node-core/app/migrations.ts'
+import type { BlobId, Did } from '../../node-core/contract/ids.ts'
+import type { Blobs } from '../../node-core/ports/blobs.ts'
 import type { Migration, Query } from '../../node-core/ports/storage.ts'
 import { keychainAcceptance } from '../acceptance/keychain.ts'
 import { storageAcceptance } from '../acceptance/storage.ts'
@@ -93,6 +96,47 @@ describe('leases', () => {
     await one.leases.release(7)
     await expect(one.run(insert(7, 5))).rejects.toMatchObject(fenced)
     expect(await one.storage.all('SELECT * FROM item')).toEqual([{ account: 7, n: 1 }])
+  })
+
+  it('cover the account’s row, its keys and the deletion of its files, but not its quota', async () => {
+    const url = await emptySchema()
+    const table = 'CREATE TABLE account (id INTEGER PRIMARY KEY, did TEXT, device TEXT, files INTEGER, quota INTEGER) STRICT'
+    const options = { migrations: [{ version: 1, name: 'account', sql: table }] }
+    const [one, two] = [await member(url, 'one', options), await member(url, 'two', options)]
+    await one.leases.acquire(7)
+    await one.run("INSERT INTO account VALUES (7, 'ada', 'laptop', 0, 0)")
+    await one.run("INSERT INTO keychain_entry VALUES ('device:laptop', 'a')")
+    await two.run("INSERT INTO keychain_entry VALUES ('device:new', 'a')")
+    await two.run('UPDATE account SET quota = 5')
+
+    const deleted: string[] = []
+    const files = {
+      delete: async () => deleted.push('one file'),
+      sweep: async (...call: Parameters<Blobs['sweep']>) => call[3]?.() && deleted.push('swept'),
+    } as unknown as Blobs
+    const blobsOf = ({ storage }: typeof one, isValid = true) =>
+      fenceBlobs(
+        files,
+        ([query]) => storage.transaction((tx) => tx.run(query?.sql ?? '', query?.parameters)),
+        () => isValid,
+      )
+    const [did, id] = ['ada' as Did, 'file' as BlobId]
+    await expect(blobsOf(two).delete(did, id)).rejects.toMatchObject(fenced)
+    for (const blobs of [blobsOf(two), blobsOf(one, false)])
+      await expect(blobs.sweep(did, new Set(), 0)).rejects.toMatchObject(fenced)
+    await blobsOf(one).delete(did, id)
+    await blobsOf(one).sweep(did, new Set(), 0)
+    expect(deleted).toEqual(['one file', 'swept'])
+
+    for (const text of [
+      "INSERT INTO keychain_entry VALUES ('device:laptop', 'b') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed",
+      'DELETE FROM keychain_entry',
+      "UPDATE account SET device = 'phone'",
+      'DELETE FROM account',
+    ]) {
+      await expect(two.run(text), text).rejects.toMatchObject(fenced)
+      await one.run(text)
+    }
   })
 
   it('are checked for each account of a transaction', async () => {

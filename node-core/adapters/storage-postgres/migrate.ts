@@ -2,7 +2,16 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { Migration } from '../../ports/storage.ts'
 import { newestVersion } from '../storage-sqlite/migrate.ts'
-import { baseSchema, createFence, fenceFunction, type SchemaOptions, selectUnfenced, translateMigration } from './schema.ts'
+import {
+  baseSchema,
+  createAccountFence,
+  createFence,
+  fenceFunction,
+  type SchemaOptions,
+  selectAccountColumns,
+  selectUnfenced,
+  translateMigration,
+} from './schema.ts'
 import type { PostgresTransaction } from './transaction.ts'
 
 /** Runs all pending migrations in `tx`. Processes that start together take turns. Error: `store-too-new`. */
@@ -19,7 +28,7 @@ export async function migrate(tx: PostgresTransaction, migrations: readonly Migr
   if (await tx.get('SELECT 1 FROM cluster_process WHERE expires > now()'))
     throw new VivimError('store-locked', 'This release changes the database. Stop the other nodes first.')
   // Migrations write to every account, so the fences are dropped and created again.
-  await tx.query({ text: 'DROP FUNCTION IF EXISTS fence CASCADE' })
+  await tx.query({ text: 'DROP FUNCTION IF EXISTS fence, fence_account CASCADE' })
   for (const migration of migrations.filter(({ version }) => version > present)) {
     if ('sql' in migration) await tx.query({ text: translateMigration(migration.sql, options) })
     else await migration.run(tx)
@@ -28,5 +37,7 @@ export async function migrate(tx: PostgresTransaction, migrations: readonly Migr
   await tx.query({ text: fenceFunction })
   for (const { name, derived } of await tx.all<{ name: string; derived: number }>(selectUnfenced))
     await tx.query({ text: createFence(name, derived === 1) })
+  const columns = (await tx.all<{ name: string }>(selectAccountColumns)).map(({ name }) => name)
+  if (columns.includes('device')) await tx.query({ text: createAccountFence(columns) })
   await tx.run('UPDATE schema_version SET version = ?', [newest])
 }

@@ -114,3 +114,29 @@ export function createFence(table: string, derived: boolean): string {
     trigger('fence_delete', 'AFTER DELETE', 'OLD')
   )
 }
+
+/** Lists the fenced columns of `account`. The operator sets the quota from any process. */
+export const selectAccountColumns = `SELECT attname AS name FROM pg_attribute
+  WHERE attrelid = to_regclass('account') AND attnum > 0 AND NOT attisdropped AND attname <> 'quota'`
+
+/** Fences an account's own row, and the keychain entry of its current device. Neither table has an `account` column. */
+export const createAccountFence = (columns: readonly string[]): string => `
+CREATE FUNCTION fence_account() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+  owner BIGINT;
+BEGIN
+  IF TG_TABLE_NAME = 'account' THEN
+    owner := OLD.id;
+  ELSE
+    SELECT id INTO owner FROM account WHERE device = substring(coalesce(NEW.name, OLD.name) FROM '^device:(.+)') COLLATE "C";
+  END IF;
+  PERFORM FROM account_lease WHERE id = owner AND holder = current_setting('vivim.holder') FOR SHARE;
+  IF owner IS NOT NULL AND NOT FOUND THEN
+    RAISE 'this process does not hold the lease of account %', owner USING ERRCODE = '${FENCED}';
+  END IF;
+  RETURN NULL;
+END $$;
+CREATE INDEX IF NOT EXISTS account_by_device ON account (device);
+CREATE TRIGGER fence_account AFTER UPDATE OF ${columns.map((name) => `"${name}"`)} OR DELETE ON account
+  FOR EACH ROW EXECUTE FUNCTION fence_account();
+CREATE TRIGGER fence_account AFTER INSERT OR UPDATE OR DELETE ON keychain_entry FOR EACH ROW EXECUTE FUNCTION fence_account();`
