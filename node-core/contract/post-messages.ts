@@ -9,12 +9,18 @@ export function messagesOf(
   { units, model: usualModel }: PostContent,
   attachments: Part[],
   credits: readonly (string | undefined)[],
-): Message[] {
+): { messages: Message[]; current: string } {
   const credit = credits.flatMap((text): Part[] => (text ? [{ type: 'text', text }] : []))
   const loose = attachments.filter((_, n) => !units.some(({ attachment }) => attachment === n))
   let current: Message = { id: 'source', parent: null, role: 'user', parts: [...credit, ...loose] }
   const messages = [current]
+  const branches: Message[] = []
   for (const [n, unit] of units.entries()) {
+    if (unit.step) {
+      if (!units[n - 1]?.step) branches.push(...branchOf(units[n - 1], current.id, n))
+      branches.at(-1)?.parts.push(partOf(unit, n))
+      continue
+    }
     if (n === 0 || unit.first || unit.role !== current.role) {
       const model = unit.role === 'assistant' && (unit.model ?? usualModel)
       current = { id: `m${n}`, parent: current.id, role: unit.role, parts: [], ...(model && { model }) }
@@ -22,7 +28,25 @@ export function messagesOf(
     }
     current.parts.push(attachments[unit.attachment ?? -1] ?? partOf(unit, n))
   }
-  return messages
+  return { messages: [...messages, ...branches], current: current.id }
+}
+
+/** A sub-agent's prompt and an empty message for its steps, folded below its call as in an imported session. */
+function branchOf(call: PostUnit | undefined, parent: string, index: number): Message[] {
+  const id = `${parent}/${index}`
+  return [
+    { id, parent, role: 'user', folded: true, parts: [{ type: 'text', text: promptOf(call?.text ?? '') }] },
+    { id: `${id}/steps`, parent: id, role: 'assistant', folded: true, parts: [] },
+  ]
+}
+
+function promptOf(input: string): string {
+  try {
+    const { prompt, message, objective } = JSON.parse(input)
+    return [prompt, message, objective].find((value) => typeof value === 'string') ?? input
+  } catch {
+    return input
+  }
 }
 
 function partOf({ kind, text, code, language = '', name = '', title, call, error }: PostUnit, index: number): Part {

@@ -25,6 +25,7 @@ export const postUnit = z
     title: shortText.optional(),
     call: z.string().max(64).optional().describe('Pairs a tool call with its result.'),
     error: z.boolean().optional().describe('True if the tool reported an error.'),
+    step: z.boolean().optional().describe('True for a step of the sub-agent that the last tool call without `step` started.'),
     first: z.boolean().optional().describe('True at the first shared unit of a message.'),
     model: shortText.optional(),
     attachment: count.optional().describe('For attachment units: an index into `attachments`.'),

@@ -38,6 +38,8 @@ export interface Kit {
   readonly TableBox: ComponentType<TableProps>
   /** Adds a sandboxed preview. Without it, an artifact is shown as its source. */
   readonly Artifact?: ComponentType<{ unit: Unit }> | undefined
+  /** Loads the steps of the sub-agent that a call started. A share has them among its units instead. */
+  readonly AgentSteps?: ComponentType<{ unit: Unit }> | undefined
   /** Shows `fallback` if `children` throws. */
   readonly Guard: ComponentType<{ fallback: ReactNode; children?: ReactNode }>
   /** Overrides the length above which Markdown is shown unparsed. */

@@ -19,7 +19,7 @@ const LONG_TITLE = 60
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
-type SharedUnit = Unit & Pick<PostUnit, 'attachment'>
+type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: Unit[] }
 /** Consecutive units of one speaker. Tool results belong to the assistant's turn. */
 interface Turn {
   readonly role: Exclude<PostUnit['role'], 'tool'>
@@ -48,6 +48,12 @@ function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
     const unit = { ...shared, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
     const role = unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role
     const last = turns.at(-1)
+    const caller = shared.step ? last?.units.at(-1) : undefined
+    if (caller?.kind === 'tool-call') {
+      caller.steps ??= []
+      caller.steps.push(unit)
+      continue
+    }
     const newSpeaker =
       unit.first && (role === 'user' || (unit.model && last?.units[0].model && unit.model !== last.units[0].model))
     if (last?.role === role && !newSpeaker) last.units.push(unit)
@@ -92,7 +98,10 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
 
 function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactNode {
   const text = useText()
-  const files = useMemo(() => totalChanges(changesIn(turns.flatMap(({ units }) => units))), [turns])
+  const files = useMemo(() => {
+    const units = turns.flatMap((turn) => turn.units)
+    return totalChanges([units, ...units.map(({ steps = [] }) => steps)].flatMap(changesIn))
+  }, [turns])
   const prompts = turns.filter(({ role }) => role === 'user')
   const entry = ({ units }: Turn): ReactNode => {
     const label = firstLine(units.find((unit) => unit.text.trim())?.text ?? '') ?? text('content.file')
@@ -142,13 +151,13 @@ function groupsOf(units: readonly SharedUnit[]): SharedUnit[][] {
   return groups
 }
 
-function TurnView({
-  turn: { role, units },
-  model,
-  file,
-  main,
-}: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
-  const text = useText()
+/** A sub-agent's last words are usually repeated as the result of its call. */
+function withoutReport(steps: readonly Unit[], report = ''): Unit[] {
+  return steps.slice(0, steps.findLastIndex((unit) => isTool(unit) || !report.includes(unit.text.trim())) + 1)
+}
+
+/** One speaker's units, with results inside their calls and runs of calls folded. */
+export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pick<PostProps, 'file'>): ReactNode {
   const results = pairResults(units)
   const paired = new Set(results.values())
   const definitions = Map.groupBy(
@@ -157,21 +166,30 @@ function TurnView({
   )
   const show = (unit: SharedUnit): ReactNode => {
     if (unit.kind === 'attachment') return h(Fragment, { key: unit.id }, file(unit.attachment ?? -1))
-    return (
-      !paired.has(unit) &&
-      h(UnitContent, { key: unit.id, unit, result: results.get(unit), around: definitions.get(unit.message) })
-    )
+    if (paired.has(unit)) return null
+    const result = results.get(unit)
+    const steps = unit.steps && h(UnitList, { units: withoutReport(unit.steps, result?.text), file })
+    return h(UnitContent, { key: unit.id, unit, result, steps, around: definitions.get(unit.message) })
   }
-  const blocks = groupsOf(units).map((group) => {
+  return groupsOf(units).flatMap((group): ReactNode[] => {
     const id = group[0]?.id ?? ''
     if (group.filter(({ kind }) => kind === 'tool-call').length < 2) return group.map(show)
-    return h(ToolRun, { key: id, id, units: group, inside: () => group.map(show) })
+    return [h(ToolRun, { key: id, id, units: group, inside: () => group.map(show) })]
   })
+}
+
+function TurnView({
+  turn: { role, units },
+  model,
+  file,
+  main,
+}: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
+  const text = useText()
   const speaker = (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
   return h(
     'div',
     { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },
     h(main ? 'h2' : 'p', { className: 'v-speaker' }, speaker),
-    blocks.flat(),
+    h(UnitList, { units, file }),
   )
 }

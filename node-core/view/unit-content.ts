@@ -7,6 +7,7 @@ import { ExternalLink } from './markdown/elements.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { formulaIn } from './markdown/parse.ts'
 import { ToolCall, ToolResult, Value } from './tools/call.ts'
+import { stepOf } from './tools/steps.ts'
 import { firstLine } from './tools/summary.ts'
 import { isAwaited, type Unit } from './unit.ts'
 
@@ -18,15 +19,17 @@ export interface UnitContentProps {
   under?: number | undefined
   /** For a tool call: the result to show inside it. */
   result?: Unit | undefined
+  /** For a call that started a sub-agent: its steps. */
+  steps?: ReactNode
 }
 
 /** Renders any unit but an attachment, without executing its content or loading remote resources. */
 export const UnitContent = (props: UnitContentProps): ReactNode =>
   h(useKit().Guard, { fallback: rawText(props.unit.text) }, h(UnitBody, props))
 
-function UnitBody({ unit, around, under, result }: UnitContentProps): ReactNode {
+function UnitBody({ unit, around, under, result, steps }: UnitContentProps): ReactNode {
   const text = useText()
-  const { Artifact = ArtifactSource } = useKit()
+  const { Artifact = ArtifactSource, AgentSteps } = useKit()
   const { id, title } = unit
   switch (unit.kind) {
     case 'code':
@@ -52,7 +55,11 @@ function UnitBody({ unit, around, under, result }: UnitContentProps): ReactNode 
           ),
       })
     case 'tool-call':
-      return h(ToolCall, { unit, result })
+      return h(ToolCall, {
+        unit,
+        result,
+        steps: steps ?? (AgentSteps && stepOf(unit).kind === 'agent' && h(AgentSteps, { unit })),
+      })
     case 'tool-result':
       return h(ToolResult, { unit })
     case 'artifact':

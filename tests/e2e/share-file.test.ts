@@ -8,7 +8,7 @@ import { launchChromium } from '../kit/chromium.ts'
 import { firefox, type Tab, webkit } from '../kit/other-browsers.ts'
 import { newMachine } from '../kit/product.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { exportOf, image, richAnswer } from '../kit/share-samples.ts'
+import { agentSession, exportOf, image, richAnswer } from '../kit/share-samples.ts'
 import { soak } from '../kit/soak.ts'
 
 const machine = await newMachine()
@@ -70,6 +70,27 @@ it('opens offline in Chromium, also without script, and requests nothing', async
   expect(await preview.getByRole('cell', { name: '384,400' }).isVisible()).toBe(true)
   await preview.goto(url('locked.html'))
   expect(await preview.getByRole('status').textContent()).toContain('Open it in a web browser')
+})
+
+it('shows a sub-agent’s steps and a whole file path on a phone, in a file and in the library', async (context) => {
+  await requires(context, 'chromium')
+  await using other = await newMachine()
+  await writeFile(path('session.jsonl'), agentSession)
+  await using node = await other.serve()
+  await other.done(['import', path('session.jsonl')])
+  const [{ id }] = (await other.done(['list', '--json'])).json().items
+  await other.done(['share', id, '--file', path('session.html'), '--include', 'tools'])
+  await using browser = await launchChromium()
+  const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
+  await page.goto(node.link)
+  await page.locator('main a[href^="/c/"]').first().waitFor()
+  for (const address of [`${node.origin}/c/${id}`, url('session.html')]) {
+    await page.goto(address)
+    await page.locator('summary', { hasText: 'Sub-agent' }).click()
+    const label = page.locator('.v-label', { hasText: 'watering-schedule.ts' })
+    await label.waitFor()
+    expect(await label.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true)
+  }
 })
 
 it.for([

@@ -50,3 +50,54 @@ export function exportOf(title: string, turns: readonly (string | readonly objec
     [`blobs/${blob}.png`]: picture,
   })
 }
+
+const line = (uuid: string, parentUuid: string | null, type: string, content: unknown, agentId?: string): string =>
+  JSON.stringify({
+    type,
+    uuid,
+    parentUuid,
+    sessionId: 's',
+    isSidechain: Boolean(agentId),
+    agentId,
+    message: { role: type, content },
+  })
+const edit = {
+  file_path: '/srv/allotment/packages/garden/source/planning/seasons/watering-schedule.ts',
+  old_string: 'const days = 7',
+  new_string: 'const days = dryDays()',
+}
+const report = 'Wet days are skipped.'
+
+/** A Claude Code session with a sub-agent that edits a file, and an answer that the user went back from. */
+export const agentSession = [
+  line('u1', null, 'user', 'Add a watering schedule'),
+  line('a1', 'u1', 'assistant', [{ type: 'tool_use', id: 't1', name: 'Task', input: { prompt: 'Skip rain.\n\nBe "brief".' } }]),
+  line('s1', null, 'user', 'Skip rain.\n\nBe "brief".', 'helper'),
+  line(
+    's2',
+    's1',
+    'assistant',
+    [
+      { type: 'thinking', thinking: 'A private thought' },
+      { type: 'tool_use', id: 't2', name: 'Edit', input: edit },
+    ],
+    'helper',
+  ),
+  line(
+    's3',
+    's2',
+    'user',
+    [
+      {
+        type: 'tool_result',
+        tool_use_id: 't2',
+        content: 'Saved by me@private-mail.net\n<system-reminder>A private reminder</system-reminder>',
+      },
+    ],
+    'helper',
+  ),
+  line('s4', 's3', 'assistant', [{ type: 'text', text: report }], 'helper'),
+  line('r1', 'a1', 'user', [{ type: 'tool_result', tool_use_id: 't1', content: report }]),
+  line('x1', 'r1', 'assistant', [{ type: 'text', text: 'A private answer' }]),
+  line('a2', 'r1', 'assistant', [{ type: 'text', text: 'The schedule runs at dawn.' }]),
+].join('\n')

@@ -5,7 +5,7 @@ import { DomUtils, parseDocument } from 'htmlparser2'
 import { afterAll, expect, it } from 'vitest'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
 import { eventually } from '../kit/federated.ts'
-import { exportOf, image, richAnswer } from '../kit/share-samples.ts'
+import { agentSession, exportOf, image, richAnswer } from '../kit/share-samples.ts'
 import { type SocialNode, socialNode } from '../kit/social.ts'
 
 const [ada, reader] = await Promise.all([socialNode({ handle: 'ada' }), socialNode()])
@@ -89,4 +89,29 @@ it('keeps 20 turns of code and maths under 150 kB', async () => {
   await importInto(ada, 'long.zip', await exportOf('Long', turns))
   const long = (await conversationsOf(ada)).filter((id) => !items.includes(id))
   expect(Buffer.byteLength(await save({ items: long, withName: true }))).toBeLessThan(150_000)
+})
+
+it('shares a sub-agent’s redacted steps with the tool calls, and imports them below their call', async () => {
+  const added = async (node: SocialNode, name: string, text: string) => {
+    const before = await conversationsOf(node)
+    await importInto(node, name, text)
+    return (await conversationsOf(node)).filter((id) => !before.includes(id))
+  }
+  const source = { items: await added(ada, 'session.jsonl', agentSession), include: ['tools' as const] }
+  const html = await save(source)
+  const units = readShareFile(html)?.content.units ?? []
+  expect(units.map(({ kind, step }) => (step ? `step ${kind}` : kind))).toEqual([
+    ...['prose', 'tool-call', 'step tool-call', 'step tool-result', 'step prose', 'tool-result', 'prose'],
+  ])
+  expect(html + manifestOf(html)).not.toMatch(/private-mail|A private/)
+  const call = DomUtils.findOne(
+    (one) => one.name === 'details' && DomUtils.textContent(one).startsWith('Sub-agent'),
+    parseDocument(html),
+  )
+  expect(DomUtils.textContent(call ?? []).match(/dryDays|Wet days/g)).toEqual(['dryDays', 'Wet days'])
+  expect(await save({ items: source.items })).not.toContain('dryDays')
+
+  const copy = { ...source, items: await added(reader, 'session.html', html) }
+  const again = (await reader.call('shares.preview', copy)).content.units.slice(1)
+  expect(again.map(({ text, step }) => [text, step])).toEqual(units.map(({ text, step }) => [text, step]))
 })

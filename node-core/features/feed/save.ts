@@ -51,12 +51,14 @@ export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): 
     })
   }
   const author = await people.person(account, post.author)
+  const { messages, current } = messagesOf(content, attachments, attribution(post, author, content))
   const conversation = {
     title: content.title || `Post by ${author.name}`,
     created: Math.min(post.published, clock.now()),
     updated: clock.now(),
     tags: ['saved'],
-    messages: messagesOf(content, attachments, attribution(post, author, content)).map((message) =>
+    current,
+    messages: messages.map((message) =>
       message.role === 'user' && post.author !== account ? { ...message, author: author.name } : message,
     ),
     extra: { savedFrom: { post: post.id, author: author.id, handle: author.handle, audience: post.audience } },

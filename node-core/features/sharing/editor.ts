@@ -12,7 +12,7 @@ import { type Composed, compose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
 import { ownTitle } from './content/own-words.ts'
-import { type AccountCall, selectUnits } from './content/select.ts'
+import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
 import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
@@ -33,6 +33,9 @@ export interface ShareChange extends ShareSource {
 
 const definedFields = (source: ShareSource): ShareSource =>
   Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
+
+const hashOf = (units: readonly Unit[]): string =>
+  scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
 
 async function quoteOf(deps: SharingDeps, account: Did, id: string): Promise<PostContent['quote']> {
   const post = await deps.posts.find(account, id)
@@ -69,15 +72,18 @@ export async function prepare(
   const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
-  const hash = scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
+  const hash = hashOf(units)
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
   const { title } = pinned ?? selected
   const quote =
     source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call.account, source.quote)
   const shared = selected.shared.slice(0, units.length).flat()
+  // An edit must not add sub-agents' steps that the share did not have.
+  const steps = hashOf(selected.steps.slice(0, units.length).flat())
+  const withSteps = !pinned || pinned.steps === steps
   const composed = await compose(
     {
-      units: shared,
+      units: withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared,
       title: title && ownTitle(title, units, shared),
       quote,
       words: await wordsOf(deps, call.account),
@@ -90,7 +96,7 @@ export async function prepare(
   return {
     ...composed,
     source,
-    selection: { count: units.length, hash, title },
+    selection: { count: units.length, hash, title, ...(withSteps && { steps }) },
     omitted: selected.omitted,
     parts: { shared: count, total: Math.max(count, selected.total) },
   }

@@ -18,7 +18,7 @@ const snapshot = z.object({
   time,
   source: shareSource,
   /** The number and hash of the selected units, so that a later edit cannot pick up other text unnoticed. */
-  selection: z.object({ count, hash: z.string(), title: z.string().optional() }),
+  selection: z.object({ count, hash: z.string(), title: z.string().optional(), steps: z.string().optional() }),
   digest: z.string(),
   content: postContent,
   truncated: z.boolean(),

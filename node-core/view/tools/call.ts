@@ -88,8 +88,16 @@ function lookOf(unit: Identified, text: Text): Look {
   }
 }
 
-/** A call, with its result inside if that is given. */
-export function ToolCall({ unit, result }: { unit: Identified; result?: Identified | undefined }): ReactNode {
+/** A call, with its sub-agent's steps and its result inside if those are given. */
+export function ToolCall({
+  unit,
+  result,
+  steps,
+}: {
+  unit: Identified
+  result?: Identified | undefined
+  steps?: ReactNode
+}): ReactNode {
   const text = useText()
   const look = lookOf(unit, text)
   const { kind } = stepOf(unit)
@@ -105,7 +113,7 @@ export function ToolCall({ unit, result }: { unit: Identified; result?: Identifi
     ...(failed && { icon: CircleAlert, title: text('content.tool.error', { name: look.title }), badge: null, startsOpen: false }),
     id: unit.id,
     failed,
-    inside: () => h(Fragment, null, look.inside(), output()),
+    inside: () => h(Fragment, null, look.inside(), steps, output()),
   })
 }
 

@@ -2,17 +2,19 @@ import { memo } from 'react'
 import { type Kit, KitContext } from '../../../node-core/view/kit.ts'
 import { UnitContent as Shared, type UnitContentProps } from '../../../node-core/view/unit-content.ts'
 import { ErrorBoundary } from '../boundary.tsx'
+import { AgentSteps } from './agent-steps.tsx'
 import { Artifact } from './artifact/artifact.tsx'
 import { Attachment } from './attachment/attachment.tsx'
 import { appKit } from './kit.ts'
 
 /** Artifact previews need a session. */
 export const sessionKit: Kit = { ...appKit, Artifact }
+const libraryKit: Kit = { ...sessionKit, AgentSteps }
 
 /** A unit of the library. */
 export const UnitContent = memo(function UnitContent(props: UnitContentProps) {
   return (
-    <KitContext value={sessionKit}>
+    <KitContext value={libraryKit}>
       {props.unit.kind === 'attachment' ? (
         <ErrorBoundary fallback={props.unit.name}>
           <Attachment unit={props.unit} />

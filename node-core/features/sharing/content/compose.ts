@@ -48,7 +48,7 @@ function fieldOf<Key extends string>(
   ]
 }
 
-function postUnitOf({ role, kind, text, code, language, name, title, data, call, error }: Unit): PostUnit {
+function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
   const shown = text || (data === undefined ? '' : JSON.stringify(data, null, 2))
   return {
     role,
@@ -61,6 +61,7 @@ function postUnitOf({ role, kind, text, code, language, name, title, data, call,
     // The provider's own id would link the share to a session.
     call: call && createHash('sha256').update(call).digest('base64url').slice(0, 8),
     error,
+    step,
   }
 }
 

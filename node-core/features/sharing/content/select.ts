@@ -6,14 +6,15 @@ import type { ShareSource } from '../../../contract/api/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
-import { postLimits } from '../../../contract/post.ts'
+import { type PostUnit, postLimits } from '../../../contract/post.ts'
+import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/subagent-steps.ts'
 import { versionOf, withTrailingSpaceOf } from '../../../contract/unit-version.ts'
 import { rolledBack, separate } from './own-words.ts'
 
-export type Unit = z.output<typeof unit>
+export type Unit = z.output<typeof unit> & Pick<PostUnit, 'step'>
 export type LibraryReads = Pick<
   Handlers<Api>,
-  'conversations.get' | 'conversations.messages' | 'conversations.units' | 'units.get' | 'notes.list'
+  'conversations.get' | 'conversations.messages' | 'conversations.tree' | 'conversations.units' | 'units.get' | 'notes.list'
 >
 export type AccountCall = Call<Api['units.get']>
 type Note = Output<Api['notes.list']>['items'][number]
@@ -48,10 +49,55 @@ function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<Sh
   return choices
 }
 
+/** Sub-agents' steps are left out once a share would have more characters than this. */
+const MAX_TEXT_WITH_STEPS = postLimits.text
+const lengthOf = (units: readonly Unit[]): number =>
+  units.reduce((sum, { text, data }) => sum + (text || JSON.stringify(data ?? '')).length, 0)
+
+/** The steps of the sub-agents that `calls` started, by the call's id. Their files and models are left out. */
+async function stepsOf(
+  library: LibraryReads,
+  call: AccountCall,
+  calls: readonly Unit[],
+  include: NonNullable<ShareSource['include']>,
+): Promise<Map<string, Unit[]>> {
+  const steps = new Map<string, Unit[]>()
+  const isWanted = (one: Unit, head: Unit): boolean =>
+    !one.file && requiredChoices(one, head).every((choice) => include.includes(choice))
+  for (const [conversation, own] of Map.groupBy(calls, ({ id }) => conversationOf(id))) {
+    const nodes: TreeNode[] = []
+    for await (const node of pages((cursor) => library['conversations.tree']({ conversation, cursor, limit: 5000 }, call)))
+      nodes.push(node)
+    const starts = branchStarts(nodes)
+    const branch = (start: MessageId): AsyncIterable<Unit> =>
+      pages((cursor) => library['conversations.units']({ conversation, leaf: start, start, cursor, limit: 200 }, call))
+    for (const one of own) {
+      const messages = await subagentSteps(one, starts.get(one.message) ?? [], branch)
+      const units = messages.flatMap((parts) => parts.filter((part) => isWanted(part, parts[0] ?? part)))
+      if (units.length > 0)
+        steps.set(
+          one.id,
+          units.map((part) => ({ ...part, model: undefined, step: true })),
+        )
+    }
+  }
+  return steps
+}
+
+/** What to share in place of each unit, once the text that programs added is separated. */
+function separated(units: readonly Unit[], include: NonNullable<ShareSource['include']>): Map<Unit, Unit[]> {
+  const replaced = new Map<Unit, Unit[]>()
+  for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
+    for (const [index, own] of separate(part, include).entries()) if (part[index]) replaced.set(part[index], own)
+  return replaced
+}
+
 interface Selection {
   units: Unit[]
   /** What is shared for each of `units`: nothing, if a program wrote it or the user took it back. */
   shared: Unit[][]
+  /** For each of `units`: the steps of the sub-agent that it started. */
+  steps: Unit[][]
   omitted: number
   /** The number of units on the branches that were selected from. */
   total: number
@@ -105,7 +151,7 @@ export async function selectUnits(
     for await (const note of pages((cursor) => library['notes.list']({ target, cursor, limit: 200 }, call)))
       if (note.edits) notes.push(note)
   const edits = Map.groupBy(notes, ({ target }) => target)
-  const units = [...chosen.values()].map((one): Unit => {
+  const edited = (one: Unit): Unit => {
     const version = versionOf(one.text, edits.get(one.id) ?? [])
     if (!version) return one
     // `code` still holds the original. An edited block is rendered from its Markdown, fences included.
@@ -116,20 +162,32 @@ export async function selectUnits(
       code,
       kind: one.kind === 'code' && !code ? 'prose' : one.kind,
     }
-  })
+  }
+  const units = [...chosen.values()].map(edited)
   const named = new Set<string>(items)
-  const replaced = new Map<Unit, Unit[]>()
-  for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
-    for (const [index, own] of separate(part, include).entries()) if (part[index]) replaced.set(part[index], own)
+  const replaced = separated(units, include)
   const shared = units.map((one) => {
     const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
     // A unit that the user picked by itself is shared, whoever wrote it.
     return own.length === 0 && named.has(one.id) ? [one] : own
+  })
+  const calls = shared.flat().filter(({ id, kind }) => kind === 'tool-call' && !named.has(id))
+  const found = await stepsOf(library, call, calls, include)
+  const room = { units: postLimits.units - shared.flat().length, text: MAX_TEXT_WITH_STEPS - lengthOf(shared.flat()) }
+  const steps = units.map(({ id }) => {
+    const own = [...separated(found.get(id)?.map(edited) ?? [], include).values()].flat()
+    if (own.length <= room.units && lengthOf(own) <= room.text) {
+      room.units -= own.length
+      room.text -= lengthOf(own)
+      return own
+    }
+    omitted += own.length
+    return []
   })
   let total = 0
   for (const conversation of conversations)
     total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
   const title = conversations[0] && (await describe(conversations[0])).title
   omitted += shared.filter((own) => own.length === 0).length
-  return { units, shared, omitted, total, title: title ?? undefined }
+  return { units, shared, steps, omitted, total, title: title ?? undefined }
 }

@@ -41,7 +41,7 @@ async function readFile(file: ExportFile, context: FormatContext): Promise<Impor
     created: published,
     updated: published,
     tags: ['saved'],
-    messages: messagesOf(content, attachments, texts),
+    ...messagesOf(content, attachments, texts),
     extra: { savedFrom: { audience: 'file', ...(signer && { author: signer }), ...(author && { handle: author.handle }) } },
   }
 }
