@@ -289,7 +289,7 @@ it('runs no script in the reader’s panels, menus and dialogs', async () => {
 it('runs no script in import reports, or in names shown by filters, pickers, devices and sign-ins', async () => {
   await page.goto(`${node.origin}/import`)
   await shows(`${fileName}.zip`)
-  const reports = page.getByRole('main').locator('a[href^="/import/"]')
+  const reports = page.getByRole('main').locator('li a[href^="/import/"]')
   const addresses = await reports.evaluateAll((links) => links.map((link) => link.getAttribute('href')))
   expect(addresses.length).toBeGreaterThanOrEqual(13)
   for (const address of addresses) {

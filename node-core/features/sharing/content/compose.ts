@@ -5,6 +5,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/post.ts'
 import { prepareFile, stripEmbeddedImages } from './attachments.ts'
+import { isJson } from './is-json.ts'
 import type { Field } from './redact.ts'
 import { redactFields } from './redactor.ts'
 import type { Unit } from './select.ts'
@@ -49,7 +50,9 @@ function fieldOf<Key extends string>(
 }
 
 function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
-  const shown = text || (data === undefined ? '' : JSON.stringify(data, null, 2))
+  // The tool input of a saved or imported share is JSON text already.
+  const encoded = kind === 'tool-call' && typeof data === 'string' && isJson(data) && data
+  const shown = text || encoded || (data === undefined ? '' : JSON.stringify(data, null, 2))
   return {
     role,
     kind,

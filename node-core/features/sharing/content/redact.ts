@@ -4,6 +4,7 @@ import { scopedId } from '../../../crypto/scoped-id.ts'
 import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { disjoint, type Span } from './detect/spans.ts'
+import { isJson } from './is-json.ts'
 
 export interface Field {
   text: string
@@ -44,14 +45,6 @@ function createStandIns(): (span: Span, original: string) => string {
 function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail'> {
   if (kind === 'email' || kind === 'phone' || kind === 'custom' || kind === 'secret') return { kind }
   return kind === 'uncertain' ? { kind: 'secret' } : { kind: 'secret', detail: kind }
-}
-
-function isJson(text: string): boolean {
-  try {
-    return /^\s*[[{"]/.test(text) && JSON.parse(text) !== undefined
-  } catch {
-    return false
-  }
 }
 
 /** Confines replacements to the strings and numbers of a JSON document, so that it stays valid. */
