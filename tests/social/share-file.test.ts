@@ -115,3 +115,16 @@ it('shares a sub-agent’s redacted steps with the tool calls, and imports them 
   const again = (await reader.call('shares.preview', copy)).content.units.slice(1)
   expect(again.map(({ text, step }) => [text, step])).toEqual(units.map(({ text, step }) => [text, step]))
 })
+
+it('adds no steps to an edited share when its sub-agent was imported later', async () => {
+  await using bob = await socialNode({ handle: 'bob' })
+  await importInto(bob, 'session.jsonl', agentSession.replaceAll(/^.*"helper".*\n/gm, ''))
+  const source = { items: await conversationsOf(bob), include: ['tools' as const] }
+  const { id: share } = await bob.call('shares.create', { ...source, draft: true })
+  await importInto(bob, 'session.jsonl', agentSession)
+  expect(JSON.stringify(await bob.call('shares.preview', source))).toContain('dryDays')
+  await bob.call('shares.edit', { share, comment: 'Look' })
+  const { content } = await bob.call('shares.get', { share })
+  expect(content?.comment).toBe('Look')
+  expect(JSON.stringify(content)).not.toContain('dryDays')
+})
