@@ -115,7 +115,7 @@ describe('the built node', () => {
     for (const [verb, path, operation] of paths) {
       if (verb !== 'POST' && verb !== 'PATCH') continue
       // Uploads take any bytes.
-      if (['/api/v1/imports', '/api/v1/chats/files'].includes(path) || operation['x-local']) continue
+      if (['/api/v1/imports', '/api/v1/chats/files', '/api/v1/captures'].includes(path) || operation['x-local']) continue
       for (const body of bodies) {
         const { status } = await ask(path, { verb, body, headers: { 'content-type': 'application/json', ...bearer() } })
         expect(status, `${path} ${String(body).slice(0, 20)}`).toBeGreaterThanOrEqual(
