@@ -1,6 +1,15 @@
 /** Adds VIVIM's entry to a settings file, or removes it, and leaves the rest as the user wrote it. */
 import { isDeepStrictEqual } from 'node:util'
-import { applyEdits, modify, type ParseError, parse as parseJsonc } from 'jsonc-parser'
+import {
+  applyEdits,
+  createScanner,
+  findNodeAtLocation,
+  modify,
+  type ParseError,
+  parse as parseJsonc,
+  parseTree,
+  visit,
+} from 'jsonc-parser'
 import { parse as parseToml, stringify as stringifyToml } from 'smol-toml'
 import { valueAt } from '../../contract/capture.ts'
 
@@ -25,6 +34,29 @@ function hasOwnEntry(settings: unknown, section: string): boolean {
   return entry !== undefined
 }
 
+function countComments(text: string): number {
+  let count = 0
+  visit(text, { onComment: () => void count++ })
+  return count
+}
+
+/** Removes only the entry and one comma. The library's removal also takes the comments beside it. */
+function cutEntry(text: string, section: string): string {
+  const tree = parseTree(text)
+  const entry = tree && findNodeAtLocation(tree, [section, 'vivim'])?.parent
+  if (!entry) return text
+  const siblings = entry.parent?.children ?? []
+  const scanner = createScanner(text, true)
+  const comma = [entry, siblings[siblings.indexOf(entry) - 1]].flatMap((node) => {
+    if (!node) return []
+    scanner.setPosition(node.offset + node.length)
+    scanner.scan()
+    return text[scanner.getTokenOffset()] === ',' ? { offset: scanner.getTokenOffset(), length: 1, content: '' } : []
+  })
+  const offset = text.slice(0, entry.offset).trimEnd().length
+  return applyEdits(text, [{ offset, length: entry.offset + entry.length - offset, content: '' }, ...comma.slice(0, 1)])
+}
+
 export function jsonEdit(path: string, section: string, entry: object): Edit {
   function parse(text = ''): unknown {
     const errors: ParseError[] = []
@@ -43,10 +75,11 @@ export function jsonEdit(path: string, section: string, entry: object): Edit {
       const indent = /^[ \t]+(?=")/m.exec(before)?.[0] ?? '  '
       const formattingOptions = { insertSpaces: !indent.includes('\t'), tabSize: indent.length }
       const alone = !on && Object.keys(valueAt(parse(before), section) ?? {}).length === 1
-      const after = applyEdits(
+      const edited = applyEdits(
         before,
         modify(before, alone ? [section] : [section, 'vivim'], on ? entry : undefined, { formattingOptions }),
       )
+      const after = on || countComments(edited) === countComments(before) ? edited : cutEntry(before, section)
       if (has(after) !== on) throw new Error('could not be edited')
       return after
     },

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { jsonEdit } from './settings-edits.ts'
+
+it.each([
+  '{\n  "model": "x", // why\n  "mcp": {\n    // "old": {}\n  }\n}\n',
+  '{\n  "mcp": {\n    "other": {} // why\n    // "old": {}\n  }\n}\n',
+  '{\n  "model": "x" // why\n}\n',
+])('keeps the comments of %j when the entry is added and removed', (text) => {
+  const edit = jsonEdit('opencode.jsonc', 'mcp', { type: 'local', command: ['vivim', '--client'] })
+  const undone = edit.apply(edit.apply(text, true), false)
+  expect(edit.has(undone)).toBe(false)
+  expect(undone?.match(/\/\/.*/g)).toEqual(text.match(/\/\/.*/g))
+})
