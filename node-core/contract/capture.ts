@@ -76,6 +76,9 @@ export const geminiFiles = (part: unknown): string[] => [
   ...new Set(JSON.stringify(part ?? null).match(/(?<=")https:\/\/[\w-]+\.googleusercontent\.com\/[\w./=-]+(?=")/g)),
 ]
 
+/** The parts of a Gemini answer that hold generated images and edited images. */
+export const geminiImages = (answer: unknown): unknown[] => [valueAt(answer, 12, 7), valueAt(answer, 12, 0, '8')]
+
 /** The request with which a site's share page gets its conversation. ChatGPT embeds it in the page instead. */
 export function shareRequest(site: Exclude<ChatSite, 'chatgpt'>, id: string): { path: string; form?: URLSearchParams } {
   return {

@@ -6,6 +6,7 @@ import {
   type Capture,
   captureLimits,
   geminiFiles,
+  geminiImages,
   geminiRequest,
   geminiResult,
   listAt,
@@ -107,10 +108,7 @@ async function gemini(id: string): Promise<Read> {
     method: 'POST',
     body: new URLSearchParams({ 'f.req': geminiRequest('hNvQHb', input), at }),
   })
-  const parts = listAt(geminiResult(reply), 0).map((turn) => [
-    valueAt(turn, 2),
-    listAt(turn, 3, 0).map((answer) => valueAt(answer, 12, 7)),
-  ])
+  const parts = listAt(geminiResult(reply), 0).map((turn) => [valueAt(turn, 2), listAt(turn, 3, 0).map(geminiImages)])
   const title = document.title.replace(/(?:^| - )(?:Google )?Gemini$/, '').slice(0, 200)
   return { replies: [reply], title, links: geminiFiles(parts).map((url) => ({ pointer: url, url })) }
 }

@@ -31,7 +31,8 @@ const messagesOf = (site: string, count: number) =>
     seconds: START + (n === count ? 1 : n * 2),
   })).map((one) => ({ ...one, id: one.n === count ? 'other' : one.id, iso: new Date(one.seconds * 1000).toISOString() }))
 
-const geminiReply = (result: unknown): string => `)]}'\n\n1\n${JSON.stringify([['wrb.fr', 'rpc', JSON.stringify(result)]])}\n`
+export const geminiReply = (result: unknown): string =>
+  `)]}'\n\n1\n${JSON.stringify([['wrb.fr', 'rpc', JSON.stringify(result)]])}\n`
 const geminiTurns = (count: number) =>
   messagesOf('gemini', count)
     .filter(({ user }) => user)

@@ -9,7 +9,7 @@ import { type Capture, chatSites as siteNames } from '../../node-core/contract/c
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
 import { chatgptShareIn } from '../../node-core/features/imports/formats/capture/turbo-stream.ts'
-import { chatgptSharePage, chatSites, repliesOf, siteReplies } from '../kit/chat-sites.ts'
+import { chatgptSharePage, chatSites, geminiReply, repliesOf, siteReplies } from '../kit/chat-sites.ts'
 import { socialNode } from '../kit/social.ts'
 
 const sites = await chatSites()
@@ -81,6 +81,38 @@ describe('a capture', () => {
       conversations: { imported: 0 },
       messages: { added: 0 },
     })
+  })
+
+  it('of Gemini keeps sources, cards and edited images, without their placeholders', async () => {
+    const source = ['https://example.org/walnuts', 'Walnuts', 'https://example.org/icon']
+    const answers = [
+      { 1: ['In October.'], 2: [null, [[['In October.'], [1], [source]]]] },
+      { 1: ['http://googleusercontent.com/card_content/0'], 22: ['Sunny all day.'] },
+      {
+        1: ['Edited.http://googleusercontent.com/image_generation_content/0\n'],
+        12: [{ 8: [['https://lh3.googleusercontent.com/gg/edited']] }],
+      },
+    ]
+    const turns = answers.map((answer, n) => [null, null, [[`Prompt ${n}`]], [[Object.assign([`rc_${n}`], answer)]], [n + 1]])
+    const { id, missingFiles } = await capture({ site: 'gemini', id: 'sources', replies: [geminiReply([turns.toReversed()])] })
+    expect(await texts(id)).toEqual(['Prompt 0', 'In October.', 'Prompt 1', 'Sunny all day.', 'Prompt 2', 'Edited.'])
+    expect((await units(id))[1]).toMatchObject({ citations: [{ url: source[0], title: 'Walnuts' }] })
+    expect(missingFiles).toBe(1)
+  })
+
+  it('of DeepSeek keeps uploaded files and the opened pages that an answer cites', async () => {
+    const opened = (id: number) => ({ id, type: 'TOOL_OPEN', result: { url: `https://example.org/${id}`, title: `Page ${id}` } })
+    const references = [{ id: 3, type: 'TOOL_OPEN' }]
+    const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.', references }]
+    const upload = { id: 0, type: 'FILE', files: [{ id: 'file-1', file_name: 'orchard.pdf' }] }
+    const chat_messages = [
+      { message_id: 1, parent_id: null, role: 'USER', fragments: [upload, { id: 1, type: 'REQUEST', content: 'When?' }] },
+      { message_id: 2, parent_id: 1, role: 'ASSISTANT', fragments },
+    ]
+    const reply = JSON.stringify({ data: { biz_data: { chat_session: { id: 'sources' }, chat_messages } } })
+    const { id } = await capture({ site: 'deepseek', replies: [reply] })
+    expect((await units(id))[0]?.file?.mime).toBe('application/pdf')
+    expect((await units(id)).at(-1)).toMatchObject({ citations: [{ url: 'https://example.org/3', title: 'Page 3' }] })
   })
 
   it('of Grok joins an answer with an unlisted parent to its prompt', async () => {

@@ -1,5 +1,5 @@
 /** Reads Gemini's positional arrays. Turns get the ids that the Takeout importer derives, so that the two merge. */
-import { captureLimits, geminiFiles, geminiResult, listAt, textAt, valueAt } from '../../../../contract/capture.ts'
+import { captureLimits, geminiFiles, geminiImages, geminiResult, listAt, textAt, valueAt } from '../../../../contract/capture.ts'
 import type { Conversation, Message, Part } from '../../../../contract/content.ts'
 import { attachment } from '../embedded.ts'
 import type { FormatContext } from '../format.ts'
@@ -12,6 +12,26 @@ import { type Reader, shareKey } from './sites.ts'
 async function partsOf(text: string | undefined, files: unknown, context: FormatContext): Promise<Part[]> {
   const parts: Part[] = text ? [{ type: 'text', text }] : []
   for (const url of geminiFiles(files)) parts.push(await attachment(url, { name: 'file' }, undefined, context))
+  return parts
+}
+
+/** Marks where the page draws a card or an image. It is not a working link. */
+const placeholder = /http:\/\/googleusercontent\.com\/\w+\/\d+\n*/g
+
+async function answerParts(answer: unknown, context: FormatContext): Promise<Part[]> {
+  const written = textAt(answer, 1, 0) ?? ''
+  const card = written.startsWith('http://googleusercontent.com/card_content/') ? textAt(answer, 22, 0) : undefined
+  const parts = await partsOf(undefined, geminiImages(answer), context)
+  const text = (card ?? written).replace(placeholder, '') || (parts.length === 0 ? written : '')
+  const citations = listAt(answer, 2, 1)
+    .flatMap((passage) => listAt(passage, 2))
+    .flatMap((source) => {
+      const url = textAt(source, 0)
+      return url ? { url, title: textAt(source, 1) ?? url } : []
+    })
+  if (text) parts.unshift({ type: 'text', text, ...(citations.length > 0 && { citations }) })
+  const thought = textAt(answer, 37, 0, 0)
+  if (thought) parts.unshift({ type: 'reasoning', text: thought })
   return parts
 }
 
@@ -32,9 +52,7 @@ export const readGemini: Reader = async ({ replies, id, shared, title }, context
     messages.push({ ...buildMessage('user', asked, { id: ids.question, time }), parent: current })
     const chosen = answers.find((answer) => textAt(answer, 0) === textAt(turn, 3, 3)) ?? answers[0]
     for (const [at, answer] of answers.entries()) {
-      const thought = textAt(answer, 37, 0, 0)
-      const parts = await partsOf(textAt(answer, 1, 0), valueAt(answer, 12, 7), context)
-      if (thought) parts.unshift({ type: 'reasoning', text: thought })
+      const parts = await answerParts(answer, context)
       const own = answer === chosen ? ids.answer : `${ids.answer}${at}`
       messages.push({ ...buildMessage('assistant', parts, { id: own, time }), parent: ids.question })
     }

@@ -135,7 +135,7 @@ function readMessage(id: string, raw: JsonObject): Message {
   const extra: Fields = {}
   const kept: Fields = {}
   for (const [index, fragment] of fragments.entries()) {
-    message.parts.push(...fragmentParts(fragment))
+    message.parts.push(...fragmentParts(fragment, fragments))
     const unread = nonEmptyObject(copyUnmapped({}, fragment, fragmentFields))
     if (unread && fragmentKinds.has(text(fragment['type']) ?? '')) kept[String(index)] = unread
   }
@@ -174,21 +174,31 @@ const fragmentKinds = new Set([
 ])
 const fragmentFields = new Set(['type', 'content', 'results'])
 
-function fragmentParts(fragment: JsonObject): Part[] {
+/** The opened pages that an answer cites. A reference to a whole search names no page. */
+function citedPages(answer: JsonObject, fragments: readonly JsonObject[]): JsonObject[] {
+  const cited = new Set(objects(answer['references']).map((reference) => reference['id']))
+  return fragments.filter((fragment) => cited.has(fragment['id'])).flatMap((fragment) => objects([fragment['result'] ?? null]))
+}
+
+function fragmentParts(fragment: JsonObject, fragments: readonly JsonObject[]): Part[] {
   const kind = text(fragment['type']) ?? ''
   const content = str(fragment['content']) ?? ''
   switch (kind) {
     case 'REQUEST':
     case 'RESPONSE':
-    case 'TEMPLATE_RESPONSE':
-      return content === '' ? [] : [{ type: 'text', text: content }]
+    case 'TEMPLATE_RESPONSE': {
+      const citations = citedPages(fragment, fragments)
+      return content === '' ? [] : [{ type: 'text', text: content, ...(citations.length > 0 && { citations }) }]
+    }
+    case 'FILE':
+      return objects(fragment['files']).map(attachment)
     case 'THINK':
       return content === '' ? [] : [{ type: 'reasoning', text: content }]
     case 'SEARCH':
     case 'TOOL_SEARCH':
     case 'READ_LINK':
     case 'TOOL_OPEN': {
-      const results = fragment['results']
+      const results = fragment['results'] ?? fragment['result']
       return [{ type: 'tool-result', name: kind.toLowerCase(), text: content, ...(results == null ? {} : { raw: results }) }]
     }
     default:
