@@ -15,6 +15,8 @@ export function StatusButton() {
   const reachable = useReachable()
   const { data: status } = useStatus()
   const { data: peer } = useRead(network['network.status'], {})
+  // Relays come and go without a refresh event. This read updates the one above.
+  useRead(network['network.status'], {}, { watch: true, enabled: peer?.mode === 'internet' })
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
   // The recovery phrase reminder waits until the library has something to lose.
@@ -25,9 +27,11 @@ export function StatusButton() {
       ? 'trouble'
       : status && status.imports.running + status.imports.waiting > 0
         ? 'importing'
-        : status?.reach === 'network' || peer?.state === 'running'
+        : status?.reach === 'network' || peer?.reach === 'internet'
           ? 'network'
-          : 'local'
+          : peer?.reach === 'lan'
+            ? 'lan'
+            : 'local'
   return (
     <Link href={state === 'importing' ? '/import' : '/settings/status'} className={css.status} data-state={state}>
       <StatusIcon state={state} />

@@ -69,8 +69,12 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   await ada.machine.done(['import', path])
   const [hit] = (await ada.call('search.find', { q: 'Lisbon', role: ['assistant'] })).items
   await ada.page.goto(`${ada.node.origin}/c/${hit?.conversation?.id}`)
+  const toolbar = ada.page.getByRole('toolbar').filter({ has: ada.page.locator('[aria-keyshortcuts^="Control+F"]') })
+  await press(toolbar, 'Share')
+  await ada.page.getByText(/^To share less/).waitFor()
+  await press(ada.page, 'Close dialog')
   await ada.page.locator('article').filter({ hasText: 'Lisbon.' }).press('x')
-  await press(ada.page.getByRole('toolbar').filter({ has: ada.page.locator('[aria-keyshortcuts^="Control+F"]') }), 'Share')
+  await press(toolbar, 'Share')
   await ada.page.getByText(/^Sharing 1 of \d+ parts$/).waitFor()
   const dialog = await compose('Questions to ada@mail.example.org', 'Travellers')
   await dialog.getByRole('region').getByText('Questions to [redacted email]').waitFor()

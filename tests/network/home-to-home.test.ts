@@ -71,6 +71,7 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
       expect(host.sockets()).toEqual([])
       await press(page, 'Connect over the internet')
       await page.getByText('Friends can reach you over the internet.').waitFor()
+      await page.getByRole('banner').getByText('Reachable').waitFor()
       await press(page, 'Continue')
       await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
       await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()

@@ -21,6 +21,7 @@ export function ShareChecks({
   return (
     <>
       {parts.total > 0 && <p className={css.soft}>{text('redaction.parts', parts)}</p>}
+      {parts.total > 1 && parts.shared === parts.total && <p className={css.soft}>{text('redaction.parts.choose')}</p>}
       {uncertain.length > 0 && (
         <section aria-label={text('redaction.uncertain')}>
           <p>{text('redaction.uncertain')}</p>

@@ -32,19 +32,23 @@ export default function NetworkScreen() {
       {isOperator && <ConnectOverInternet />}
       <HelpOffers />
       {status?.diagnosis
-        .filter(({ code }) => isOperator && !['off', 'not-reachable', 'lan-only'].includes(code))
+        .filter(({ code }) => isOperator && !['off', 'not-reachable', 'lan-only', 'no-peers'].includes(code))
         .map(({ code, severity, text: finding, remedy }) => (
           <Notice key={code + finding} kind={severity === 'info' ? 'note' : 'warning'}>
-            <p lang="en" dir="ltr">
-              {finding} {remedy}
-            </p>
+            {code === 'no-mailbox' ? (
+              <p>{text('friends.both-online')}</p>
+            ) : (
+              <p lang="en" dir="ltr">
+                {finding} {remedy}
+              </p>
+            )}
           </Notice>
         ))}
       {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
       {status && tunnel && <TunnelSection status={tunnel} peer={status} />}
       <Deliveries tunnelUrl={tunnel?.url} />
       <PageSection title={text('social.network.peers')}>
-        {peers.length === 0 && <p className={css.soft}>{text('social.people.none')}</p>}
+        {peers.length === 0 && <p className={css.soft}>{text('social.network.peers.none')}</p>}
         {peers.map(({ id, path, contacts, transport, isRelay }) => (
           <div key={id} className={css.row}>
             {contacts.length > 0 ? (
