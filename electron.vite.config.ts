@@ -68,7 +68,12 @@ export default defineConfig({
       // The content policy allows files of the page's own, not data: addresses.
       assetsInlineLimit: 0,
       minify: true,
-      rolldownOptions: { input: join(root, 'renderer/index.html') },
+      chunkSizeWarningLimit: 700,
+      rolldownOptions: {
+        input: join(root, 'renderer/index.html'),
+        // What the first screen always needs compresses better as one file than as dozens of small ones.
+        output: { codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] } },
+      },
     },
   },
 })
