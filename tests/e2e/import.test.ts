@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/axe.ts'
 import { type Browsed, browseNode } from '../kit/browsed.ts'
 import { chromiumMissing } from '../kit/chromium.ts'
+import { goTo } from '../kit/navigate.ts'
 import { ownExport } from '../kit/own-export.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
@@ -64,6 +65,8 @@ describe('the first run', () => {
     await page.evaluate(() => localStorage.clear())
     await go('/welcome')
     await page.getByRole('textbox').first().fill('Test Café')
+    await page.getByText('Advanced', { exact: true }).focus()
+    await page.keyboard.press('Enter')
     await page.getByRole('radio', { name: /^Off/, checked: true }).waitFor()
     expect(await axeFindings(page)).toEqual([])
     await button('Continue').focus()
@@ -166,7 +169,7 @@ describe('an import', () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude', { seed: 3, conversations: 300 })
     await go('/import')
     await choose('Choose files', path)
-    await link('Help').click()
+    await goTo(page, 'Help')
     await page.getByText(`“${basename(path)}” imported: ${truth.conversations} conversations new or updated.`).waitFor()
     await link('View report').click()
     await heading(basename(path)).waitFor()

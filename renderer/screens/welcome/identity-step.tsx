@@ -18,7 +18,7 @@ export function IdentityStep({ formId, next }: { formId: string; next: () => voi
   const [typedName, setName] = useState<string>()
   const [typedHandle, setHandle] = useState<string>()
   const name = typedName ?? profile?.name ?? ''
-  const handle = typedHandle ?? profile?.handle ?? suggestHandle(name)
+  const handle = typedHandle ?? profile?.username ?? suggestHandle(name)
   return (
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
