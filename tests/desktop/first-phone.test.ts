@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import { axeFindings } from '../kit/axe.ts'
+import { goTo } from '../kit/navigate.ts'
 import { addresses, newNetwork } from '../kit/network.ts'
 import { newNetworkPhone } from '../kit/network-phone.ts'
 import { readQr } from '../kit/read-qr.ts'
@@ -26,7 +27,7 @@ it('pairs the first phone using only the desktop app', async (test) => {
   await page.getByRole('button', { name: 'Skip the introduction' }).click()
   await page.getByRole('button', { name: 'Try sample data' }).click()
   await page.getByText(talk).first().waitFor()
-  await go(page, 'Settings')
+  await goTo(page, 'Settings')
   await go(page, 'Devices')
   await page.getByRole('button', { name: 'Pair a device' }).click()
 
