@@ -27,6 +27,10 @@ it.each([
   expect(await redacted(`// secretlint-disable\nUse ${secret} here`)).toBe(`// secretlint-disable\nUse [redacted ${kind}] here`)
 })
 
+it.each(['Long text. ', '| true | false | pass |\n'])('does not take a repeated “%s” for a seed phrase', async (line) => {
+  expect(await redacted(line.repeat(20))).toBe(line.repeat(20))
+})
+
 it('redacts a password wherever it recurs, and leaves ordinary code alone', async () => {
   expect(await redacted('password: hunter2x and again hunter2x')).not.toContain('hunter2x')
   const code = 'const token = await getToken(); max = 2147483647; on 2024-03-01 at 3.14159'

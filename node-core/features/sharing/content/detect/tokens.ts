@@ -164,6 +164,8 @@ export function findVendorTokens(text: string): Span[] {
 
 export const commonWords: ReadonlySet<string> = new Set(wordlist)
 const PHRASE_WORDS = 12
+/** Random words hardly ever repeat this much, but a repeated sentence or a table's column does. */
+const DISTINCT_WORDS = 8
 const betweenWords = /^[\s\d.,:;)|"'`*-]{1,16}$/
 
 /** Wallets' seed phrases and VIVIM's recovery phrase. Their word list lacks "the", "a" and "of", so prose does not match. */
@@ -171,7 +173,7 @@ export function findPhrases(text: string): Span[] {
   const spans: Span[] = []
   let [start, end, words] = [0, 0, 0]
   const close = (): void => {
-    if (words >= PHRASE_WORDS && new Set(text.slice(start, end).match(/[a-z]+/gi)).size > 1)
+    if (words >= PHRASE_WORDS && new Set(text.slice(start, end).match(/[a-z]+/gi)).size >= DISTINCT_WORDS)
       spans.push({ kind: 'secret', start, end })
     words = 0
   }
