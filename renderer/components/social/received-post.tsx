@@ -19,14 +19,15 @@ export function ReceivedPost({ post: { id, content, truncated, limited }, review
   const { download } = useClient()
   const [whole, setWhole] = useState<PostContent>()
   const partial = truncated || limited
+  const isCut = !whole && (partial || content.units.length > (limit ?? Number.POSITIVE_INFINITY))
   return (
     <>
       <PostBody
         content={whole ?? content}
-        limit={whole ? undefined : limit}
+        limit={isCut ? limit : undefined}
         loadFile={async (index) => (await download(shares['posts.file'], { post: id, index, review })).blob()}
       />
-      {!whole && (partial || content.units.length > (limit ?? Number.POSITIVE_INFINITY)) && (
+      {isCut && (
         <div>
           <ActionButton
             kind="quiet"
