@@ -50,6 +50,33 @@ export function inspectStaged(folder) {
 }
 
 /**
+ * The modules that a script imports or requires. It is parsed, because a tokenizer alone loses track of strings after some
+ * regular expressions.
+ * @param {string} path
+ * @param {string} text
+ */
+function importsOf(path, text) {
+  /** @type {string[]} */
+  const found = []
+  /** @param {ts.Node} node */
+  function visit(node) {
+    const isCall =
+      ts.isCallExpression(node) &&
+      (node.expression.kind === ts.SyntaxKind.ImportKeyword ||
+        (ts.isIdentifier(node.expression) && node.expression.text === 'require'))
+    const name = isCall
+      ? node.arguments[0]
+      : (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) && node.moduleSpecifier
+    if (name && ts.isStringLiteralLike(name)) found.push(name.text)
+    ts.forEachChild(node, visit)
+  }
+  visit(
+    ts.createSourceFile(path, text, { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone }),
+  )
+  return found
+}
+
+/**
  * Checks that all main, preload and node imports are staged. The renderer is fully bundled.
  * @param {string} folder
  * @param {string} path
@@ -57,10 +84,8 @@ export function inspectStaged(folder) {
  */
 function inspectImports(folder, path, files) {
   if (path.startsWith('out/renderer/')) return []
-  // Tokenize, so that import-like text in strings is ignored.
-  const { importedFiles } = ts.preProcessFile(readFileSync(join(folder, path), 'utf8'), true, true)
   const own = path.startsWith('out/node/') ? 'the node' : 'the app'
-  return importedFiles.flatMap(({ fileName: wanted }) => {
+  return importsOf(path, readFileSync(join(folder, path), 'utf8')).flatMap((wanted) => {
     if (isBuiltin(wanted) || quicCandidate.test(wanted)) return []
     if (wanted === 'electron') return own === 'the app' ? [] : [`${path} imports electron: the node runs without it`]
     if (wanted.startsWith('.'))
