@@ -27,6 +27,6 @@ it('grants hosted users only resources and methods that exist', () => {
 })
 
 it('leaves the released migrations unchanged', () => {
-  const digests = migrations.slice(0, 2).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
-  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda'])
+  const digests = migrations.slice(0, 3).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
+  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9'])
 })

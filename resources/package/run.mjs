@@ -6,4 +6,5 @@ import { distCheck, makeHeadless, makePackages } from './dist.mjs'
 /** @type {Record<string, () => Promise<number>>} */
 const commands = { check: distCheck, dist: makePackages, npm: makeHeadless }
 const command = commands[process.argv[2] ?? ''] ?? fail(`Usage: node run.mjs ${Object.keys(commands).join(' | ')}`)
-process.exitCode = await command()
+// electron-builder's exit hook replaces `process.exitCode` with 0.
+process.exit(await command())
