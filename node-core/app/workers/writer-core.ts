@@ -6,7 +6,7 @@ import { libraryProjection } from '../../features/library/projection/projection.
 import { reindexStep } from '../../features/library/projection/upgrade.ts'
 import { recordsProjection } from '../../features/records/projection.ts'
 import { documentIndex } from '../../features/search/document-index.ts'
-import { mergeOnce } from '../../features/search/merge.ts'
+import { mergeOnce } from '../../features/search/merge/merge.ts'
 import type { Writer } from '../../features/writer.ts'
 import { createAccept } from '../../log/accept.ts'
 import { type Change, createLog, type PreparedChange } from '../../log/append.ts'

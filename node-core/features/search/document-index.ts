@@ -2,8 +2,8 @@
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Documents, PreparedDocuments, SearchDocument } from '../../ports/documents.ts'
 import type { Sealer } from '../../ports/sealer.ts'
-import { createIndexer, type PreparedSegment, prepareSegment } from './prepare.ts'
 import { clearAccount, deleteDocuments, insertSegment } from './projection.ts'
+import { createIndexer, type PreparedSegment, prepareSegment } from './segments/prepare.ts'
 
 /** Indexes and encrypts documents in batches, off the writer thread. */
 export interface DocumentBatches {

@@ -7,12 +7,12 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers, Input as InputOf } from '../../contract/method.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../ports/search-results.ts'
-import { nearestQuery } from './nearest.ts'
-import { parseQuery, type Query } from './query.ts'
-import { byRank, type SearchAfter } from './score.ts'
-import type { SearchIndex, SearchOptions } from './search.ts'
-import { type Snippet, snippet } from './snippet.ts'
+import { byRank, type SearchAfter } from './matching/score.ts'
+import type { SearchIndex, SearchOptions } from './matching/search.ts'
 import { conversationFilter, tagHits } from './tags.ts'
+import { nearestQuery } from './text/nearest.ts'
+import { parseQuery, type Query } from './text/query.ts'
+import { type Snippet, snippet } from './text/snippet.ts'
 
 export interface SearchHandlerDeps {
   indexOf(account: number): SearchIndex

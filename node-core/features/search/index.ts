@@ -1,6 +1,6 @@
 /** The search feature's interface for other features. */
 export { type DocumentBatches, documentBatches } from './document-index.ts'
-export { matchesText } from './occurrences.ts'
-export { type Clause, parseQuery, type Query } from './query.ts'
-export { snippet } from './snippet.ts'
-export { Tokenizer } from './tokenize.ts'
+export { matchesText } from './text/occurrences.ts'
+export { type Clause, parseQuery, type Query } from './text/query.ts'
+export { snippet } from './text/snippet.ts'
+export { Tokenizer } from './text/tokenize.ts'

@@ -2,8 +2,8 @@
 
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { BlockCache } from './cache.ts'
-import { type SearchIndex, searchIndex } from './search.ts'
+import { type SearchIndex, searchIndex } from './matching/search.ts'
+import { BlockCache } from './segments/cache.ts'
 
 /** Milliseconds without a search before the cache is freed. */
 const SEARCH_IDLE = 30_000

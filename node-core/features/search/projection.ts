@@ -1,6 +1,6 @@
 /** Updates the index inside the append transaction, so new content is searchable immediately. */
 import type { Transaction } from '../../ports/storage.ts'
-import type { PreparedSegment } from './prepare.ts'
+import type { PreparedSegment } from './segments/prepare.ts'
 import { bumpVersion, dead, everyOrdinal, insertBlock, insertSegmentRow, live } from './tables.ts'
 
 /** Inserts a prepared segment. Delete the documents it replaces first, in the same transaction. */

@@ -1,10 +1,10 @@
 /** Searches tags. They change often and are few, so they are matched in memory instead of being indexed. */
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchFilter, MatchSource } from '../../ports/search-results.ts'
-import { matchesText } from './occurrences.ts'
-import type { Query } from './query.ts'
-import type { Hit } from './score.ts'
-import type { SearchOptions } from './search.ts'
+import type { Hit } from './matching/score.ts'
+import type { SearchOptions } from './matching/search.ts'
+import { matchesText } from './text/occurrences.ts'
+import type { Query } from './text/query.ts'
 
 /** Combines the request's filters with the query's `tag:` conditions. Undefined if every conversation passes. */
 export async function conversationFilter(

@@ -3,9 +3,10 @@
  * Segment reader that loads blocks on demand. Cached data is returned synchronously, which avoids an await per small
  * segment.
  */
-import { VivimError } from '../../contract/errors.ts'
-import type { Sealer } from '../../ports/sealer.ts'
-import type { Reader } from '../../ports/storage.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Sealer } from '../../../ports/sealer.ts'
+import type { Reader } from '../../../ports/storage.ts'
+import { type LiveSegment, selectBlock } from '../tables.ts'
 import { DocumentBlock, documentsPerBlock } from './columns.ts'
 import { blockFor, findInBlock, type TermEntry } from './dictionary.ts'
 import {
@@ -19,7 +20,6 @@ import {
   streamBlockBytes,
 } from './format.ts'
 import { toHex } from './prepare.ts'
-import { type LiveSegment, selectBlock } from './tables.ts'
 
 /** Loads and decrypts a block. Errors: `conflict` if a merge removed the segment, `seal-broken`. */
 export type LoadBlock = (number: number) => Uint8Array | Promise<Uint8Array>

@@ -1,11 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** The documents of one segment that satisfy a whole query and its filters. */
-import { isMessageRole } from '../../ports/documents.ts'
-import { type DocumentBlock, documentsPerBlock } from './columns.ts'
-import { isDeleted } from './deletions.ts'
+import { isMessageRole } from '../../../ports/documents.ts'
+import { type DocumentBlock, documentsPerBlock } from '../segments/columns.ts'
+import { isDeleted } from '../segments/deletions.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
+import { seek } from '../segments/postings.ts'
 import type { Matches } from './matches.ts'
-import type { OpenSegment } from './open-segment.ts'
-import { seek } from './postings.ts'
 
 /** Search filters. A hit must satisfy all that are set. */
 export interface SearchFilter {

@@ -1,8 +1,8 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** BM25 scoring and top-k selection. */
-import { roles } from '../../contract/content.ts'
-import { documentRoles } from '../../ports/documents.ts'
-import { codeLength } from './columns.ts'
+import { roles } from '../../../contract/content.ts'
+import { documentRoles } from '../../../ports/documents.ts'
+import { codeLength } from '../segments/columns.ts'
 
 const k1 = 1.2
 const b = 0.75

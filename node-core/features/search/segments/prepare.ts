@@ -1,10 +1,10 @@
 /** Builds encrypted segments ready to insert. Pure except for randomness, so it can run on any thread. */
-import type { RandomBytes } from '../../ports/clock.ts'
-import type { SearchDocument } from '../../ports/documents.ts'
-import type { Sealer } from '../../ports/sealer.ts'
+import type { RandomBytes } from '../../../ports/clock.ts'
+import type { SearchDocument } from '../../../ports/documents.ts'
+import type { Sealer } from '../../../ports/sealer.ts'
+import { Tokenizer } from '../text/tokenize.ts'
 import { blockAad, blockNumber, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
-import { Tokenizer } from './tokenize.ts'
 
 /** An encrypted segment. Can be posted to another thread, transferring `blocks[].sealed.buffer`. */
 export interface PreparedSegment {

@@ -1,5 +1,5 @@
 /** Tiered merge policy: merges similarly sized segments once enough have accumulated. */
-import type { LiveSegment } from './tables.ts'
+import type { LiveSegment } from '../tables.ts'
 
 export interface MergePolicy {
   /** Segment count that triggers a tier's merge. Also the size ratio between tiers. */

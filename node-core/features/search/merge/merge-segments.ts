@@ -1,11 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** K-way segment merge: documents in id order, then terms in byte order. */
-import { compareBytes } from './bytes.ts'
-import { isDeleted } from './deletions.ts'
+import { compareBytes } from '../segments/bytes.ts'
+import { isDeleted } from '../segments/deletions.ts'
+import { decodePostings } from '../segments/postings.ts'
+import type { SegmentWriter } from '../segments/segment-writer.ts'
 import { Heap } from './heap.ts'
 import { leftOut, type MergeInput } from './merge-input.ts'
-import { decodePostings } from './postings.ts'
-import type { SegmentWriter } from './segment-writer.ts'
 
 /** Merges `inputs` into `writer`, awaiting `step` regularly to flush output. Returns the model names. */
 export async function mergeSegments(

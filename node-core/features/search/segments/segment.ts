@@ -1,12 +1,12 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Builds a segment in memory: collects tokens, then inverts them into postings with one counting sort. */
-import type { SearchDocument } from '../../ports/documents.ts'
+import type { SearchDocument } from '../../../ports/documents.ts'
+import type { Tokenizer } from '../text/tokenize.ts'
 import { lengthCode } from './columns.ts'
 import type { EmitBlock } from './format.ts'
 import { SegmentBuffers } from './segment-buffers.ts'
 import { SegmentWriter } from './segment-writer.ts'
 import { TermTable } from './terms.ts'
-import type { Tokenizer } from './tokenize.ts'
 
 /** Flags a token at the same position as the previous one (a camelCase part). */
 const samePosition = 0x80000000

@@ -1,9 +1,9 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Resolved clauses, their matches, and unions of postings. */
-import { compareBytes } from './bytes.ts'
-import { blockFor, DictionaryCursor, type TermEntry } from './dictionary.ts'
-import type { OpenSegment } from './open-segment.ts'
-import { addPostings } from './postings.ts'
+import { compareBytes } from '../segments/bytes.ts'
+import { blockFor, DictionaryCursor, type TermEntry } from '../segments/dictionary.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
+import { addPostings } from '../segments/postings.ts'
 
 /** Flag in `times` for a document with only fuzzy matches. */
 export const fuzzyFlag = 0x8000

@@ -1,9 +1,9 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Phrase matching: intersects documents, then checks word positions. */
-import type { TermEntry } from './dictionary.ts'
+import type { TermEntry } from '../segments/dictionary.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
+import { collectPositions, decodePostings, maxTermFrequency, type Postings, positionSpan } from '../segments/postings.ts'
 import { addEntries, entriesWith, gather, type Matches, none, type ResolvedClause } from './matches.ts'
-import type { OpenSegment } from './open-segment.ts'
-import { collectPositions, decodePostings, maxTermFrequency, type Postings, positionSpan } from './postings.ts'
 
 /** `times` in the result counts phrase occurrences. */
 export async function matchPhrase(segment: OpenSegment, parts: (ResolvedClause & { kind: 'phrase' })['parts']): Promise<Matches> {

@@ -4,20 +4,16 @@
  * Invariant: at most one merge runs per account.
  */
 import { setImmediate } from 'node:timers/promises'
-import { VivimError } from '../../contract/errors.ts'
-import type { RandomBytes } from '../../ports/clock.ts'
-import type { Sealer } from '../../ports/sealer.ts'
-import type { Transaction, Transactor } from '../../ports/storage.ts'
-import { type Deletion, markDeleted, noneDeleted, readDeletions } from './deletions.ts'
-import { blockAad, blockNumber, headerBlock } from './format.ts'
-import { keepNewest, MergeInput } from './merge-input.ts'
-import { defaultMergePolicy, type MergePolicy, planMerge } from './merge-plan.ts'
-import { mergeSegments } from './merge-segments.ts'
-import { blockLoader, openSegment } from './open-segment.ts'
-import { toHex } from './prepare.ts'
-import { forgetDeletions, removeDead } from './remove.ts'
-import { SegmentBuffers } from './segment-buffers.ts'
-import { SegmentWriter } from './segment-writer.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { RandomBytes } from '../../../ports/clock.ts'
+import type { Sealer } from '../../../ports/sealer.ts'
+import type { Transaction, Transactor } from '../../../ports/storage.ts'
+import { type Deletion, markDeleted, noneDeleted, readDeletions } from '../segments/deletions.ts'
+import { blockAad, blockNumber, headerBlock } from '../segments/format.ts'
+import { blockLoader, openSegment } from '../segments/open-segment.ts'
+import { toHex } from '../segments/prepare.ts'
+import { SegmentBuffers } from '../segments/segment-buffers.ts'
+import { SegmentWriter } from '../segments/segment-writer.ts'
 import {
   building,
   bumpVersion,
@@ -28,7 +24,11 @@ import {
   live,
   selectLive,
   selectVersion,
-} from './tables.ts'
+} from '../tables.ts'
+import { keepNewest, MergeInput } from './merge-input.ts'
+import { defaultMergePolicy, type MergePolicy, planMerge } from './merge-plan.ts'
+import { mergeSegments } from './merge-segments.ts'
+import { forgetDeletions, removeDead } from './remove.ts'
 
 /** Bytes per transaction: a few milliseconds including fsync. */
 const writeBytes = 384 * 1024

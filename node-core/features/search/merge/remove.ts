@@ -1,7 +1,7 @@
 /** Reclaims obsolete index data in short transactions. */
 import { setImmediate } from 'node:timers/promises'
-import type { Transaction, Transactor } from '../../ports/storage.ts'
-import { live } from './tables.ts'
+import type { Transaction, Transactor } from '../../../ports/storage.ts'
+import { live } from '../tables.ts'
 
 /** Limits per transaction, because secure delete overwrites every removed byte. */
 const bytesPerStep = 768 * 1024

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { termHash } from '../text/tokenize.ts'
 import { TermTable } from './terms.ts'
-import { termHash } from './tokenize.ts'
 
 const anyTerm = fc.oneof(
   fc.array(fc.constantFrom('a', 'b', 'é', '東'), { minLength: 1, maxLength: 12 }).map((letters) => letters.join('')),

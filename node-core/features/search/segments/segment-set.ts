@@ -1,12 +1,12 @@
 /** An account's current live segments, backed by a shared block cache. */
-import type { Sealer } from '../../ports/sealer.ts'
-import type { Reader } from '../../ports/storage.ts'
+import type { Sealer } from '../../../ports/sealer.ts'
+import type { Reader } from '../../../ports/storage.ts'
+import { type LiveSegment, selectLive, selectVersion } from '../tables.ts'
 import type { BlockCache } from './cache.ts'
 import { DeletionMarks } from './deletions.ts'
 import { blockAad, decodeHeader, headerBlock } from './format.ts'
 import { blockLoader, type LoadBlock, OpenSegment, openSegment } from './open-segment.ts'
 import { toHex } from './prepare.ts'
-import { type LiveSegment, selectLive, selectVersion } from './tables.ts'
 
 export interface IndexDeps {
   reader: Reader

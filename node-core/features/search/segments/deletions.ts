@@ -1,9 +1,9 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Tracks documents deleted after their segment was written. */
 import { setImmediate } from 'node:timers/promises'
-import type { Reader } from '../../ports/storage.ts'
+import type { Reader } from '../../../ports/storage.ts'
+import { everyOrdinal } from '../tables.ts'
 import type { OpenSegment } from './open-segment.ts'
-import { everyOrdinal } from './tables.ts'
 
 export interface Deletion {
   before_seq: number

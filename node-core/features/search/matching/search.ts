@@ -4,15 +4,15 @@
  * statistics, so ranking does not depend on segmentation.
  */
 import { setImmediate } from 'node:timers/promises'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
+import { type IndexDeps, SegmentSet } from '../segments/segment-set.ts'
+import type { Clause, Query, Word } from '../text/query.ts'
 import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
 import { match } from './match.ts'
 import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
-import type { OpenSegment } from './open-segment.ts'
-import type { Clause, Query, Word } from './query.ts'
 import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
 import { byRank, type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
-import { type IndexDeps, SegmentSet } from './segment-set.ts'
 import { fuzzyTerms } from './typos.ts'
 
 export type { Hit }

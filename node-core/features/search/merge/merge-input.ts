@@ -1,9 +1,9 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Sequential reader for a segment being merged. Holds one block per stream. */
-import { type DocumentBlock, documentsPerBlock } from './columns.ts'
-import { DictionaryCursor } from './dictionary.ts'
-import { streamBlockBytes } from './format.ts'
-import type { LoadBlock, OpenSegment } from './open-segment.ts'
+import { type DocumentBlock, documentsPerBlock } from '../segments/columns.ts'
+import { DictionaryCursor } from '../segments/dictionary.ts'
+import { streamBlockBytes } from '../segments/format.ts'
+import type { LoadBlock, OpenSegment } from '../segments/open-segment.ts'
 
 /** Caches each stream's latest block, which consecutive reads reuse. */
 export function keepNewest(load: LoadBlock): LoadBlock {

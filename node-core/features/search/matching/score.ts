@@ -1,10 +1,11 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Scores a segment's candidates and converts the best to hits. */
+
+import { type DocumentBlock, documentsPerBlock } from '../segments/columns.ts'
+import { streamBlockBytes } from '../segments/format.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
 import type { Candidates } from './candidates.ts'
-import { type DocumentBlock, documentsPerBlock } from './columns.ts'
-import { streamBlockBytes } from './format.ts'
 import { fuzzyFlag } from './matches.ts'
-import type { OpenSegment } from './open-segment.ts'
 import { fuzzyPenalty, roleWeights, type TopHits, weight } from './rank.ts'
 
 /** A matching document. `score` is BM25, or the timestamp when sorting by newest. */

@@ -3,9 +3,10 @@
  * Dictionary blocks. An entry is `[bytes shared with the term before][length of the rest][rest][documents]
  * [bytes of postings][bytes of positions]`; the first of a block shares nothing.
  */
+
+import { termBytes } from '../text/tokenize.ts'
 import { compareBytes } from './bytes.ts'
 import type { DictionaryBlock } from './format.ts'
-import { termBytes } from './tokenize.ts'
 
 /** A term's document frequency and its byte ranges in the postings and positions streams. */
 export interface TermEntry {

@@ -1,9 +1,9 @@
 /** Which documents of one segment a clause matches, and how often. */
-import type { TermEntry } from './dictionary.ts'
+import type { TermEntry } from '../segments/dictionary.ts'
+import type { OpenSegment } from '../segments/open-segment.ts'
+import { decodePostings } from '../segments/postings.ts'
 import { matchPhrase } from './match-phrase.ts'
 import { addEntries, entriesWith, fuzzyFlag, gather, type Matches, none, type ResolvedClause } from './matches.ts'
-import type { OpenSegment } from './open-segment.ts'
-import { decodePostings } from './postings.ts'
 
 /** Matches of `clause` in `segment`. Errors: those of {@link OpenSegment}'s loader. */
 export const match = (segment: OpenSegment, clause: ResolvedClause): Matches | Promise<Matches> => {
