@@ -9,17 +9,16 @@ import { z } from 'zod'
 import { chanceOf } from './kit/chance.ts'
 import { runFolder } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
-import { type Load, openLoad } from './kit/load.ts'
+import { measureLoad, type Request } from './kit/load.ts'
 import { readOptions } from './kit/options.ts'
 import { pdsVersion, startPds } from './kit/pds.ts'
 import { memoryOf, serve } from './kit/served.ts'
-import { processorTime } from './kit/stored.ts'
 
 const clients = 16
 const targets = { write: 30, read: 10, list: 8, memory: 250 }
 const works = ['write', 'read', 'list', 'listAfterWrite'] as const
 type Work = (typeof works)[number]
-type NextRequest = Parameters<Load['run']>[1]
+type NextRequest = () => Request
 
 /** 300 characters is the limit of a post. These take three bytes each. */
 const text = '語'.repeat(300)
@@ -81,7 +80,10 @@ async function compare(node: Server, pds: Server): Promise<void> {
     const [ourRequests, theirRequests] = [await requestsOf(node, work), await requestsOf(pds, work)]
     const runs = []
     for (let round = 0; round <= rounds; round++)
-      runs.push({ ours: await measure(node, ourRequests), limit: await measure(pds, theirRequests) })
+      runs.push({
+        ours: await measureLoad(node, ourRequests, { clients, seconds }),
+        limit: await measureLoad(pds, theirRequests, { clients, seconds }),
+      })
     // The first round only warms up.
     const measured = runs.slice(1)
     const of = (side: 'ours' | 'limit', figure: 'rate' | 'cpu') => rounded(median(measured.map((run) => run[side][figure])))
@@ -126,16 +128,4 @@ async function requestsOf(server: Server, work: Work): Promise<NextRequest> {
   } while (cursor)
   const chance = chanceOf(seed)
   return () => paths[Math.floor(chance() * paths.length)] ?? ''
-}
-
-/** Requests per second, and the server's CPU microseconds per request. */
-async function measure(server: Server, next: NextRequest): Promise<{ rate: number; cpu: number }> {
-  const load = await openLoad(server.origin, { authorization: `Bearer ${server.token}` }, clients)
-  const [started, cpu] = [performance.now(), processorTime(server.pid)]
-  try {
-    const { length } = await load.run(Number.POSITIVE_INFINITY, next, seconds * 1000)
-    return { rate: (length * 1000) / (performance.now() - started), cpu: ((processorTime(server.pid) - cpu) * 1e6) / length }
-  } finally {
-    load.close()
-  }
 }

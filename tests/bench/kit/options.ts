@@ -10,9 +10,15 @@ export interface Options {
   rounds: number
 }
 
-/** Reads `--size`, `--seed` and `--rounds`; an unknown option or a number that is none ends the program. */
-export function readOptions(defaults: Options): Options {
-  const { values } = parseArgs({ options: { size: { type: 'string' }, seed: { type: 'string' }, rounds: { type: 'string' } } })
+/** Reads `--size`, `--seed`, `--rounds` and a benchmark's own `switches`. An unknown option or a bad number ends the program. */
+export function readOptions<Switch extends string = never>(
+  defaults: Options,
+  switches: readonly Switch[] = [],
+): Options & { has(name: Switch): boolean } {
+  const own = Object.fromEntries(switches.map((name) => [name, { type: 'boolean' } as const]))
+  const { values } = parseArgs({
+    options: { ...own, size: { type: 'string' }, seed: { type: 'string' }, rounds: { type: 'string' } },
+  })
   const numberOf = (text: string | undefined, otherwise: number): number => {
     const number = text === undefined ? otherwise : Number(text.replaceAll('_', ''))
     if (!Number.isSafeInteger(number) || number < 1) throw new RangeError(`“${text}” is no whole number from 1 on.`)
@@ -22,5 +28,6 @@ export function readOptions(defaults: Options): Options {
     size: numberOf(values.size, defaults.size),
     seed: numberOf(values.seed, defaults.seed),
     rounds: numberOf(values.rounds, defaults.rounds),
+    has: (name) => name in values,
   }
 }

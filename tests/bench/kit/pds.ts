@@ -39,7 +39,7 @@ async function install(): Promise<void> {
   await writeFile(marker, '')
 }
 
-async function freePort(): Promise<string> {
+export async function freePort(): Promise<string> {
   await using server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   return String((server.address() as AddressInfo).port)

@@ -31,11 +31,15 @@ export interface ProcessMemory {
   most: number
 }
 
-/** Starts `vivim serve` over `folder` (its data, and its passphrase beside) and signs in. `flags`: Node's own. */
-export async function serve(folder: string, flags: readonly string[] = []): Promise<Served> {
+/** Starts `vivim serve` over `folder` (its data, and its passphrase beside) and signs in. `flags` go to Node, `options` to `serve`. */
+export async function serve(
+  folder: string,
+  flags: readonly string[] = [],
+  options: readonly string[] = ['--port', '0'],
+): Promise<Served> {
   await mkdir(folder, { recursive: true, mode: 0o700 })
   const data = join(folder, 'data')
-  const { child, output } = await startProcess(folder, flags)
+  const { child, output } = await startProcess(folder, flags, options)
   const link = new URL(output)
   const agent = new Agent({ keepAlive: true, maxSockets: 8 })
   const ask = (target: object, method: string, path: string, headers: Record<string, string>, body?: string): Promise<Answer> =>
@@ -78,14 +82,17 @@ export async function serve(folder: string, flags: readonly string[] = []): Prom
 }
 
 /** Starts the process; `output` is the sign-in link that it printed when it was ready. */
-async function startProcess(folder: string, flags: readonly string[]): Promise<{ child: ChildProcess; output: string }> {
+async function startProcess(
+  folder: string,
+  flags: readonly string[],
+  options: readonly string[],
+): Promise<{ child: ChildProcess; output: string }> {
   const passphrase = join(folder, 'passphrase')
   await writeFile(passphrase, 'correct horse battery staple\n', { mode: 0o600 })
   const args = [
     join(root, 'out/node/vivim.js'),
     'serve',
-    '--port',
-    '0',
+    ...options,
     '--data',
     join(folder, 'data'),
     '--passphrase-file',
