@@ -1,9 +1,9 @@
 /** Composition root of the desktop app: creates each component and passes it its dependencies. */
 import { isAbsolute, join } from 'node:path'
 import { app, BrowserWindow, dialog, type IpcMainInvokeEvent, ipcMain, session, shell } from 'electron'
-import type { Start } from '../node-core/contract/desktop.ts'
-import type { ShellEvent } from '../node-core/contract/shell.ts'
-import { shellChannels } from '../node-core/contract/shell-names.ts'
+import type { Start } from '../node-core/contract/desktop/desktop.ts'
+import type { ShellEvent } from '../node-core/contract/desktop/shell.ts'
+import { shellChannels } from '../node-core/contract/desktop/shell-names.ts'
 import { createBackupCheck } from './backups/check.ts'
 import { createCapture } from './capture/capture.ts'
 import { createKeyring, type RandomBytes } from './keys/index.ts'

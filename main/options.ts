@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { z } from 'zod'
-import type { ToNode } from '../node-core/contract/desktop.ts'
+import type { ToNode } from '../node-core/contract/desktop/desktop.ts'
 import type { LaunchRequest } from './lifetime/launch-queue.ts'
 
 /** The app's own flags. All others belong to Chromium. */

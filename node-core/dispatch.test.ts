@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { newDid } from '../tests/kit/door.ts'
+import { newDid } from '../tests/kit/nodes/http-server.ts'
 import { isVivimError } from './contract/errors.ts'
 import { defineMethods, Encoded, type SessionId } from './contract/method.ts'
 import { type Caller, createDispatch } from './dispatch.ts'

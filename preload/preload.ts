@@ -1,6 +1,6 @@
 /** Exposes the platform, the app version and the shell IPC methods to the renderer. */
 import { contextBridge, type IpcRendererEvent, ipcRenderer, webUtils } from 'electron'
-import { pathMethod, shellChannels, shellMethodNames } from '../node-core/contract/shell-names.ts'
+import { pathMethod, shellChannels, shellMethodNames } from '../node-core/contract/desktop/shell-names.ts'
 
 const mark = '--vivim-version='
 const version = process.argv.find((argument) => argument.startsWith(mark))?.slice(mark.length) ?? ''

@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { live } from '../node-core/contract/api/live.ts'
 import { catalogue, type ErrorCode, VivimError } from '../node-core/contract/errors.ts'
+import { readEvents, toRequest } from '../node-core/contract/http/request.ts'
 import type { Method, Output } from '../node-core/contract/method.ts'
-import { readEvents, toRequest } from '../node-core/contract/request.ts'
 import { chunksOf } from './connection/streams.ts'
 
 export type Fetch = typeof fetch

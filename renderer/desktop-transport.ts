@@ -1,5 +1,5 @@
 /** Requests that tell the desktop app's main process when they are aborted. */
-import { cancelPath, requestIdHeader } from '../node-core/contract/cancellation.ts'
+import { cancelPath, requestIdHeader } from '../node-core/contract/http/cancellation.ts'
 import { toBase64url } from './base64url.ts'
 import type { Fetch } from './client.ts'
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { exportedConversation, exportedPersonal, exportManifest } from '../node-core/contract/export.ts'
 import { blobPattern } from '../node-core/contract/ids.ts'
+import { exportedConversation, exportedPersonal, exportManifest } from '../node-core/contract/library/export.ts'
 import { blobIdOf } from '../node-core/crypto/blob-id.ts'
 import { sampleFiles } from '../resources/sample/index.ts'
 

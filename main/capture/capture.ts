@@ -1,6 +1,6 @@
 /** Quick capture: a small always-on-top window opened by a global shortcut. */
 import { app, type BrowserWindow, globalShortcut } from 'electron'
-import { captureWindowPath } from '../../node-core/contract/shell-capture.ts'
+import { captureWindowPath } from '../../node-core/contract/desktop/shell-capture.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { defaultWindowState, type WindowState } from '../windows/window-state.ts'
 import { createShortcut } from './shortcut.ts'

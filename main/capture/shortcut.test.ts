@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { accelerator } from '../../node-core/contract/shell-capture.ts'
+import { accelerator } from '../../node-core/contract/desktop/shell-capture.ts'
 import { createShortcut } from './shortcut.ts'
 
 let folder: string

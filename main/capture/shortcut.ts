@@ -1,7 +1,7 @@
 /** The global quick-capture shortcut. It is off until the user chooses one. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { accelerator, type CaptureShortcut } from '../../node-core/contract/shell-capture.ts'
+import { accelerator, type CaptureShortcut } from '../../node-core/contract/desktop/shell-capture.ts'
 import { replaceFileSync } from '../small-file.ts'
 
 const settingsSchema = z.object({ keys: accelerator.nullable() })

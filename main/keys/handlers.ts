@@ -1,7 +1,8 @@
 /** IPC handlers for keys and locks. */
+
+import { isKeyFileCorrupt, type KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
+import type { ShellMethodName } from '../../node-core/contract/desktop/shell-names.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import { isKeyFileCorrupt, type KeysState } from '../../node-core/contract/shell-keys.ts'
-import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { bytesOf, type Keys } from './keys.ts'
 import type { Locks } from './locks.ts'

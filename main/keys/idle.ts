@@ -1,5 +1,5 @@
 /** Locks the windows automatically on screen lock or after inactivity. */
-import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
+import type { LockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
 import type { Locks } from './locks.ts'
 
 /** The subset of Electron's `powerMonitor` used here. */

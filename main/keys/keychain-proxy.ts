@@ -3,7 +3,7 @@
  * Invariants: `set` succeeds only after reading the value back. `open` fails if the keychain does, so a broken keychain is
  * never mistaken for missing keys.
  */
-import type { KeychainAnswer, KeychainRequest, StartKeys } from '../../node-core/contract/desktop-keys.ts'
+import type { KeychainAnswer, KeychainRequest, StartKeys } from '../../node-core/contract/desktop/desktop-keys.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import type { EntryNames } from './names.ts'

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import type { ToNode } from '../../node-core/contract/desktop.ts'
+import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { superviseNode } from '../node/node-process.ts'
 import { createKeyring } from './index.ts'
 

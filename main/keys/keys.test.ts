@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ToNode } from '../../node-core/contract/desktop.ts'
-import type { StartKeys } from '../../node-core/contract/desktop-keys.ts'
+import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import type { StartKeys } from '../../node-core/contract/desktop/desktop-keys.ts'
 import { createKeys } from './keys.ts'
 
 const text = (bytes: Uint8Array | undefined): string | undefined => bytes && new TextDecoder().decode(bytes)

@@ -3,10 +3,10 @@
  * retains only the passphrase, until a full lock or exit.
  */
 import { timingSafeEqual } from 'node:crypto'
-import type { FromNode, Start, ToNode } from '../../node-core/contract/desktop.ts'
-import type { KeyLocation, KeysAnswer, KeysTask } from '../../node-core/contract/desktop-keys.ts'
+import type { FromNode, Start, ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import type { KeyLocation, KeysAnswer, KeysTask } from '../../node-core/contract/desktop/desktop-keys.ts'
+import type { KeyStorageInfo } from '../../node-core/contract/desktop/shell-keys.ts'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import type { KeyStorageInfo } from '../../node-core/contract/shell-keys.ts'
 import type { KeychainProxy } from './keychain-proxy.ts'
 
 export interface Keys {

@@ -2,8 +2,9 @@
  * Restores a library. The node restarts, builds the new library next to the current one, then swaps it in. Imports and sync
  * wait until then, so nothing is written to the old library. A failure leaves everything unchanged.
  */
+
+import { isDamaged, type KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import { isDamaged, type KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import type { IpcCaller } from './handlers.ts'

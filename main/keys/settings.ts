@@ -1,6 +1,6 @@
 /** Persists the auto-lock settings. */
 import { readFileSync } from 'node:fs'
-import { type LockSettings, lockSettings } from '../../node-core/contract/shell-keys.ts'
+import { type LockSettings, lockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
 import { replaceFileSync } from '../small-file.ts'
 
 /** Locking with the screen is on by default, since unlocking the screen also unlocks the windows. */

@@ -1,6 +1,7 @@
 /** Pure functions that derive the key and lock state shown in the UI. */
+
+import type { KeychainProblem, KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import type { VivimError } from '../../node-core/contract/errors.ts'
-import type { KeychainProblem, KeysState } from '../../node-core/contract/shell-keys.ts'
 import type { NodeState } from '../node/node-state.ts'
 
 /** The cause of the window lock. */

@@ -1,8 +1,8 @@
 /** Electron bindings for keys and locks. No other file in this folder imports Electron. */
 import { BrowserWindow, dialog, powerMonitor, safeStorage, systemPreferences } from 'electron'
+import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
+import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
-import type { KeysState } from '../../node-core/contract/shell-keys.ts'
-import { shellChannels } from '../../node-core/contract/shell-names.ts'
 import type { Words } from '../messages/index.ts'
 import type { IpcCaller } from './handlers.ts'
 import type { KeyringDeps } from './index.ts'

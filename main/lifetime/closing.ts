@@ -1,5 +1,5 @@
 /** Behaviour after the last window closes, and confirmation before quitting. */
-import type { ComputerChoices } from '../../node-core/contract/computer.ts'
+import type { ComputerChoices } from '../../node-core/contract/desktop/computer.ts'
 
 export interface LastWindowContext {
   readonly platform: NodeJS.Platform

@@ -1,5 +1,5 @@
 /** IPC handlers for computer settings, crash reports and node control. */
-import type { ComputerChoices, CrashReport, NodeProcessState } from '../../node-core/contract/computer.ts'
+import type { ComputerChoices, CrashReport, NodeProcessState } from '../../node-core/contract/desktop/computer.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { CrashReports } from '../node/crash-reports.ts'
 import type { NodeProcess } from '../node/node-process.ts'

@@ -1,7 +1,7 @@
 /** Persists the app settings specific to this computer. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { computerChoices } from '../../node-core/contract/computer.ts'
+import { computerChoices } from '../../node-core/contract/desktop/computer.ts'
 import { writeSmallFile } from '../small-file.ts'
 
 const { whenClosed, trayTitles, anyNetwork, meteredHere } = computerChoices.shape

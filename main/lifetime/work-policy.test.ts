@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { ToNode } from '../../node-core/contract/desktop.ts'
+import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { createComputerSettings } from './settings.ts'
 import { createWorkPolicyController, type SystemMonitor, workPolicyFor } from './work-policy.ts'
 

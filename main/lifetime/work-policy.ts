@@ -1,5 +1,5 @@
 /** Derives the node's background-work policy from the power and network state. */
-import type { ToNode } from '../../node-core/contract/desktop.ts'
+import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import type { NodeProcess, ScheduleTimeout } from '../node/node-process.ts'
 import type { ComputerSettingsStore } from './settings.ts'
 

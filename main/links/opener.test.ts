@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { FromNode, ToNode } from '../../node-core/contract/desktop.ts'
+import type { FromNode, ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ImportId } from '../../node-core/contract/ids.ts'
 import type { NodeState } from '../node/node-state.ts'

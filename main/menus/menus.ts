@@ -7,8 +7,8 @@ import {
   isGlobalCommand,
   type PageCommandId,
   type SectionCommandId,
-} from '../../node-core/contract/commands.ts'
-import type { ShellInput } from '../../node-core/contract/shell.ts'
+} from '../../node-core/contract/desktop/commands.ts'
+import type { ShellInput } from '../../node-core/contract/desktop/shell.ts'
 import type { Locks } from '../keys/locks.ts'
 import type { Words } from '../messages/index.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'

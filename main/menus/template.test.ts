@@ -1,6 +1,6 @@
 import type { MenuItemConstructorOptions } from 'electron'
 import { describe, expect, it } from 'vitest'
-import { type CommandId, commandTable } from '../../node-core/contract/commands.ts'
+import { type CommandId, commandTable } from '../../node-core/contract/desktop/commands.ts'
 import { wordsFor } from '../messages/index.ts'
 import { menuTemplate } from './template.ts'
 

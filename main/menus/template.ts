@@ -7,7 +7,7 @@ import {
   keysOf,
   type MenuName,
   type SectionCommandId,
-} from '../../node-core/contract/commands.ts'
+} from '../../node-core/contract/desktop/commands.ts'
 import type { MessageId, Words } from '../messages/index.ts'
 
 export interface MenuState {

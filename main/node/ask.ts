@@ -1,5 +1,5 @@
 /** Request and response over the node's message port. */
-import type { FromNode, ToNode } from '../../node-core/contract/desktop.ts'
+import type { FromNode, ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { NodeProcess } from './node-process.ts'
 

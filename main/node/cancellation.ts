@@ -1,5 +1,5 @@
 /** Gives renderer requests a working abort signal. Once a response has started, Electron cancels its body instead. */
-import { cancelPath, requestIdHeader } from '../../node-core/contract/cancellation.ts'
+import { cancelPath, requestIdHeader } from '../../node-core/contract/http/cancellation.ts'
 
 type Handler = (request: Request, signal: AbortSignal) => Promise<Response>
 

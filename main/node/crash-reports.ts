@@ -1,7 +1,7 @@
 /** Local crash reports, never uploaded. Each has the time, process, exit code and stack frames, but no user data. */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CrashReport, crashReport } from '../../node-core/contract/computer.ts'
+import { type CrashReport, crashReport } from '../../node-core/contract/desktop/computer.ts'
 import { replaceFileSync } from '../small-file.ts'
 import { scrub } from './scrub.ts'
 

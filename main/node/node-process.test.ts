@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { FromNode, ToNode } from '../../node-core/contract/desktop.ts'
+import type { FromNode, ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { type Child, superviseNode } from './node-process.ts'
 import type { Crash, NodeState } from './node-state.ts'

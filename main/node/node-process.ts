@@ -3,7 +3,7 @@
  * process, timer and clock are injected for testing.
  */
 
-import { type FromNode, fromNode, type Start, type ToNode } from '../../node-core/contract/desktop.ts'
+import { type FromNode, fromNode, type Start, type ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { type ErrorCode, errorOf, VivimError } from '../../node-core/contract/errors.ts'
 import type { Crash, NodeAddress, NodeState } from './node-state.ts'
 import { createRestartPolicy } from './restarts.ts'

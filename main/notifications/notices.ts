@@ -1,5 +1,5 @@
 /** Derives notifications by comparing two snapshots of the node's state. */
-import { isWatchedSessionImport } from '../../node-core/contract/import-notifications.ts'
+import { isWatchedSessionImport } from '../../node-core/contract/library/import-notifications.ts'
 
 /** A snapshot of the state that can trigger notifications. */
 export interface NodeSnapshot {

@@ -1,6 +1,6 @@
 /** Persists the notification settings. */
 import { readFileSync } from 'node:fs'
-import { shellMethods } from '../../node-core/contract/shell.ts'
+import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import { replaceFileSync } from '../small-file.ts'
 
 const shape = shellMethods['notifications.set'].input

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { shellMethods } from '../../node-core/contract/shell.ts'
+import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import { createPreferences } from './preferences.ts'
 
 let folder: string

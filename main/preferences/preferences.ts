@@ -1,7 +1,7 @@
 /** Persists UI preferences to a file, because the renderer's own storage is in memory only. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { shellMethods } from '../../node-core/contract/shell.ts'
+import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { replaceFileSync } from '../small-file.ts'
 

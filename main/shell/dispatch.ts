@@ -1,7 +1,8 @@
 /** The single IPC entry point for renderers. It checks the sender and validates the input. */
+
+import { type ShellAnswer, type ShellInput, type ShellOutput, shellMethods } from '../../node-core/contract/desktop/shell.ts'
+import { type ShellMethodName, shellMethodNames } from '../../node-core/contract/desktop/shell-names.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
-import { type ShellAnswer, type ShellInput, type ShellOutput, shellMethods } from '../../node-core/contract/shell.ts'
-import { type ShellMethodName, shellMethodNames } from '../../node-core/contract/shell-names.ts'
 import { isTrustedSender, type Sender } from './sender.ts'
 
 /** One handler per method. `From` identifies the caller, for example Electron's IPC event. */

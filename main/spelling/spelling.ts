@@ -1,7 +1,7 @@
 /** Spell check languages. Dictionaries are downloaded, so none is enabled until the user chooses it. */
 import { readFileSync } from 'node:fs'
 import { app, type Session } from 'electron'
-import { shellMethods } from '../../node-core/contract/shell.ts'
+import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { writeSmallFile } from '../small-file.ts'
 

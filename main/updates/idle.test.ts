@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { FromNode } from '../../node-core/contract/desktop.ts'
+import type { FromNode } from '../../node-core/contract/desktop/desktop.ts'
 import { type IdleDeps, isIdle, restartPreservesState } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */

@@ -1,6 +1,6 @@
 /** Detects how the app was installed, which determines how it is updated. */
 import { z } from 'zod'
-import type { UpdatedBy } from '../../node-core/contract/updates.ts'
+import type { UpdatedBy } from '../../node-core/contract/desktop/updates.ts'
 
 /** The update configuration in the packaged manifest. See resources/package/updates.mjs. */
 const manifest = z.object({ updates: z.object({ url: z.url({ protocol: /^https$/ }), key: z.string() }).exactOptional() })

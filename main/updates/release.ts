@@ -1,7 +1,7 @@
 /** Signed release manifests: version, target and file hashes. Only a newer release with a valid signature is accepted. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { z } from 'zod'
-import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../node-core/contract/updates.ts'
+import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../node-core/contract/desktop/updates.ts'
 
 /** A failed or rejected update. `message` is for logs; the UI shows a translation of `why`. */
 export class UpdateRefused extends Error {

@@ -1,7 +1,7 @@
 /** Persists update settings, the time of the last check and the last installed update. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { updateChannels } from '../../node-core/contract/updates.ts'
+import { updateChannels } from '../../node-core/contract/desktop/updates.ts'
 import { writeSmallFile } from '../small-file.ts'
 import { versionPattern } from './release.ts'
 

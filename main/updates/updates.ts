@@ -1,5 +1,5 @@
 /** The update state machine: checks daily if enabled, downloads in the background and installs on quit. */
-import type { UpdateFailure, UpdatesState } from '../../node-core/contract/updates.ts'
+import type { UpdateFailure, UpdatesState } from '../../node-core/contract/desktop/updates.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'

@@ -1,5 +1,5 @@
 /** Navigation, permission and routing rules for the renderer. Deny by default. */
-import { pageHeadersOf } from '../../node-core/contract/page-policy.ts'
+import { pageHeadersOf } from '../../node-core/contract/http/page-policy.ts'
 
 export const scheme = 'app'
 export const pageOrigin = `${scheme}://vivim`

@@ -1,7 +1,7 @@
 /** Opens, focuses and restores the library windows, and sends them events. */
 import { app, type BrowserWindow, screen } from 'electron'
-import type { ShellEvent } from '../../node-core/contract/shell.ts'
-import { shellChannels } from '../../node-core/contract/shell-names.ts'
+import type { ShellEvent } from '../../node-core/contract/desktop/shell.ts'
+import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
 import { present } from './window.ts'
 import {
   cascadeFrom,

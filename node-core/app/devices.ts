@@ -12,12 +12,12 @@ import type { OpenAccount } from '../features/identity/keyring.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../features/sessions/index.ts'
 import type { NodeKey } from '../features/sessions/tokens.ts'
 import type { CleanupStack } from './cleanup.ts'
-import { watchFormerDevices } from './former-devices.ts'
 import type { LibraryFeature } from './library.ts'
-import { type NodeUrls, reachableAddresses } from './reachable-addresses.ts'
-import type { OpenedStore } from './store.ts'
+import { type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
+import { openTls } from './network/tls.ts'
+import { watchFormerDevices } from './storage/former-devices.ts'
+import type { OpenedStore } from './storage/store.ts'
 import type { Sync } from './sync.ts'
-import { openTls } from './tls.ts'
 
 /** Interval for removing expired sessions, in milliseconds. */
 const SESSION_SWEEP_MS = 30_000

@@ -6,7 +6,7 @@ import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { SharedState } from './shared-state.ts'
-import type { OpenedStore } from './store.ts'
+import type { OpenedStore } from './storage/store.ts'
 import { grouped } from './workers/execute.ts'
 
 async function makeRoom(directory: string): Promise<void> {

@@ -8,12 +8,12 @@ import type { NodeKey } from '../features/sessions/tokens.ts'
 import { socialSearchMigration } from '../features/social-search/tables.ts'
 import { streamsMigration } from '../network/delivery/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
-import type { Accounts } from './accounts.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
-import type { Outbound } from './outbound.ts'
-import type { NodeUrls } from './reachable-addresses.ts'
-import type { OpenedStore } from './store.ts'
+import type { Outbound } from './network/outbound.ts'
+import type { NodeUrls } from './network/reachable-addresses.ts'
+import type { Accounts } from './storage/accounts.ts'
+import type { OpenedStore } from './storage/store.ts'
 
 /** The parts of the node that exist before any feature. */
 export interface Core {
@@ -43,7 +43,7 @@ export const features = featureList<Core>()
     create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
   })
   .add('peer', {
-    create: async (context) => ({ host: (await import('./relay.ts')).createHost(context) }),
+    create: async (context) => ({ host: (await import('./network/relay.ts')).createHost(context) }),
   })
   .add('sync', {
     hosted: ['sync', 'nodes.list', 'nodes.sync', 'nodes.remove'],
@@ -88,11 +88,12 @@ export const features = featureList<Core>()
   })
   .add('p2p', {
     hosted: ['network.status', 'network.peers'],
-    create: async (context, { delivery, peer }) => (await import('./p2p.ts')).createP2p(context, { delivery, host: peer.host }),
+    create: async (context, { delivery, peer }) =>
+      (await import('./network/p2p.ts')).createP2p(context, { delivery, host: peer.host }),
   })
   .add('tunnel', {
     create: async (context, { delivery, peer, outbound }) =>
-      (await import('./tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
+      (await import('./network/tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
   })
   .add('fediverse', {
     create: async (context, { delivery }) => (await import('../network/federation/index.ts')).createFediverse(context, delivery),
@@ -131,12 +132,18 @@ export const features = featureList<Core>()
   .add('invites', {
     hosted: ['invites', 'delivery.invite'],
     create: async (context, { delivery, people, circles, hosting, peer }) =>
-      (await import('./invites.ts')).createInvitesFeature(context, { delivery, people, circles, hosting, host: peer.host }),
+      (await import('./network/invites.ts')).createInvitesFeature(context, {
+        delivery,
+        people,
+        circles,
+        hosting,
+        host: peer.host,
+      }),
   })
   .add('helping', {
     hosted: ['help-offers.list'],
     create: async (context, { delivery, people, peer: { host }, p2p: { applySettings } }) =>
-      (await import('./helping.ts')).createHelping(context, { delivery, people, host, applySettings }),
+      (await import('./network/helping.ts')).createHelping(context, { delivery, people, host, applySettings }),
   })
   .add('timeline', {
     create: async (context, { people }) => ({

@@ -8,8 +8,8 @@ import type { Hosting } from '../features/hosting/hosting.ts'
 import { userMayCall } from '../features/hosting/rules.ts'
 import { stagedBytes } from '../features/imports/staged.ts'
 import { createRateLimiter } from '../util/rate-limiter.ts'
-import { stagingDirectory } from './files.ts'
-import type { OpenedStore } from './store.ts'
+import { stagingDirectory } from './storage/files.ts'
+import type { OpenedStore } from './storage/store.ts'
 
 type Call = Parameters<Dispatch['call']>
 

@@ -10,9 +10,9 @@ import { changeWatcherFactory } from '../features/imports/watching/changes.ts'
 import { watchingHandlers } from '../features/imports/watching/handlers.ts'
 import { createWatching } from '../features/imports/watching/watching.ts'
 import type { Blobs } from '../ports/blobs.ts'
-import { openStaging } from './files.ts'
 import type { LibraryFeature } from './library.ts'
-import type { OpenedStore } from './store.ts'
+import { openStaging } from './storage/files.ts'
+import type { OpenedStore } from './storage/store.ts'
 import { recogniseFiles, startImporter } from './workers/spawn.ts'
 
 export type Imports = ReturnType<typeof createImports>

@@ -27,9 +27,9 @@ import { decodeChunk } from '../log/chunk.ts'
 import { parseEnvelope } from '../log/envelope.ts'
 import type { LivePeerTransport, Peers } from '../ports/peer-transport.ts'
 import type { Reader } from '../ports/storage.ts'
-import { openBlobs, readWholeBlob } from './files.ts'
-import { joinPeers } from './join-peers.ts'
 import { migrations } from './migrations.ts'
+import { joinPeers } from './network/join-peers.ts'
+import { openBlobs, readWholeBlob } from './storage/files.ts'
 import { createWriter } from './workers/writer-core.ts'
 
 export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {

@@ -13,8 +13,8 @@ import { searchHandlers } from '../features/search/handlers.ts'
 import { createSearchIndexes } from '../features/search/indexes.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { createLock } from '../util/lock.ts'
-import { readWholeBlob } from './files.ts'
-import type { OpenedStore } from './store.ts'
+import { readWholeBlob } from './storage/files.ts'
+import type { OpenedStore } from './storage/store.ts'
 
 /** Cache sizes in bytes: decrypted trees and chunks, serialized pages, and index blocks. */
 const CACHE_BYTES = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const

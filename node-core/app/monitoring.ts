@@ -6,7 +6,7 @@ import type { Dispatch } from '../dispatch.ts'
 import type { Operation, Operations } from '../features/admin/operations.ts'
 import { readPlan } from '../features/backup/plan.ts'
 import type { Imports } from './imports.ts'
-import type { OpenedStore } from './store.ts'
+import type { OpenedStore } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 const trackedMethods: ReadonlyMap<string, Operation> = new Map([

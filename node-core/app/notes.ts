@@ -5,7 +5,7 @@ import { createLiveNotes } from '../features/notes/live-notes.ts'
 import { replicatedNotes } from '../features/notes/replicated-notes.ts'
 import type { Devices } from './devices.ts'
 import type { LibraryFeature } from './library.ts'
-import type { OpenedStore } from './store.ts'
+import type { OpenedStore } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 interface NotesDeps {

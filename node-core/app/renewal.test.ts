@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { otherDevice } from '../../tests/kit/other-device.ts'
-import { type TestStore, testStore } from '../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
+import { otherDevice } from '../../tests/kit/sync/other-device.ts'
 import { type Grant, grantSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'

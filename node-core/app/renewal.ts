@@ -13,7 +13,7 @@ import { type RenewedDevice, renewByGrant, renewDevice } from '../features/ident
 import { isForked } from '../log/forks.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'
-import type { OpenedStore } from './store.ts'
+import type { OpenedStore } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 /** Keychain entries named after the first account's device: the node key and the local CA. */

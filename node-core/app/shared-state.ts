@@ -5,7 +5,7 @@ import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { RateCounters } from '../ports/rate-counters.ts'
 import type { CleanupStack } from './cleanup.ts'
-import type { OpenedStore } from './store.ts'
+import type { OpenedStore } from './storage/store.ts'
 
 export interface SharedState {
   readonly pubsub: PubSub

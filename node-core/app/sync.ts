@@ -25,8 +25,8 @@ import type { PeerHost } from '../network/p2p/index.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
 import type { LibraryFeature } from './library.ts'
-import { serveSync, syncPeers } from './peer-sync.ts'
-import type { OpenedStore } from './store.ts'
+import { serveSync, syncPeers } from './network/peer-sync.ts'
+import type { OpenedStore } from './storage/store.ts'
 
 interface SyncDeps {
   blobs: Blobs

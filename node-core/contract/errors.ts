@@ -2,7 +2,7 @@
  * Every error that the node returns over any transport, with its code, HTTP status, message and whether to retry.
  * Invariant: titles never contain personal data. Case-specific text goes in `detail`.
  */
-import type { ImportFault } from './import-reasons.ts'
+import type { ImportFault } from './library/import-reasons.ts'
 
 interface Entry {
   readonly status: number

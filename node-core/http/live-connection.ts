@@ -3,7 +3,7 @@
 import type { Duplex } from 'node:stream'
 import type { RawData, WebSocket } from 'ws'
 import { VivimError } from '../contract/errors.ts'
-import { liveCloseBase, liveMessageBytes } from '../contract/live.ts'
+import { liveCloseBase, liveMessageBytes } from '../contract/http/live.ts'
 import { createLock } from '../util/lock.ts'
 import type { After } from './events.ts'
 

@@ -1,7 +1,7 @@
 /** The protocol of `/ws`: routes messages to channels, and events from topics to the client. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { isVivimError, type Problem, toProblem, VivimError } from '../contract/errors.ts'
-import { liveMessage, liveSubscription } from '../contract/live.ts'
+import { liveMessage, liveSubscription } from '../contract/http/live.ts'
 import { type Dispatch, parseInput } from '../dispatch.ts'
 import type { ChannelHandler, LiveCaller, LiveChannel } from '../ports/live.ts'
 import { toJson } from './cbor.ts'

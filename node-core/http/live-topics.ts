@@ -3,7 +3,7 @@
  * subscription exactly as it does the SSE route.
  */
 import { VivimError } from '../contract/errors.ts'
-import { liveSubscriptions, liveTopics } from '../contract/live.ts'
+import { liveSubscriptions, liveTopics } from '../contract/http/live.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { LiveCaller } from '../ports/live.ts'
 

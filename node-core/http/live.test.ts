@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, type DoorOptions, openDoor } from '../../tests/kit/door.ts'
-import { type LiveOptions, openLive } from '../../tests/kit/live.ts'
+import { type Door, type DoorOptions, openDoor } from '../../tests/kit/nodes/http-server.ts'
+import { type LiveOptions, openLive } from '../../tests/kit/nodes/live.ts'
 import { VivimError } from '../contract/errors.ts'
-import { liveHeartbeat, liveMessageBytes, liveProtocols } from '../contract/live.ts'
+import { liveHeartbeat, liveMessageBytes, liveProtocols } from '../contract/http/live.ts'
 import type { Capability } from '../contract/method.ts'
 import type { LiveChannel, LiveLink } from '../ports/live.ts'
 

@@ -6,7 +6,7 @@ import { constants, open } from 'node:fs/promises'
 import { extname, join } from 'node:path'
 import type { FastifyReply } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
-import { pageHeadersOf } from '../contract/page-policy.ts'
+import { pageHeadersOf } from '../contract/http/page-policy.ts'
 
 const plainPath = /^(?:\/[A-Za-z0-9_-][A-Za-z0-9._-]{0,120}){1,6}$/
 const types: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@
 import type { IncomingMessage, RequestListener, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { toProblem, VivimError } from '../contract/errors.ts'
-import { livePath } from '../contract/live.ts'
+import { livePath } from '../contract/http/live.ts'
 import { newServer, refuseMalformed } from './listener.ts'
 
 const SYNC_ROUTES =

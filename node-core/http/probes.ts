@@ -2,7 +2,7 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { toProblem, VivimError } from '../contract/errors.ts'
-import { openRoutes } from '../contract/open-routes.ts'
+import { openRoutes } from '../contract/http/open-routes.ts'
 import { createHosts } from './hosts.ts'
 import { listening } from './listener.ts'
 import type { Logger } from './problems.ts'

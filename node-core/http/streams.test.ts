@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { createConnection } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, type DoorOptions, openDoor } from '../../tests/kit/door.ts'
+import { type Door, type DoorOptions, openDoor } from '../../tests/kit/nodes/http-server.ts'
 import { VivimError } from '../contract/errors.ts'
 import { CLOSE_GRACE_MS, heartbeat } from './events.ts'
 

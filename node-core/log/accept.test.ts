@@ -1,8 +1,8 @@
 /** Events of other devices: everything that a forger, a broken copy or a bad network may send. */
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type MadeEvent, otherDevice } from '../../tests/kit/other-device.ts'
-import { eventsOf, secondNode } from '../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../tests/kit/store.ts'
+import { eventsOf, secondNode } from '../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
+import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from './accept-check.ts'
 import { limits } from './envelope.ts'
 import { verifyLog } from './verify.ts'

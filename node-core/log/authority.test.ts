@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/devices.ts'
+import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/sync/devices.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { didOf } from '../crypto/ed25519.ts'
 import { cutoffOf, isEventValid, rootsOf } from './authority.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
 import { chunkKeyOf, chunkKeyRange, chunkKeysMigration, chunksOfAccount, MAX_ACCOUNT } from './chunk-place.ts'
 import { chunksByDigest, positionByEventId, updateDigestIndex } from './digest-index.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { testStore } from '../../tests/kit/store.ts'
+import { testStore } from '../../tests/kit/store/store.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
 import { migrations } from '../app/migrations.ts'
 import type { Projection } from './projection.ts'

@@ -1,9 +1,9 @@
 /** Runs of one device's events, of which one signature is looked at and kept. */
 import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type MadeEvent, otherDevice } from '../../tests/kit/other-device.ts'
-import { eventsOf, secondNode } from '../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../tests/kit/store.ts'
+import { eventsOf, secondNode } from '../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
+import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from './accept-check.ts'
 import { isSigned, limits, parseEnvelope } from './envelope.ts'
 import { verifyLog } from './verify.ts'

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { isVivimError } from '../contract/errors.ts'
 import type { Grant } from '../contract/events.ts'
 import { didOf, privateKeyOf } from '../crypto/ed25519.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { testStore } from '../../tests/kit/store.ts'
+import { testStore } from '../../tests/kit/store/store.ts'
 import { createWakeups, tailLog } from './tail.ts'
 
 const conversation = (key: string) => ({ source: 'chatgpt' as const, key, title: key, messages: [] })

@@ -1,5 +1,5 @@
 /** What the render thread turns into HTML. */
-import type { PostContent } from '../contract/post.ts'
+import type { PostContent } from '../contract/social/post.ts'
 import type { BylineProps, FrameProps } from '../view/page.ts'
 import type { PageLanguage } from './language.ts'
 

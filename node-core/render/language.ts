@@ -1,4 +1,4 @@
-import type { fileLanguages } from '../contract/share-file.ts'
+import type { fileLanguages } from '../contract/social/share-file.ts'
 import ar from '../view/messages/ar.json' with { type: 'json' }
 import de from '../view/messages/de.json' with { type: 'json' }
 import en from '../view/messages/en.json' with { type: 'json' }

@@ -1,7 +1,7 @@
 import { DomUtils, parseDocument } from 'htmlparser2'
 import { expect, it } from 'vitest'
 import { unitKinds } from '../contract/api/conversations.ts'
-import type { PostUnit } from '../contract/post.ts'
+import type { PostUnit } from '../contract/social/post.ts'
 import type { RenderJob } from './job.ts'
 import { createPageThread } from './render-page.ts'
 import { staticPage } from './static-page.ts'

@@ -2,7 +2,7 @@
 import { createElement as h, type ReactNode, Suspense } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
-import type { PostAttachment } from '../contract/post.ts'
+import type { PostAttachment } from '../contract/social/post.ts'
 import { CodeFrame, coloured, countLines, LONG_CODE_LINES, LONGEST_HIGHLIGHTED } from '../view/code/frame.ts'
 import { highlight } from '../view/code/highlight.ts'
 import { type CodeProps, type FormulaProps, type Kit, KitContext, useKit, useText } from '../view/kit.ts'

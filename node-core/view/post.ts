@@ -2,7 +2,7 @@
 import { FilePen, List } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
 import type { MessageId, UnitId } from '../contract/ids.ts'
-import type { PostContent, PostUnit } from '../contract/post.ts'
+import type { PostContent, PostUnit } from '../contract/social/post.ts'
 import { Fold } from './fold.ts'
 import { useText } from './kit.ts'
 import { Markdown } from './markdown/markdown.ts'

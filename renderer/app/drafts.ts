@@ -2,7 +2,7 @@
  * Unsaved text, by key. Drafts survive navigation, and on desktop also reloads, because the main process has an in-memory
  * copy. They are never written to browser storage or disk.
  */
-import { MAX_DRAFT_LENGTH } from '../../node-core/contract/shell.ts'
+import { MAX_DRAFT_LENGTH } from '../../node-core/contract/desktop/shell.ts'
 import type { Host } from './host.ts'
 
 export interface Drafts {

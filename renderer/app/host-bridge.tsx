@@ -1,13 +1,13 @@
 import { useEffect } from 'react'
 import { useLocation } from 'wouter'
-import { isGlobalCommand } from '../../node-core/contract/commands.ts'
+import { isGlobalCommand } from '../../node-core/contract/desktop/commands.ts'
 import { setPendingQuery } from '../screens/search/pending-query.ts'
-import { setPendingNode } from '../screens/settings/pending-node.ts'
+import { setPendingNode } from '../screens/settings/devices/pending-node.ts'
 import { sectionIdsFor, sections } from '../screens/settings/sections.ts'
-import { type CommandRegistry, useCommands } from './command-registry.ts'
-import { commands } from './commands.ts'
+import { type CommandRegistry, useCommands } from './commands/command-registry.ts'
+import { commands } from './commands/commands.ts'
 import { useHost } from './host-context.tsx'
-import { useText } from './language.tsx'
+import { useText } from './language/language.tsx'
 import { usePreference } from './preferences-context.tsx'
 
 /** Handles events from the desktop host and reports the enabled commands to it. Not loaded in browsers. */

@@ -1,7 +1,5 @@
 /** Abstracts the environment that runs the UI: the desktop window or a browser. */
 import { z } from 'zod'
-import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
-import type { ImportId } from '../../node-core/contract/ids.ts'
 import {
   type ShellEvent,
   type ShellInput,
@@ -9,8 +7,10 @@ import {
   shellAnswer,
   shellEvent,
   shellMethods,
-} from '../../node-core/contract/shell.ts'
-import type { ShellMethodName } from '../../node-core/contract/shell-names.ts'
+} from '../../node-core/contract/desktop/shell.ts'
+import type { ShellMethodName } from '../../node-core/contract/desktop/shell-names.ts'
+import { errorOf, VivimError } from '../../node-core/contract/errors.ts'
+import type { ImportId } from '../../node-core/contract/ids.ts'
 import type { TokenProvider } from '../client.ts'
 import { browserPreferences, type PreferenceStore } from './preferences.ts'
 

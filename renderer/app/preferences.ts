@@ -1,7 +1,7 @@
 /** UI preferences. Stored only in this browser or app, and never contain library content. */
 import { useSyncExternalStore } from 'react'
 import { z } from 'zod'
-import { languages } from './languages.ts'
+import { languages } from './language/languages.ts'
 
 const shape = z.object({
   theme: z.enum(['system', 'light', 'dark']).catch('system'),

@@ -1,5 +1,5 @@
 import { useHost } from '../app/host-context.tsx'
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import { HelpText } from './parts.tsx'
 
 /** Explains where to run the CLI commands shown above it. */

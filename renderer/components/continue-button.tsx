@@ -1,7 +1,7 @@
 import { Play } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import type { MessageId } from '../../node-core/contract/ids.ts'
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import { IconButton } from './button.tsx'
 
 const ContinueDialog = lazy(() => import('./continue-dialog.tsx'))

@@ -1,9 +1,9 @@
 import { Check, Copy } from 'lucide-react'
 import { useEffect, useState } from 'react'
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import { Button, IconButton } from './button.tsx'
 import { copyText } from './copy-text.ts'
-import { useToast } from './toasts.tsx'
+import { useToast } from './overlays/toasts.tsx'
 
 /** How long “Copied” is shown, in milliseconds. */
 const shownFor = 2000

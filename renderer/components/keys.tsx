@@ -1,10 +1,10 @@
-import { useText } from '../app/language.tsx'
-import { isMac } from '../app/shell.tsx'
+import { useText } from '../app/language/language.tsx'
+import { isMac } from '../app/shell/shell.tsx'
 import css from './keys.module.css'
 
 const macNames: Readonly<Record<string, string>> = { Mod: '⌘', Alt: '⌥', Shift: '⇧' }
 
-/** Renders a shortcut's key combinations; see `app/commands.ts`. */
+/** Renders a shortcut's key combinations; see `app/commands/commands.ts`. */
 export function Keys({ keys }: { keys: readonly (readonly string[])[] }) {
   const text = useText()
   return (

@@ -1,4 +1,4 @@
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import css from './loading.module.css'
 
 /** A loading indicator that appears after a short delay. */

@@ -1,6 +1,6 @@
 import { createContext, type ReactNode, useContext } from 'react'
 import { type ErrorCode, isVivimError } from '../../node-core/contract/errors.ts'
-import { type Text, useText } from '../app/language.tsx'
+import { type Text, useText } from '../app/language/language.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import { Button } from './button.tsx'
 import css from './notice.module.css'

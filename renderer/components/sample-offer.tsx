@@ -1,4 +1,4 @@
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import { useSample } from '../queries/sample.ts'
 import { Button } from './button.tsx'
 import { ErrorNotice } from './notice.tsx'

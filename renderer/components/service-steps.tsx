@@ -2,11 +2,11 @@
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
 import { ChevronRight } from 'lucide-react'
 import type { Source } from '../../node-core/contract/content.ts'
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import { CodeLine } from './command.tsx'
+import { sourceNames } from './format/source-name.ts'
 import css from './service-steps.module.css'
-import { sourceNames } from './source-name.ts'
 
 interface Service {
   readonly source: Source

@@ -1,5 +1,5 @@
 /**
- * Encrypts requests to the node (contract/encrypted-requests.ts). Invariant: nothing that the proxy can forge reaches the
+ * Encrypts requests to the node (contract/http/encrypted-requests.ts). Invariant: nothing that the proxy can forge reaches the
  * caller as a response, and no failure falls back to an unencrypted request.
  */
 import { base58 } from '@scure/base'
@@ -10,10 +10,10 @@ import {
   requestKeyPath,
   type SignedRequestKey,
   signedRequestKey,
-} from '../../node-core/contract/encrypted-requests.ts'
-import { byteReader, readMessage, responseHead, writeMessage } from '../../node-core/contract/framed-http.ts'
+} from '../../node-core/contract/http/encrypted-requests.ts'
+import { byteReader, readMessage, responseHead, writeMessage } from '../../node-core/contract/http/framed-http.ts'
+import { clientCiphers } from '../../node-core/contract/http/request-ciphers.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { clientCiphers } from '../../node-core/contract/request-ciphers.ts'
 import { fromBase64url } from '../base64url.ts'
 import type { Fetch } from '../client.ts'
 import { framedFetch } from './framed-fetch.ts'

@@ -1,5 +1,5 @@
 /** Presents a transport for framed messages as `fetch`. */
-import type { Message, RequestHead, ResponseHead } from '../../node-core/contract/framed-http.ts'
+import type { Message, RequestHead, ResponseHead } from '../../node-core/contract/http/framed-http.ts'
 import type { Fetch } from '../client.ts'
 import { chunksOf, streamOf } from './streams.ts'
 

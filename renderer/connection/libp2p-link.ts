@@ -1,6 +1,6 @@
 /** Sends API requests to the paired node over libp2p. Import this module lazily: it is large. */
 import { webRTCDirect } from '@libp2p/webrtc'
-import { byteReader, readMessage, responseHead, writeMessage } from '../../node-core/contract/framed-http.ts'
+import { byteReader, readMessage, responseHead, writeMessage } from '../../node-core/contract/http/framed-http.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Fetch } from '../client.ts'
 import { framedFetch } from './framed-fetch.ts'

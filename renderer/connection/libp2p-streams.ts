@@ -9,7 +9,7 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { base58 } from '@scure/base'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
-import { type Bytes, browserProtocol } from '../../node-core/contract/framed-http.ts'
+import { type Bytes, browserProtocol } from '../../node-core/contract/http/framed-http.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 
 const DIAL_TIMEOUT_MS = 15_000

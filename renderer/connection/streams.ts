@@ -1,5 +1,5 @@
 /** Converts between web streams and async iterables. */
-import type { Bytes } from '../../node-core/contract/framed-http.ts'
+import type { Bytes } from '../../node-core/contract/http/framed-http.ts'
 
 /** Iterates over a stream. Safari before version 27 has no `for await` on streams. */
 export async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {

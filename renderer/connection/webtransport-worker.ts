@@ -1,4 +1,4 @@
-/** The worker behind webtransport.ts. contract/page-policy.ts recognizes it by this file's name. */
+/** The worker behind webtransport.ts. contract/http/page-policy.ts recognizes it by this file's name. */
 import { webTransport } from '@libp2p/webtransport'
 import { connect, type NodeStreams } from './libp2p-streams.ts'
 import { chunksOf, streamOf } from './streams.ts'

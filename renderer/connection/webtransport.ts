@@ -1,6 +1,6 @@
 /**
  * Reaches the node through a relay that speaks WebTransport. The page's content policy allows no connection to another host, so
- * this peer runs in a worker with its own policy (contract/page-policy.ts).
+ * this peer runs in a worker with its own policy (contract/http/page-policy.ts).
  */
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { NodeStreams } from './libp2p-streams.ts'

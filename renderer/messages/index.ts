@@ -1,6 +1,7 @@
 /** The catalogues: one folder per language, one file per screen, loaded as one piece. */
+
+import { pseudo } from '../app/language/pseudo.ts'
 import type { Language } from '../app/preferences.ts'
-import { pseudo } from '../app/pseudo.ts'
 import type { Messages } from './shape.ts'
 
 const load: Readonly<Record<Exclude<Language, 'pseudo'>, () => Promise<{ default: Messages }>>> = {

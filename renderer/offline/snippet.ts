@@ -1,7 +1,7 @@
 /** The local representation of a snippet that has not synced yet. */
 import { sha256 } from '@noble/hashes/sha2.js'
 import { type ConversationId, type Did, messageIdOf, toBase32, unitIdOf } from '../../node-core/contract/ids.ts'
-import { conversationSeed, messageSeed, snippet } from '../../node-core/contract/snippet.ts'
+import { conversationSeed, messageSeed, snippet } from '../../node-core/contract/library/snippet.ts'
 import type { CachedConversation } from './cache.ts'
 
 const digest = (seed: string, length: number): Uint8Array => sha256(new TextEncoder().encode(seed)).subarray(0, length)

@@ -18,8 +18,8 @@ import {
   type UnitId,
   unitPattern,
 } from '../../node-core/contract/ids.ts'
+import { snippetPart } from '../../node-core/contract/library/snippet.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
-import { snippetPart } from '../../node-core/contract/snippet.ts'
 import { initialNoteUpdates } from '../../node-core/text/initial-update.ts'
 import { splitTextUpdate } from '../../node-core/text/split.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'

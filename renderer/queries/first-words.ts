@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { conversations } from '../../node-core/contract/api/conversations.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useText } from '../app/language.tsx'
+import { useText } from '../app/language/language.tsx'
 
 const most = 120
 

@@ -1,5 +1,5 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import type { LockSettings } from '../../node-core/contract/shell-keys.ts'
+import type { LockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
 import { useHost } from '../app/host-context.tsx'
 
 /** Where the desktop node stores its keys. Null while unknown. */

@@ -3,7 +3,7 @@ import { noteId } from '../../node-core/contract/api/fields.ts'
 import { notes } from '../../node-core/contract/api/notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useUploads } from '../app/uploads-context.tsx'
+import { useUploads } from '../app/uploads/uploads-context.tsx'
 import { type ImportRun, isInProgress, useImports, useUndoImport } from './imports.ts'
 
 /** The sample import's name. Not translated. */

@@ -3,7 +3,7 @@
 // SVG changes. Usage: node make-icons.mjs
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { launchChromium } from '../../tests/kit/chromium.ts'
+import { launchChromium } from '../../tests/kit/browser/chromium.ts'
 
 const root = resolve(import.meta.dirname, '../..')
 const folder = join(import.meta.dirname, 'icons')

@@ -21,7 +21,7 @@ export function writeReleases({ folder, files, system, version, notes, secret, k
     throw new Error('the signing key does not match the app’s public key')
   const described = files.filter((path) => taken[system].test(basename(path))).map(describe)
   if (described.length === 0) throw new Error(`no package for the updater of ${system} was made`)
-  /** @type {import('../../node-core/contract/updates.ts').UpdateChannel[]} */
+  /** @type {import('../../node-core/contract/desktop/updates.ts').UpdateChannel[]} */
   const channels = version.includes('-') ? ['beta'] : ['stable', 'beta']
   return channels.map((channel) => {
     const release = JSON.stringify({ channel, system, version, notes, files: described })

@@ -9,7 +9,7 @@ import {
   exportFormat,
   exportVersion,
   manifestName,
-} from '../../node-core/contract/export.ts'
+} from '../../node-core/contract/library/export.ts'
 import alfama from './alfama.webp?inline'
 import { doubling } from './doubling.ts'
 import { lisbon, pictureId } from './lisbon.ts'

@@ -3,7 +3,7 @@
 // template. The output is committed. Usage: node make-pictures.mjs
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { launchChromium } from '../../tests/kit/chromium.ts'
+import { launchChromium } from '../../tests/kit/browser/chromium.ts'
 
 const folder = import.meta.dirname
 const sign = /<path d="([^"]+)"/.exec(readFileSync(join(folder, '../../renderer/public/icon.svg'), 'utf8'))?.[1]

@@ -2,8 +2,8 @@
 import { createTimeline } from '../../node-core/features/feed/timeline.ts'
 import { following } from '../../node-core/features/people/collections.ts'
 import { profileMessage } from '../../node-core/features/people/index.ts'
-import { publicPost, publish, receive } from '../kit/feed.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { publicPost, publish, receive } from '../kit/social/feed.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 

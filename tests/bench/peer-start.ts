@@ -1,7 +1,7 @@
 /** Time to ready and idle memory with every part of the peer on, beside mode off. Needs root, for a network namespace. */
 import { setTimeout } from 'node:timers/promises'
-import { newInternet } from '../kit/internet.ts'
-import { newMachine } from '../kit/product.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 import { memoryOf } from './kit/served.ts'

@@ -5,7 +5,7 @@ import { readConfig } from '../../node-core/config.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { continuationOf } from '../../node-core/features/agents/history.ts'
 import { writeSession } from '../../node-core/features/agents/new-session.ts'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 

@@ -2,8 +2,8 @@
 import { hpkeSeal } from '../../node-core/crypto/hpke.ts'
 import { mergeMembers } from '../../node-core/features/circles/rules.ts'
 import { circles, rosterHash } from '../../node-core/features/circles/store.ts'
-import { settled, socialNode } from '../kit/social.ts'
-import { stranger } from '../kit/strangers.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { stranger } from '../kit/social/strangers.ts'
 import { median, printFigures } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 

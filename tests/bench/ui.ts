@@ -6,7 +6,7 @@
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { launchChromium } from '../kit/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { hardExport } from '../screens/conversations.ts'
 import { signIn } from '../screens/sign-in.ts'
 import { generatedExport } from './kit/exports.ts'

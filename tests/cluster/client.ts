@@ -1,8 +1,8 @@
 /** A signed-in HTTP client that can be pointed at any process of a cluster. */
 import type { InputOf, Named, OutputOf } from '../../node-core/bin/client/client.ts'
 import { api } from '../../node-core/contract/api/index.ts'
+import { toRequest } from '../../node-core/contract/http/request.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { toRequest } from '../../node-core/contract/request.ts'
 
 export function send(origin: string, name: Named<'json'>, input: object, token?: string): Promise<Response> {
   const { verb, target, body } = toRequest(api[name], { ...input })

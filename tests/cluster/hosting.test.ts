@@ -6,10 +6,10 @@ import { afterAll, beforeEach, expect, it } from 'vitest'
 import { openBucket } from '../../node-core/adapters/blobs-s3/bucket.ts'
 import type { OutputOf } from '../../node-core/bin/client/client.ts'
 import { type Cluster, clusterPrograms, startCluster } from '../../resources/cluster/cluster.ts'
-import { moveThereAndBack } from '../kit/account-move.ts'
-import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/hosting.ts'
+import { moveThereAndBack } from '../kit/nodes/account-move.ts'
+import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { requiresPrograms } from '../kit/requires.ts'
-import { startSeaweedFs } from '../kit/seaweedfs.ts'
+import { startSeaweedFs } from '../kit/services/seaweedfs.ts'
 
 const RATE_LIMIT = 200
 const cleanup = new AsyncDisposableStack()

@@ -6,12 +6,12 @@ import { describe, expect, it, vi } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { createCache } from '../../node-core/features/cache/index.ts'
-import { makeExport } from '../kit/exports.ts'
-import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { postgresForTests } from '../kit/postgres.ts'
-import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/social.ts'
-import { zipOf } from '../kit/zip.ts'
+import { makeExport } from '../kit/exports/exports.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { postgresForTests } from '../kit/services/postgres.ts'
+import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
 const postgres = postgresForTests()

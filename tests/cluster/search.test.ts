@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
-import { befriend, chatNode } from '../kit/chats.ts'
-import { postgresForTests } from '../kit/postgres.ts'
-import { settled } from '../kit/social.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { postgresForTests } from '../kit/services/postgres.ts'
+import { befriend, chatNode } from '../kit/social/chats.ts'
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
 const postgres = postgresForTests()

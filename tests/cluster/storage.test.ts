@@ -16,7 +16,7 @@ import type { Blobs } from '../../node-core/ports/blobs.ts'
 import type { Migration, Query } from '../../node-core/ports/storage.ts'
 import { keychainAcceptance } from '../acceptance/keychain.ts'
 import { storageAcceptance } from '../acceptance/storage.ts'
-import { postgresForTests, sql } from '../kit/postgres.ts'
+import { postgresForTests, sql } from '../kit/services/postgres.ts'
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
 const postgres = postgresForTests()

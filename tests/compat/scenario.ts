@@ -1,6 +1,6 @@
 /** What Ada and Bo do while a release's fixtures are recorded. */
 import { setTimeout } from 'node:timers/promises'
-import type { ProcessNode } from '../kit/process-node.ts'
+import type { ProcessNode } from '../kit/nodes/process-node.ts'
 
 /** A PNG of one pixel, without metadata. */
 export const image = Buffer.from(

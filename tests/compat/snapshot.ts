@@ -1,6 +1,6 @@
 /** Reads an account's content through the CLI, in a form that every later version must reproduce. */
 import type { NodeClient } from '../../node-core/bin/client/client.ts'
-import type { Machine } from '../kit/product.ts'
+import type { Machine } from '../kit/nodes/machine.ts'
 
 export async function snapshot(machine: Machine) {
   const json = async (...args: string[]) => (await machine.done([...args, '--json'])).json()

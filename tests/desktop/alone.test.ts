@@ -7,10 +7,10 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { welcomed } from '../kit/desktop/onboarded.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { welcomed } from '../kit/welcomed.ts'
 
 let app: LaunchedApp
 let page: Page

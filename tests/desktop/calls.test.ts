@@ -5,13 +5,20 @@ import { expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { localAddress } from '../../node-core/http/local.ts'
 import { launchApp } from '../electron/launch-app.ts'
-import { befriend, fakeDevices, launchWithDevices, newCallNetwork, recordConnections, seesAndHears } from '../kit/calls.ts'
-import { addresses } from '../kit/network.ts'
-import { openPairing } from '../kit/paired-nodes.ts'
-import { newMachine } from '../kit/product.ts'
+import {
+  befriend,
+  fakeDevices,
+  launchWithDevices,
+  newCallNetwork,
+  recordConnections,
+  seesAndHears,
+} from '../kit/browser/calls.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { addresses } from '../kit/network/network.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { openPairing } from '../kit/nodes/paired-nodes.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { press } from '../kit/social-browser.ts'
-import { socketOf } from '../kit/socket-of.ts'
 
 it('holds a video call with a paired phone', async (test) => {
   await requires(test, 'desktop')

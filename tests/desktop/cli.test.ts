@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { standIn } from '../electron/launch.ts'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
 it('runs a command against the running node, and exits with its code', async (context) => {

@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { busSocket, callBus, decodeMessage, encodeCall } from '../../main/lifetime/dbus.ts'
 import { hasTrayHost, isMetered, isOnBattery } from '../../main/lifetime/linux.ts'
+import { startSystemBus } from '../kit/desktop/system-bus.ts'
 import { requires } from '../kit/requires.ts'
-import { startSystemBus } from '../kit/system-bus.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'vivim-bus-'))
 const started: ChildProcess[] = []

@@ -5,11 +5,11 @@
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { goTo } from '../kit/navigate.ts'
-import { addresses, newNetwork } from '../kit/network.ts'
-import { newNetworkPhone } from '../kit/network-phone.ts'
-import { readQr } from '../kit/read-qr.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { newNetworkPhone } from '../kit/browser/network-phone.ts'
+import { readQr } from '../kit/browser/read-qr.ts'
+import { addresses, newNetwork } from '../kit/network/network.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
 /** In the sample. */

@@ -6,8 +6,8 @@ import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 const passphrase = 'planted-passphrase-of-the-person'
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name })

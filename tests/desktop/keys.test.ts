@@ -7,13 +7,13 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
 import { decodeBundle } from '../../node-core/features/identity/bundle.ts'
-import type { ShownItem } from '../electron/drives.ts'
+import type { ShownItem } from '../electron/controls.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { axeFindings } from '../kit/axe.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { whereFound } from '../kit/desktop/leaks.ts'
+import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { requires } from '../kit/requires.ts'
-import { SessionBus } from '../kit/secret-service.ts'
-import { whereFound } from '../kit/where-found.ts'
 
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name })
 const library = (page: Page) => page.getByRole('navigation').first()

@@ -11,7 +11,7 @@ import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { seededRandom } from '../kit/clock.ts'
-import { storeRuns } from '../kit/desktop-store.ts'
+import { storeRuns } from '../kit/desktop/desktop-store.ts'
 import { requires } from '../kit/requires.ts'
 import { testSeed as seed, sized } from '../kit/soak.ts'
 

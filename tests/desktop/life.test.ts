@@ -5,9 +5,9 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { importInto, storeRuns } from '../kit/desktop-store.ts'
+import { importInto, storeRuns } from '../kit/desktop/desktop-store.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let app: LaunchedApp
 beforeAll(async () => {

@@ -8,10 +8,10 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { goTo } from '../kit/navigate.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { welcomed } from '../kit/desktop/onboarded.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { welcomed } from '../kit/welcomed.ts'
 
 let app: LaunchedApp
 let page: Page

@@ -4,11 +4,11 @@ import { createServer } from 'node:net'
 import { expect, it, vi } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { launchApp } from '../electron/launch-app.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { followNode, patient } from '../kit/paired-nodes.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
-import { socketOf } from '../kit/socket-of.ts'
 
 it('can authorize devices once it has the recovery phrase', async (test) => {
   await requires(test, 'desktop')

@@ -6,10 +6,10 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { axeFindings } from '../kit/axe.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { startSystemBus } from '../kit/desktop/system-bus.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
-import { startSystemBus } from '../kit/system-bus.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let app: LaunchedApp
 let page: Page

@@ -4,10 +4,10 @@ import Database from 'better-sqlite3'
 import { beforeEach, expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import type { Place } from '../electron/launched.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { importInto } from '../kit/desktop-store.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { importInto } from '../kit/desktop/desktop-store.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 /** No version of the product will ever get there. */
 const newer = 9999

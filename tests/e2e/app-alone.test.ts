@@ -1,10 +1,10 @@
 /** Who has nothing but the desktop app can do all that its page speaks of; the app is played by the test. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { bridgeTo } from '../kit/app-bridge.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 let machine: Machine

@@ -1,12 +1,12 @@
 /** What the settings show beside the node's own where there is an app around the page; the app is played by the test. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { UpdatesState } from '../../node-core/contract/updates.ts'
-import { type AppBridge, bridgeTo } from '../kit/app-bridge.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { type AppBridge, bridgeTo } from '../kit/desktop/app-bridge.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 let machine: Machine

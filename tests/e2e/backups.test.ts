@@ -6,11 +6,11 @@ import { mkdir, readdir, readFile, rename, truncate, writeFile } from 'node:fs/p
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { contentOf } from '../kit/content.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 
 let machine: Machine
 let node: Serving

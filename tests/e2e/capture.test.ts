@@ -1,8 +1,8 @@
 /** Writing something into the library, on the built product in a real browser. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { type Browsed, browseNode } from '../kit/browsed.ts'
-import { chromiumMissing } from '../kit/chromium.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 
 let here: Browsed

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { localAddress } from '../../node-core/http/local.ts'
 import { compileCache } from '../kit/compile-cache.ts'
-import { writeQuickKeychain } from '../kit/quick-keychain.ts'
+import { writeQuickKeychain } from '../kit/nodes/quick-keychain.ts'
 import { requires } from '../kit/requires.ts'
 
 const root = join(import.meta.dirname, '../..')

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { zipOf } from '../kit/zip.ts'
 
 let machine: Machine
 let browser: Browser

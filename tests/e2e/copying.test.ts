@@ -1,10 +1,10 @@
 /** Copying where the page may not write to the clipboard: over plain HTTP in the network, or where the browser refuses. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let machine: Machine
 let node: Serving

@@ -1,9 +1,9 @@
 /** Whoever gets no answer asks again, and what they said is there once: over real connections that break after the node wrote. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type CutAnswers, cutAnswers } from '../kit/cut-answers.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type CutAnswers, cutAnswers } from '../kit/network/dropping-proxy.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 let machine: Machine
 let way: CutAnswers

@@ -2,9 +2,9 @@
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
-import { type Browsed, browseNode } from '../kit/browsed.ts'
-import { chromiumMissing } from '../kit/chromium.ts'
-import { writeOwnExport } from '../kit/own-export.ts'
+import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { requires } from '../kit/requires.ts'
 
 const texts = [...Array.from({ length: 20 }, (_, n) => `Turn ${n}`), 'And the quince?', 'A long answer. '.repeat(400)]

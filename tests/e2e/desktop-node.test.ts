@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/desktop.ts'
+import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { requires } from '../kit/requires.ts'
 
 const program = join(import.meta.dirname, 'desktop-node.child.ts')

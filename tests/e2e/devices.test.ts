@@ -7,10 +7,10 @@ import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { fromBase32 } from '../../node-core/contract/ids.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { letIn, type RemoteDevice, remoteDevice } from '../kit/remote-device.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { letIn, type RemoteDevice, remoteDevice } from '../kit/sync/remote-device.ts'
 
 let machine: Machine
 let node: Serving

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { holdBack } from '../kit/hold-back.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { holdBack } from '../kit/browser/intercept.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
 /** Bytes of script, gzipped. */

@@ -1,9 +1,9 @@
 /** The first page in a real browser, on the built node: the link that it prints proves a session, once. */
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
 import { requires } from '../kit/requires.ts'
-import { type ServedNode, serveNode } from '../kit/served-node.ts'
 
 let node: ServedNode
 let browser: Browser

@@ -3,12 +3,12 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { pushService } from '../kit/push-service.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
-import { socialNode } from '../kit/social.ts'
-import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
+import { pushService } from '../kit/social/push-service.ts'
 
 const cleanup = new AsyncDisposableStack()
 let ada: SocialUser

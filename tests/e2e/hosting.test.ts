@@ -1,10 +1,10 @@
 /** An operator invites someone, who signs up, signs in on another browser, and is suspended. */
 import { expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { launchChromium } from '../kit/chromium.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { press } from '../kit/social-browser.ts'
 
 it('invites, signs up, recovers and suspends in the browser', { timeout: 240_000 }, async (context) => {
   await requires(context, 'chromium')

@@ -5,13 +5,13 @@
 import { chmod, cp, open, readdir, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type Content, contentOf } from '../kit/content.ts'
-import { lookInto } from '../kit/opened-store.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Content, contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
-import { atTerminal } from '../kit/terminal.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { lookInto } from '../kit/store/opened-store.ts'
 
 /** The 24 words of somebody else's account. */
 const strangers = `${'abandon '.repeat(23)}art`

@@ -7,11 +7,11 @@ import { readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { seededRandom } from '../kit/clock.ts'
-import { lookInto } from '../kit/opened-store.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
+import { phraseIn, type Written, writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { testSeed as seed, sized } from '../kit/soak.ts'
-import { phraseIn, type Written, writeExport } from '../kit/written-exports.ts'
+import { lookInto } from '../kit/store/opened-store.ts'
 
 const kills = sized(8, 50)
 /** The longest that the node lives after it is ready, and the longest that it may take to be killed while it starts; milliseconds. */

@@ -4,13 +4,13 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { type Browsed, browseNode } from '../kit/browsed.ts'
-import { chromiumMissing } from '../kit/chromium.ts'
-import { goTo } from '../kit/navigate.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 const many = sized(2000, 20_000)
 /** The list spans 20,000 hours at any size, so it ends after the generated export's conversations. */

@@ -1,10 +1,10 @@
 /** One note in two browsers, each at a node of its own: the second node follows the first. */
 import { expect, it } from 'vitest'
-import { launchChromium } from '../kit/chromium.ts'
-import { atOnce, importTalk, notePlace } from '../kit/note-place.ts'
-import { followNode, patient } from '../kit/paired-nodes.ts'
-import { newMachine } from '../kit/product.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
 import { requires } from '../kit/requires.ts'
+import { atOnce, importTalk, notePlace } from '../kit/sync/note-store.ts'
 
 it('shows the other editor’s text and cursor in a note open on two nodes', async (context) => {
   await requires(context, 'chromium')

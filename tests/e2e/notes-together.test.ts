@@ -1,11 +1,11 @@
 /** One note in two real browsers: written at once, with carets, with one of them away in between; undo takes back only one's own. */
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { atOnce, importTalk, type NotePlace, notePlace } from '../kit/note-place.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
+import { atOnce, importTalk, type NotePlace, notePlace } from '../kit/sync/note-store.ts'
 
 let machine: Machine
 let node: Serving

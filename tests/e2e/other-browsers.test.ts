@@ -2,10 +2,10 @@
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, it } from 'vitest'
-import { firefox, webkit } from '../kit/other-browsers.ts'
-import { openPairing, patient } from '../kit/paired-nodes.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { newMachine } from '../kit/product.ts'
+import { firefox, webkit } from '../kit/browser/other-browsers.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 it.for(['webkit', 'firefox'] as const)('pairs, stays paired, reads and receives live updates in %s', async (engine, test) => {

@@ -4,10 +4,10 @@
  */
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 let first: Machine

@@ -5,11 +5,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
-import { contentOf } from '../kit/content.ts'
-import { openPairing, patient } from '../kit/paired-nodes.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
+import { contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 
 let first: Machine
 let second: Machine

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { makeLeaf, makeRoot } from '../../node-core/adapters/x509/certificates.ts'
 import { verifyRecord } from '../../node-core/features/identity/account-record.ts'
 import { seededRandom } from '../kit/clock.ts'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 
 const random = seededRandom(7)
 const root = makeRoot('test', Date.now(), random)

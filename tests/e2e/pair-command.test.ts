@@ -1,11 +1,11 @@
 /** `vivim pair` at a terminal: its QR code, the question with the device's number, and what each answer does. */
 import { decodeQR } from 'qr/decode.js'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { plainDevice } from '../kit/plain-device.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
-import { atTerminal } from '../kit/terminal.ts'
+import { plainDevice } from '../kit/sync/plain-device.ts'
 
 let machine: Machine
 let node: Serving

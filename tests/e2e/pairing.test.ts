@@ -2,11 +2,11 @@
 
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let machine: Machine
 let node: Serving

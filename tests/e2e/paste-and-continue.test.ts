@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { launchChromium } from '../kit/chromium.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
 it('saves shared text, continues it in Codex, and sets Codex up', { timeout: 180_000 }, async (context) => {

@@ -4,12 +4,12 @@ import { cp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { makeDevice, noteOnFirst, openHeld } from '../kit/phone.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { makeDevice, noteOnFirst, openHeld } from '../kit/browser/phone.ts'
+import { importTalks, notesOn } from '../kit/exports/sample-conversations.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
-import { importTalks, notesOn } from '../kit/talks.ts'
 
 let machine: Machine
 let node: Serving

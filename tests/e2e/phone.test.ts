@@ -1,12 +1,12 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { loseAnswer } from '../kit/hold-back.ts'
-import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/phone.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { loseAnswer } from '../kit/browser/intercept.ts'
+import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
+import { importTalks, notesOn as notesOnIt, type Talk } from '../kit/exports/sample-conversations.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
-import { importTalks, notesOn as notesOnIt, type Talk } from '../kit/talks.ts'
 
 let machine: Machine
 let node: Serving

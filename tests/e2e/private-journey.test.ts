@@ -1,15 +1,15 @@
 /** Three nodes, a relay and an edge as real processes. The tests run in order, and the last one reads all their logs. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { LOOPBACK } from '../kit/bare-peer.ts'
-import { launchChromium } from '../kit/chromium.ts'
-import { eventually } from '../kit/federated.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { LOOPBACK } from '../kit/network/bare-peer.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ServedRole, serveRole } from '../kit/nodes/roles.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
-import { type ServedRole, serveRole } from '../kit/roles.ts'
-import { press } from '../kit/social-browser.ts'
-import { socketOf } from '../kit/socket-of.ts'
+import { eventually } from '../kit/social/federated.ts'
 
 /** Every handle, name and text of the journey contains this word. */
 const MARK = 'quillon'

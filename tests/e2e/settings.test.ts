@@ -2,16 +2,16 @@
 import { readFile } from 'node:fs/promises'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { exportManifest, manifestName } from '../../node-core/contract/export.ts'
+import { exportManifest, manifestName } from '../../node-core/contract/library/export.ts'
 import { memoryAccess } from '../../node-core/features/imports/reading/access.ts'
 import { openZip } from '../../node-core/features/imports/reading/zip.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { goInside } from '../kit/go-inside.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { goInside } from '../kit/browser/push-route.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let machine: Machine
 let node: Serving

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 
 it('shares with a circle on another node from the command line', async () => {
   await using cleanup = new AsyncDisposableStack()

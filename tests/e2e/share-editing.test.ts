@@ -1,12 +1,12 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { conversation, raw } from '../kit/chatgpt.ts'
-import { launchChromium } from '../kit/chromium.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { press, socialUser } from '../kit/browser/social-browser.ts'
+import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { requires } from '../kit/requires.ts'
-import { press, socialUser } from '../kit/social-browser.ts'
-import { stranger } from '../kit/strangers.ts'
+import { stranger } from '../kit/social/strangers.ts'
 
 it('edits the policy of a share without adding the messages written since', async (test) => {
   await requires(test, 'chromium')

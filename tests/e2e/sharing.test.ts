@@ -3,10 +3,10 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { requires } from '../kit/requires.ts'
-import { press, type SocialUser, socialUser } from '../kit/social-browser.ts'
 import { shortExport } from '../screens/conversations.ts'
 
 const cleanup = new AsyncDisposableStack()

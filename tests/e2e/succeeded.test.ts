@@ -6,12 +6,12 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { contentOf } from '../kit/content.ts'
-import { followNode, openPairing, patient } from '../kit/paired-nodes.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { followNode, openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 
 let lost: Machine
 let second: Machine

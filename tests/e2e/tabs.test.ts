@@ -5,11 +5,11 @@
 
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest'
-import { type Browsed, browseNode } from '../kit/browsed.ts'
-import { chromiumMissing } from '../kit/chromium.ts'
-import { goTo } from '../kit/navigate.ts'
+import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let here: Browsed
 let first: Page

@@ -11,8 +11,8 @@ import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
-import { newMachine } from '../kit/product.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 
 let node: Awaited<ReturnType<typeof socialNode>>
 beforeAll(async () => {

@@ -3,12 +3,12 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { launchChromium } from '../kit/chromium.ts'
-import { goTo } from '../kit/navigate.ts'
-import { newMachine } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { press } from '../kit/social-browser.ts'
 
 // The reachability check refuses to contact a loopback address, so this test sends nothing.
 const ADDRESS = 'https://127.0.0.1:1'

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
-import { openPath } from '../kit/exports.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { openPath } from '../kit/exports/exports.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
 import { requires } from '../kit/requires.ts'
-import { type ServedNode, serveNode } from '../kit/served-node.ts'
 import { sampled } from '../kit/soak.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 let node: ServedNode
 let browser: Browser

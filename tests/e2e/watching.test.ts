@@ -3,13 +3,13 @@
 import { appendFile, mkdir, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { axeFindings } from '../kit/axe.ts'
-import { launchChromium } from '../kit/chromium.ts'
-import { session, turn } from '../kit/folders.ts'
-import { goTo } from '../kit/navigate.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
+import { session, turn } from '../kit/store/folders.ts'
 
 let machine: Machine
 let node: Serving

@@ -6,11 +6,11 @@ import { createReadStream } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type Content, contentOf } from '../kit/content.ts'
-import type { Truth } from '../kit/exports.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { type ExportFormat, exportFormats, phraseIn, writeExport } from '../kit/written-exports.ts'
+import type { Truth } from '../kit/exports/exports.ts'
+import { type ExportFormat, exportFormats, phraseIn, writeExport } from '../kit/exports/written-exports.ts'
+import { type Content, contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 const formats = Object.keys(exportFormats) as ExportFormat[]
 const conversations = 8

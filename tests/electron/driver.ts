@@ -1,6 +1,6 @@
 /** The channel on which a test drives the app: one call, one answer. */
-import { pack, unpack } from './clone.ts'
-import { drives } from './drives.ts'
+import { pack, unpack } from './browser/clone.ts'
+import { drives } from './controls.ts'
 
 const table: Readonly<Record<string, (...args: never[]) => unknown>> = drives
 

@@ -16,14 +16,14 @@
  * stays on the screen.
  */
 import type electron from 'electron'
-import { app } from './app.ts'
-import { BrowserWindow } from './browser-window.ts'
+import { app } from './api/app.ts'
+import { BrowserWindow } from './api/browser-window.ts'
 import './driver.ts'
-import { ipcMain } from './ipc-main.ts'
-import { nativeImage, safeStorage } from './kept.ts'
-import { Menu, MenuItem } from './menu.ts'
-import { session, sessionNamed } from './session.ts'
-import { noted, record } from './state.ts'
+import { ipcMain } from './api/ipc-main.ts'
+import { Menu, MenuItem } from './api/menu.ts'
+import { missing, whole } from './api/partial-api.ts'
+import { session, sessionNamed } from './api/session.ts'
+import { nativeImage, safeStorage } from './api/storage-and-images.ts'
 import {
   clipboard,
   crashReporter,
@@ -35,11 +35,11 @@ import {
   screen,
   shell,
   systemPreferences,
-} from './system.ts'
-import { Notification, Tray } from './tray.ts'
-import { utilityProcess } from './utility-process.ts'
-import { webContents } from './web-contents.ts'
-import { missing, whole } from './whole.ts'
+} from './api/system.ts'
+import { Notification, Tray } from './api/tray.ts'
+import { utilityProcess } from './api/utility-process.ts'
+import { webContents } from './api/web-contents.ts'
+import { noted, record } from './state.ts'
 
 const defaults = () => sessionNamed('').protocol
 const protocol = whole<Electron.Protocol>('protocol', {

@@ -8,8 +8,8 @@ const { setTimeout } = require('node:timers/promises')
 const { app, BrowserWindow, Menu, powerMonitor, safeStorage } = require('electron')
 const { answers, asked, context, notifications, records, replace, shortcuts, trays } = require('./in-front.cjs')
 
-/** @typedef {import('./drives.ts').Drives} Drives */
-/** @typedef {import('./drives.ts').ShownItem} ShownItem */
+/** @typedef {import('./controls.ts').Drives} Drives */
+/** @typedef {import('./controls.ts').ShownItem} ShownItem */
 
 /** When the app's first line is run. */
 const begun = performance.timeOrigin + performance.now()

@@ -16,11 +16,11 @@ import { once } from 'node:events'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { desktopMissing } from '../kit/desktop.ts'
-import { type Running, until } from './driven.ts'
+import { desktopMissing } from '../kit/desktop/desktop.ts'
 import { startStandIn } from './launch.ts'
 import { startElectron } from './launch-electron.ts'
 import type { LaunchedApp, Launcher, LaunchOptions, Place } from './launched.ts'
+import { type Running, until } from './remote-controls.ts'
 
 export { desktopMissing }
 

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import { electronBinary } from '../../resources/scripts/electron-binary.mjs'
-import { type Answer, drivenBy, type Running, start, until } from './driven.ts'
 import { type Start, standIn } from './launch.ts'
 import { pagesAt } from './pages.ts'
+import { type Answer, drivenBy, type Running, start, until } from './remote-controls.ts'
 
 const inside = join(import.meta.dirname, 'inside.cjs')
 

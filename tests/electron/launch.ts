@@ -1,12 +1,12 @@
 /** Starts the built app in the stand-in for Electron and drives it; see `launched.ts` for what a test gets. */
 import { join } from 'node:path'
-import { chromiumProgram } from '../kit/chromium.ts'
+import { chromiumProgram } from '../kit/browser/chromium.ts'
 import { compileCache } from '../kit/compile-cache.ts'
 import { soak } from '../kit/soak.ts'
-import { pack, unpack } from './clone.ts'
-import { drivenBy, type Running, start, until } from './driven.ts'
+import { pack, unpack } from './browser/clone.ts'
 import { pagesAt } from './pages.ts'
-import { passageTo } from './passage.ts'
+import { passageTo } from './port-forward.ts'
+import { drivenBy, type Running, start, until } from './remote-controls.ts'
 import type { Setup } from './state.ts'
 
 const root = join(import.meta.dirname, '../..')

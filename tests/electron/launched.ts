@@ -1,7 +1,7 @@
 /** What a test gets of the desktop app, whichever launcher it was launched by. */
 import type { Page } from 'playwright-core'
-import type { Driven } from './driven.ts'
-import type { Drives } from './drives.ts'
+import type { Drives } from './controls.ts'
+import type { Driven } from './remote-controls.ts'
 import type { Setup } from './state.ts'
 
 export interface LaunchOptions {

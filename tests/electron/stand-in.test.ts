@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { requires } from '../kit/requires.ts'
-import { unpack } from './clone.ts'
-import type { Running } from './driven.ts'
+import { unpack } from './browser/clone.ts'
 import { startStandIn } from './launch.ts'
 import { desktopMissing } from './launch-app.ts'
+import type { Running } from './remote-controls.ts'
 
 let folder: string
 let app: Running

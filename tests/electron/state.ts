@@ -1,7 +1,7 @@
 /** What the parts of the stand-in share: how it was started, its browser, and what the app did that has no page. */
 import type { ChildProcess } from 'node:child_process'
 import { z } from 'zod'
-import { type Chromium, program, startChromium } from './chromium.ts'
+import { type Chromium, program, startChromium } from './browser/chromium.ts'
 
 const variable = 'VIVIM_STAND_IN'
 const setup = z.object({

@@ -4,15 +4,15 @@
  */
 import { spawnSync } from 'node:child_process'
 import type { TestContext } from 'vitest'
-import { chromiumMissing } from './chromium.ts'
+import { chromiumMissing } from './browser/chromium.ts'
+import { screenMissing } from './browser/windowed.ts'
 import { excuse } from './counts-reporter.ts'
-import { desktopMissing } from './desktop.ts'
-import { kuboProgram } from './internet.ts'
-import { networkMissing } from './network.ts'
+import { desktopMissing } from './desktop/desktop.ts'
+import { kuboProgram } from './network/internet.ts'
+import { networkMissing } from './network/network.ts'
+import { releaseMissing } from './nodes/released-node.ts'
+import { terminalMissing } from './nodes/terminal.ts'
 import { findProgram } from './programs.ts'
-import { releaseMissing } from './released-node.ts'
-import { terminalMissing } from './terminal.ts'
-import { screenMissing } from './windowed.ts'
 
 const has = (program: string): boolean => !spawnSync(program, ['--version'], { stdio: 'ignore' }).error
 

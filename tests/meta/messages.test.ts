@@ -8,9 +8,9 @@ import { createIntl, type MessageFormatElement } from 'react-intl'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
 import { catalogue } from '../../node-core/contract/errors.ts'
-import { importReasons } from '../../node-core/contract/import-reasons.ts'
-import { languages } from '../../renderer/app/languages.ts'
-import { pseudo } from '../../renderer/app/pseudo.ts'
+import { importReasons } from '../../node-core/contract/library/import-reasons.ts'
+import { languages } from '../../renderer/app/language/languages.ts'
+import { pseudo } from '../../renderer/app/language/pseudo.ts'
 import { loadMessages } from '../../renderer/messages/index.ts'
 
 const root = join(import.meta.dirname, '../..')

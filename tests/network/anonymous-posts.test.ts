@@ -2,7 +2,7 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { z } from 'zod'
-import { createHost } from '../../node-core/app/relay.ts'
+import { createHost } from '../../node-core/app/network/relay.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
 import { type Credential, proveMembership } from '../../node-core/crypto/bbs.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
@@ -14,11 +14,11 @@ import { bytes, callRpc, defineRpc, serveRpc } from '../../node-core/network/p2p
 import { createForwarder } from '../../node-core/network/relay/forward.ts'
 import { openMail } from '../../node-core/network/relay/mail-cipher.ts'
 import type { Peer } from '../../node-core/ports/p2p.ts'
-import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
-import { eventually } from '../kit/federated.ts'
-import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
-import { type SocialNode, settled } from '../kit/social.ts'
-import { socksProxy } from '../kit/socks.ts'
+import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
+import { socksProxy } from '../kit/network/socks.ts'
+import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
+import { eventually } from '../kit/social/federated.ts'
 
 const MESSAGE_BYTES = 16_384 + 48
 const receive = defineRpc('anonymous/receive', bytes, z.null())

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { axeFindings } from '../kit/axe.ts'
+import { axeFindings } from '../kit/browser/axe.ts'
 import {
   befriend,
   launchWithDevices,
@@ -14,14 +14,14 @@ import {
   seesAndHears,
   startCoturn,
   statsOf,
-} from '../kit/calls.ts'
-import { chromiumMissing } from '../kit/chromium.ts'
-import { addresses, type Network, networkMissing, type Place } from '../kit/network.ts'
-import { newMachine } from '../kit/product.ts'
+} from '../kit/browser/calls.ts'
+import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { press } from '../kit/browser/social-browser.ts'
+import { addresses, type Network, networkMissing, type Place } from '../kit/network/network.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { findProgram } from '../kit/programs.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
-import { press } from '../kit/social-browser.ts'
-import { socketOf } from '../kit/socket-of.ts'
 
 const SECRET = 'a secret that coturn and the nodes share'
 const cleanup = new AsyncDisposableStack()

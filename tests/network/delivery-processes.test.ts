@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { newMachine } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 
 async function nodeProcess(handle: string) {
   const machine = await newMachine()

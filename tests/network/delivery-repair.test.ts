@@ -4,11 +4,11 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
-import { type ChatNode, chatNode } from '../kit/chats.ts'
-import { feedIds, replyTexts } from '../kit/feed.ts'
-import { loopbackRelay, peerSettings } from '../kit/peer-nodes.ts'
-import { backUp, recoverFromPhrase } from '../kit/restores.ts'
-import { type SocialOptions, settled } from '../kit/social.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { backUp, recoverFromPhrase } from '../kit/nodes/restores.ts'
+import { type SocialOptions, settled } from '../kit/nodes/social-node.ts'
+import { type ChatNode, chatNode } from '../kit/social/chats.ts'
+import { feedIds, replyTexts } from '../kit/social/feed.ts'
 
 const HOUR = 3_600_000
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000, interval: 40 })

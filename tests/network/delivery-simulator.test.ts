@@ -1,6 +1,6 @@
 import { it } from 'vitest'
-import { createWorld, runSchedule } from '../kit/delivery-simulator.ts'
 import { sized, testSeed } from '../kit/soak.ts'
+import { createWorld, runSchedule } from '../kit/social/delivery-simulator.ts'
 
 /** A world's nodes are reused, because starting them costs as much as a schedule. */
 const SCHEDULES_PER_WORLD = 4

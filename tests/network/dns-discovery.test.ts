@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, it } from 'vitest'
 import { txtLookup } from '../../node-core/adapters/web/dns.ts'
-import { echo, messagingNode } from '../kit/messaging.ts'
-import { patient } from '../kit/paired-nodes.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
 import { requires } from '../kit/requires.ts'
+import { echo, messagingNode } from '../kit/social/messaging.ts'
 
 it('finds an account by its domain’s TXT record in dnsmasq', async (context) => {
   await requires(context, 'dnsmasq')

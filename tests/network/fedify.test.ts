@@ -3,10 +3,10 @@ import type { ServerResponse } from 'node:http'
 import { parseNodeInfo, signRequest, verifyObject } from '@fedify/fedify'
 import { Accept, type Activity, Create, Follow, Note, Person, PUBLIC_COLLECTION } from '@fedify/vocab'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
-import { eventually, itemWith, relation, textsOf } from '../kit/federated.ts'
-import { loaders, startFedify } from '../kit/fedify.ts'
-import { ACTIVITY_JSON, actorOf, getJson, type Json, post, startFediverse } from '../kit/fediverse.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { eventually, itemWith, relation, textsOf } from '../kit/social/federated.ts'
+import { loaders, startFedify } from '../kit/social/fedify.ts'
+import { ACTIVITY_JSON, actorOf, getJson, type Json, post, startFediverse } from '../kit/social/fediverse.ts'
 
 const received: Activity[] = []
 const fedify = await startFedify('bob', async (_context, activity) => void received.push(activity))

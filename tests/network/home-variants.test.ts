@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
-import { newInternet } from '../kit/internet.ts'
-import { eventually, type NodeOnHost, nodeOn } from '../kit/peers.ts'
-import { publicNetwork } from '../kit/public-network.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import { eventually, type NodeOnHost, nodeOn } from '../kit/network/peers.ts'
+import { publicNetwork } from '../kit/network/public-network.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
-import { socketOf } from '../kit/socket-of.ts'
 
 vi.setConfig({ testTimeout: 400_000 })
 beforeEach(async (test) => {

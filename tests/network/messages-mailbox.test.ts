@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { type ChatNode, chatNode, soon } from '../kit/chats.ts'
-import { loopbackRelay, peerSettings } from '../kit/peer-nodes.ts'
-import { settled } from '../kit/social.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
 
 it('carries a chat through a relay’s mailboxes between nodes that are never online together', async () => {
   await using relay = await loopbackRelay()

@@ -10,9 +10,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/chats.ts'
-import { opened, textOf } from '../kit/exported.ts'
-import { settled } from '../kit/social.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
+import { opened, textOf } from '../kit/store/exported.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
 let laptop: ChatNode

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { newInternet } from '../kit/internet.ts'
-import { eventually, kuboOn, type NodeOnHost, nodeOn, relayOn, stunOn } from '../kit/peers.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import { eventually, kuboOn, type NodeOnHost, nodeOn, relayOn, stunOn } from '../kit/network/peers.ts'
 import { requires } from '../kit/requires.ts'
 
 vi.setConfig({ testTimeout: 240_000 })

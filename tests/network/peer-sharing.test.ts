@@ -6,10 +6,10 @@ import { targetOf } from '../../node-core/contract/multiaddr.ts'
 import { postTicket } from '../../node-core/features/sharing/messages.ts'
 import { shares } from '../../node-core/features/sharing/store.ts'
 import { fetchBlob } from '../../node-core/network/p2p/blob-stream.ts'
-import { barePeer } from '../kit/bare-peer.ts'
-import { peerNode } from '../kit/peer-nodes.ts'
-import { eventually } from '../kit/peers.ts'
-import { type SocialNode, settled } from '../kit/social.ts'
+import { barePeer } from '../kit/network/bare-peer.ts'
+import { eventually } from '../kit/network/peers.ts'
+import { peerNode } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
 
 let alice: SocialNode
 let bob: SocialNode

@@ -10,7 +10,7 @@ import { fetchBlob, serveBlobs } from '../../node-core/network/p2p/blob-stream.t
 import { frame, readFrame, readReply } from '../../node-core/network/p2p/frames.ts'
 import { bytes, callRpc, defineRpc, serveRpc } from '../../node-core/network/p2p/rpc.ts'
 import { joinTopic, topicName } from '../../node-core/network/p2p/topic.ts'
-import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
+import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
 
 const echo = defineRpc('echo', bytes, bytes, 2 << 20)
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 })

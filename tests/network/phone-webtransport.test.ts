@@ -1,8 +1,8 @@
 /** A phone reaches its node by WebTransport through kubo, on a test internet. */
 import { expect, it } from 'vitest'
-import { launchChromiumAt } from '../kit/chromium.ts'
-import { newInternet } from '../kit/internet.ts'
-import { eventually, kuboOn, nodeOn } from '../kit/peers.ts'
+import { launchChromiumAt } from '../kit/browser/chromium.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import { eventually, kuboOn, nodeOn } from '../kit/network/peers.ts'
 import { requires } from '../kit/requires.ts'
 
 it('uses the API through a WebTransport relay once the node’s HTTP address is gone', async (test) => {

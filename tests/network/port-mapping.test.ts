@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { newInternet } from '../kit/internet.ts'
-import { eventually, nodeOn, upnpOn } from '../kit/peers.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import { eventually, nodeOn, upnpOn } from '../kit/network/peers.ts'
 import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
 import { sized, soak } from '../kit/soak.ts'
 

@@ -11,10 +11,10 @@ import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { callRpc } from '../../node-core/network/p2p/index.ts'
 import { sealMail } from '../../node-core/network/relay/mail-cipher.ts'
 import { collect, deposit, lookUp, register } from '../../node-core/network/relay/protocol.ts'
-import { type BarePeer, barePeer } from '../kit/bare-peer.ts'
-import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
-import { eventually } from '../kit/peers.ts'
-import { type SocialNode, settled } from '../kit/social.ts'
+import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
+import { eventually } from '../kit/network/peers.ts'
+import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
 
 const fromStart = { after: 0, done: [] }
 const relayOf = async (node: SocialNode) => (await node.call('network.status', {})).relays[0]

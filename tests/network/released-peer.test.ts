@@ -1,10 +1,10 @@
 /** A node of the last release and a current node, as two processes, on each transport. */
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { LOOPBACK } from '../kit/bare-peer.ts'
-import { type ProcessNode, processNode } from '../kit/process-node.ts'
-import { newMachine } from '../kit/product.ts'
-import { releasedNode } from '../kit/released-node.ts'
+import { LOOPBACK } from '../kit/network/bare-peer.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
+import { releasedNode } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 
 const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }

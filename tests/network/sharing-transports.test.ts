@@ -1,8 +1,8 @@
 /** One journey through circles, consent, replies and withdrawal, on each transport. */
 import { expect, it } from 'vitest'
 import type { NodeClient } from '../../node-core/bin/client/client.ts'
-import { peerNode } from '../kit/peer-nodes.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { peerNode } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 type Start = (handle: string, first: SocialNode | undefined) => Promise<[SocialNode, NodeClient]>
 const alone = (node: SocialNode): [SocialNode, NodeClient] => [node, node.client()]

@@ -1,10 +1,10 @@
 /** snac2 answers 202 even to a bad signature, so every step is checked in its timeline. */
 import { expect, it } from 'vitest'
-import { eventually, feedOf, itemWith, relation, textsOf } from '../kit/federated.ts'
-import { actorOf, type Json } from '../kit/fediverse.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
-import { startSnac } from '../kit/snac.ts'
-import { socialNode } from '../kit/social.ts'
+import { eventually, feedOf, itemWith, relation, textsOf } from '../kit/social/federated.ts'
+import { actorOf, type Json } from '../kit/social/fediverse.ts'
+import { startSnac } from '../kit/social/snac.ts'
 
 it('exchanges follows, posts, replies, likes, boosts, edits and deletions with snac2', { timeout: 180_000 }, async (context) => {
   await requires(context, 'snac')

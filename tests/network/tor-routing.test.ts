@@ -4,14 +4,14 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import fastify from 'fastify'
 import { expect, it, vi } from 'vitest'
 import { createProxies } from '../../node-core/adapters/web/proxies.ts'
-import { joinPeers } from '../../node-core/app/join-peers.ts'
-import { createOutbound } from '../../node-core/app/outbound.ts'
-import { syncPeers } from '../../node-core/app/peer-sync.ts'
+import { joinPeers } from '../../node-core/app/network/join-peers.ts'
+import { createOutbound } from '../../node-core/app/network/outbound.ts'
+import { syncPeers } from '../../node-core/app/network/peer-sync.ts'
 import { readConfig, type Settings } from '../../node-core/config.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import type { Contact } from '../../node-core/network/delivery/index.ts'
 import { createTorRoute } from '../../node-core/network/tunnel/tor-route.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 const ONION = `${'a'.repeat(56)}.onion`
 const { signal } = new AbortController()

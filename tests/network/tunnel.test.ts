@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { type Host, newInternet } from '../kit/internet.ts'
-import { eventually, type NodeOnHost, nodeOn, relayOn } from '../kit/peers.ts'
-import { curl, publicWeb } from '../kit/public-web.ts'
+import { type Host, newInternet } from '../kit/network/internet.ts'
+import { eventually, type NodeOnHost, nodeOn, relayOn } from '../kit/network/peers.ts'
+import { curl, publicWeb } from '../kit/network/public-web.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
 
 vi.setConfig({ testTimeout: 300_000 })

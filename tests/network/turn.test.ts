@@ -3,8 +3,8 @@ import { createHmac } from 'node:crypto'
 import { expect, it } from 'vitest'
 import type { IceServer } from '../../node-core/contract/api/calls.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
-import { loopbackRelay, peerNode } from '../kit/peer-nodes.ts'
-import { socialNode } from '../kit/social.ts'
+import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 const turnSecret = 'a secret that only coturn and its relay know'
 

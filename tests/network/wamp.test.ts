@@ -5,10 +5,10 @@ import { Wampy } from 'wampy'
 import { JsonSerializer } from 'wampy/JsonSerializer.js'
 import { MsgpackSerializer } from 'wampy/MsgpackSerializer.js'
 import WebSocket from 'ws'
-import { publish } from '../kit/feed.ts'
-import { type LiveOptions, openLive } from '../kit/live.ts'
-import { tokenOf } from '../kit/realtime.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { type LiveOptions, openLive } from '../kit/nodes/live.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { publish } from '../kit/social/feed.ts'
+import { tokenOf } from '../kit/social/realtime.ts'
 
 /** It has no type declarations. */
 const autobahn = createRequire(import.meta.url)('autobahn')

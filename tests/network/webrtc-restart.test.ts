@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
-import { newInternet } from '../kit/internet.ts'
+import { newInternet } from '../kit/network/internet.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 

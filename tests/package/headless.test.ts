@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { packHeadless } from '../../resources/package/headless.mjs'
 import { natives } from '../../resources/package/product.mjs'
-import { newMachine } from '../kit/product.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { writeExport } from '../kit/written-exports.ts'
 
 const root = join(import.meta.dirname, '../..')
 const folder = mkdtempSync(join(tmpdir(), 'vivim-headless-'))

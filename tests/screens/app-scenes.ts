@@ -1,6 +1,6 @@
 /** What the desktop app's page has to press where a browser's names commands. */
 import type { Page } from 'playwright-core'
-import { bridgeTo } from '../kit/app-bridge.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene } from './scene.ts'
 
 const scene = (name: string, path: string, act?: (page: Page) => Promise<unknown>, language = 'en'): Scene => ({

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generatedExport } from '../bench/kit/exports.ts'
-import { session } from '../kit/folders.ts'
+import { session } from '../kit/store/folders.ts'
 import { acted, at, type Scene, screen, whole } from './scene.ts'
 
 export const importScenes: readonly Scene[] = [

@@ -1,6 +1,6 @@
 /** What a window of the desktop app shows instead of the library: locks, and what the keys wait for. */
 import type { Page } from 'playwright-core'
-import type { KeysState } from '../../node-core/contract/shell-keys.ts'
+import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import type { Scene } from './scene.ts'
 
 /** In place of the preload: an app that says how its keys stand, and takes nothing. */

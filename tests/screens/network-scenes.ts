@@ -1,6 +1,6 @@
 /** The desktop app's switch that lets the person's network reach the node: where pairing needs it, and in the settings. */
 import type { Page } from 'playwright-core'
-import { bridgeTo } from '../kit/app-bridge.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene, withoutWatching } from './scene.ts'
 
 /** What a node says that is open to a network. */

@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core'
 import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { answerAddNode } from '../kit/add-node-answers.ts'
+import { answerAddNode } from '../kit/browser/mock-add-node.ts'
 import type { Stage } from './nodes.ts'
 import { at, type Scene, withoutWatching } from './scene.ts'
 

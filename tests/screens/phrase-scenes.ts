@@ -1,6 +1,6 @@
 /** Where the 24 words are to be seen and confirmed, with an app around the page that shows them. */
 import type { Page } from 'playwright-core'
-import { bridgeTo } from '../kit/app-bridge.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene } from './scene.ts'
 
 const scene = (name: string, path: string, act?: (page: Page) => Promise<void>, language = 'en'): Scene => ({

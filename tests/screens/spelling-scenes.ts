@@ -1,5 +1,5 @@
 /** The languages that the desktop app checks what is written in, as the app would name them. */
-import { bridgeTo } from '../kit/app-bridge.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene } from './scene.ts'
 
 const available = ['ar', 'de', 'en-GB', 'en-US', 'es', 'es-419', 'ja', 'pt-BR', 'sr', 'uk']

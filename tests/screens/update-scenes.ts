@@ -1,6 +1,6 @@
 /** The app's updates in every state that they can be in, as the app would say it. */
-import type { UpdatesState } from '../../node-core/contract/updates.ts'
-import { bridgeTo } from '../kit/app-bridge.ts'
+import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
+import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene } from './scene.ts'
 
 const news = `- **Search** finds words inside of files.

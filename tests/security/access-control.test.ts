@@ -2,14 +2,14 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
-import { livePath } from '../../node-core/contract/live.ts'
+import { livePath } from '../../node-core/contract/http/live.ts'
+import { openRoutes } from '../../node-core/contract/http/open-routes.ts'
+import { toRequest } from '../../node-core/contract/http/request.ts'
 import { addressOf, type Capability, capabilities, type Method } from '../../node-core/contract/method.ts'
-import { openRoutes } from '../../node-core/contract/open-routes.ts'
-import { toRequest } from '../../node-core/contract/request.ts'
 import { tokenLifetime } from '../../node-core/features/sessions/tokens.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
-import { type Door, openDoor } from '../kit/door.ts'
-import { openLive } from '../kit/live.ts'
+import { type Door, openDoor } from '../kit/nodes/http-server.ts'
+import { openLive } from '../kit/nodes/live.ts'
 
 /** Who may: anyone, a session that may read, write or administrate, any session, or the node's own user alone. */
 const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> = {

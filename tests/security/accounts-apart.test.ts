@@ -9,11 +9,11 @@ import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychai
 import type { Did } from '../../node-core/contract/ids.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
 import { keychainEntryName } from '../../node-core/features/identity/bundle.ts'
-import { contentOf } from '../kit/content.ts'
-import { columnsOf, lookInto } from '../kit/opened-store.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { plantedChatgpt } from '../kit/planted.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { plantedChatgpt } from '../kit/exports/planted.ts'
+import { contentOf } from '../kit/nodes/account-content.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { columnsOf, lookInto } from '../kit/store/opened-store.ts'
 
 let machine: Machine
 let node: Serving

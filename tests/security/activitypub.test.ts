@@ -3,10 +3,19 @@ import type { ServerResponse } from 'node:http'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
-import { follow, next, relation, textsOf } from '../kit/federated.ts'
-import { actorOf, type Json, newKeys, PUBLIC, post, type Signing, signedHeaders, startFediverse } from '../kit/fediverse.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { sized, testSeed } from '../kit/soak.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { follow, next, relation, textsOf } from '../kit/social/federated.ts'
+import {
+  actorOf,
+  type Json,
+  newKeys,
+  PUBLIC,
+  post,
+  type Signing,
+  signedHeaders,
+  startFediverse,
+} from '../kit/social/fediverse.ts'
 
 const [server, hostile, bystander] = [await startFediverse(), await startFediverse(), await startFediverse()]
 const alice = await socialNode({ handle: 'alice' })

@@ -1,6 +1,6 @@
 /** What the analyst knows: every text, name and picture, and the export that holds them. */
 import { seededRandom } from '../kit/clock.ts'
-import { zipOf } from '../kit/zip.ts'
+import { zipOf } from '../kit/exports/zip.ts'
 
 const random = seededRandom(4)
 const pick = (most: number): number => Buffer.from(random(4)).readUInt32LE() % most

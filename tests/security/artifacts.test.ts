@@ -6,9 +6,9 @@ import { createSocket, type Socket } from 'node:dgram'
 import { createServer, type Server } from 'node:net'
 import type { Browser, Frame, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/chromium.ts'
+import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
 import { requires } from '../kit/requires.ts'
-import { type ServedNode, serveNode } from '../kit/served-node.ts'
 
 let node: ServedNode
 let browser: Browser

@@ -8,12 +8,12 @@ import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { localAddress } from '../../node-core/http/local.ts'
-import { openLive } from '../kit/live.ts'
-import { lookInto } from '../kit/opened-store.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { plantedChatgpt } from '../kit/planted.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { plantedChatgpt } from '../kit/exports/planted.ts'
+import { openLive } from '../kit/nodes/live.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
+import { lookInto } from '../kit/store/opened-store.ts'
 
 let machine: Machine
 let node: Serving

@@ -1,8 +1,8 @@
 /** Updates of a text that were made to hurt: none is taken in, none reaches the part that would grow or throw on it. */
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
-import { otherDevice } from '../kit/other-device.ts'
-import { testStore } from '../kit/store.ts'
+import { testStore } from '../kit/store/store.ts'
+import { otherDevice } from '../kit/sync/other-device.ts'
 
 const number = (value: number): number[] => (value < 128 ? [value] : [(value % 128) | 128, ...number(Math.floor(value / 128))])
 const named = [1, 4, ...Buffer.from('note')]

@@ -15,7 +15,12 @@ const read = (patterns: string[]): Texts =>
     ]),
   )
 const places = {
-  sources: read(['main/**/*.ts', 'preload/*.ts', 'renderer/index.html', 'node-core/contract/{page-policy,shell-names}.ts']),
+  sources: read([
+    'main/**/*.ts',
+    'preload/*.ts',
+    'renderer/index.html',
+    'node-core/contract/{http/page-policy,desktop/shell-names}.ts',
+  ]),
   bundles: read(['out/main/**/*.js', 'out/preload/*.cjs', 'out/renderer/index.html']),
 }
 

@@ -6,10 +6,10 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import { DAY, fromText, toCbor, toText } from '../../node-core/network/delivery/encoding.ts'
 import { openReply, type Payload, sealEnvelope } from '../../node-core/network/delivery/envelope.ts'
 import { addProof, type Signer } from '../../node-core/network/delivery/proof.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
+import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
 import { sized, testSeed } from '../kit/soak.ts'
-import { newKey, stranger } from '../kit/strangers.ts'
-import { type StubHost, stubHost } from '../kit/stub-host.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { newKey, stranger } from '../kit/social/strangers.ts'
 
 let node: MessagingNode
 let web: StubHost

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { deflateRawSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { craftZip } from '../../node-core/features/imports/reading/crafted-zip.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { plantedChatgpt, plantedClaude } from '../kit/planted.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
-import { zipOf } from '../kit/zip.ts'
+import { plantedChatgpt, plantedClaude } from '../kit/exports/planted.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 let machine: Machine
 let node: Serving

@@ -9,8 +9,8 @@ import { followLimits } from '../../node-core/features/people/follows.ts'
 import { followMessage, profileMessage } from '../../node-core/features/people/index.ts'
 import { requestLimits } from '../../node-core/features/people/requests.ts'
 import { postPublish } from '../../node-core/features/sharing/index.ts'
-import { feedIds, logLength, publicPost, publish, receive } from '../kit/feed.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds, logLength, publicPost, publish, receive } from '../kit/social/feed.ts'
 
 const picture = await readFile('resources/package/icons/32x32.png')
 const fetched: string[] = []

@@ -3,9 +3,9 @@ import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { browserSession, callOver } from '../kit/browser-session.ts'
-import { openQuickKeychain } from '../kit/quick-keychain.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { browserSession, callOver } from '../kit/nodes/browser-session.ts'
+import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 const passphrase = 'correct horse'
 let node: SocialNode

@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
-import { type Door, openDoor } from '../kit/door.ts'
+import { type Door, openDoor } from '../kit/nodes/http-server.ts'
 
 let door: Door
 let token: string

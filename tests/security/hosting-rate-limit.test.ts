@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { signInWithPhrase, signUp } from '../kit/hosting.ts'
-import { socialNode } from '../kit/social.ts'
+import { signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 it('limits each hosted user over all sessions, and not other users or the operator', async () => {
   await using node = await socialNode({ settings: { userRateLimit: 3 } })

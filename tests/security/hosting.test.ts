@@ -11,8 +11,8 @@ import { api } from '../../node-core/contract/api/index.ts'
 import { capabilities, type Method, type SessionId } from '../../node-core/contract/method.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { userMayCall } from '../../node-core/features/hosting/rules.ts'
-import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/hosting.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 let node: SocialNode
 beforeAll(async () => {

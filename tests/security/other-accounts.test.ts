@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Api, api } from '../../node-core/contract/api/index.ts'
 import type { Method } from '../../node-core/contract/method.ts'
-import { type Content, contentOf } from '../kit/content.ts'
-import { newDid } from '../kit/door.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { plantedChatgpt, plantsOf } from '../kit/planted.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { plantedChatgpt, plantsOf } from '../kit/exports/planted.ts'
+import { type Content, contentOf } from '../kit/nodes/account-content.ts'
+import { newDid } from '../kit/nodes/http-server.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 /** Fields that name an account's data. Every input field must be listed here, in `socialFields` or in `otherFields`. */
 const idFields = [

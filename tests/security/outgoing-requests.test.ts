@@ -11,7 +11,7 @@ import { didWebOf, keyDocument, keysIn, webDocument } from '../../node-core/cont
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { probePublicUrl } from '../../node-core/features/identity/public-address.ts'
 import { addressOfDidWeb, resolveDid } from '../../node-core/features/identity/resolve.ts'
-import { newDid } from '../kit/door.ts'
+import { newDid } from '../kit/nodes/http-server.ts'
 
 const folder = join(import.meta.dirname, '../fixtures/tls')
 const cert = readFileSync(join(folder, 'certificate.pem'), 'utf8')

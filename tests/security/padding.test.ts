@@ -1,8 +1,8 @@
 /** The size of private content on the wire reveals only its size class. */
 import { expect, it, vi } from 'vitest'
 import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
-import { circleOf, publish } from '../kit/feed.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, publish } from '../kit/social/feed.ts'
 
 /** Two lengths in the smallest class of packages, then one in the next. */
 const comments = [1, 1500, 4900].map((length) => 'a'.repeat(length))

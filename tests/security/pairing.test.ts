@@ -1,8 +1,8 @@
 /** A pairing link or code grants nothing until an admin confirms the fingerprint. Other devices are told, and revocation is immediate. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { plainDevice } from '../kit/plain-device.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { plainDevice } from '../kit/sync/plain-device.ts'
 
 let machine: Machine
 let node: Serving

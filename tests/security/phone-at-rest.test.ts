@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromiumWithProfile } from '../kit/chromium.ts'
-import { needlesOf } from '../kit/needles.ts'
-import { writeOwnExport } from '../kit/own-export.ts'
-import { makeDevice, openHeld } from '../kit/phone.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
+import { launchChromiumWithProfile } from '../kit/browser/chromium.ts'
+import { makeDevice, openHeld } from '../kit/browser/phone.ts'
+import { needlesOf } from '../kit/exports/needles.ts'
+import { writeOwnExport } from '../kit/exports/own-export.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 const words = {

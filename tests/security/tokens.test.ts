@@ -4,7 +4,7 @@ import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { sessionHandlers } from '../../node-core/features/sessions/index.ts'
-import { type Door, newDid, openDoor } from '../kit/door.ts'
+import { type Door, newDid, openDoor } from '../kit/nodes/http-server.ts'
 
 let door: Door
 const { privateKey: deviceKey } = generateKeyPairSync('ed25519')

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { afterAll, expect, it } from 'vitest'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { MAX_ACCOUNT } from '../../node-core/log/chunk-place.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 const node = await socialNode()
 afterAll(() => node.close())

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { toBase32 } from '../../node-core/contract/ids.ts'
 import { signFingerprints } from '../../node-core/features/calls/fingerprints.ts'
 import { answerRequest, endRequest, iceRequest, offerRequest } from '../../node-core/features/calls/messages.ts'
-import { follow } from '../kit/feed.ts'
-import { liveOf, sdpWith } from '../kit/realtime.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { follow } from '../kit/social/feed.ts'
+import { liveOf, sdpWith } from '../kit/social/realtime.ts'
 
 let ada: SocialNode
 let bo: SocialNode

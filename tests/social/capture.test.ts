@@ -9,8 +9,8 @@ import { type Capture, chatSites as siteNames } from '../../node-core/contract/c
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
 import { chatgptShareIn } from '../../node-core/features/imports/formats/capture/turbo-stream.ts'
-import { chatgptSharePage, chatSites, geminiReply, repliesOf, siteReplies } from '../kit/chat-sites.ts'
-import { socialNode } from '../kit/social.ts'
+import { chatgptSharePage, chatSites, geminiReply, repliesOf, siteReplies } from '../kit/browser/chat-sites.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 const sites = await chatSites()
 let resolved = '93.184.216.34'

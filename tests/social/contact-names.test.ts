@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest'
-import { follow, publish } from '../kit/feed.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { follow, publish } from '../kit/social/feed.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
 afterAll(() => Promise.all([alice.close(), bob.close()]))

@@ -9,7 +9,7 @@ import { continuingPrograms } from '../../node-core/contract/api/agents.ts'
 import type { PolicyInput } from '../../node-core/contract/api/shares.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { writeSession } from '../../node-core/features/agents/new-session.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 
 const home = await mkdtemp(join(tmpdir(), 'vivim-continue-'))
 const [ada, bo] = [await socialNode({ handle: 'ada' }), await socialNode({ handle: 'bo' })]

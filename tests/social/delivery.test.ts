@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { defineMessage, Parked } from '../../node-core/network/delivery/index.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { settled } from '../kit/social.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
 
 let alice: MessagingNode
 let bob: MessagingNode

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { toText } from '../../node-core/network/delivery/encoding.ts'
 import type { Contact } from '../../node-core/network/delivery/index.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { stranger } from '../kit/strangers.ts'
-import { type StubHost, stubHost } from '../kit/stub-host.ts'
+import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { stranger } from '../kit/social/strangers.ts'
 
 let node: MessagingNode
 let web: StubHost

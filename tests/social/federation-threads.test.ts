@@ -1,8 +1,8 @@
 /** Activities as other servers really send them: forwarded, out of order, and with reused ids. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { feedOf, follow, itemWith, next, relation } from '../kit/federated.ts'
-import { actorOf, getJson, type Json, PUBLIC, startFediverse } from '../kit/fediverse.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedOf, follow, itemWith, next, relation } from '../kit/social/federated.ts'
+import { actorOf, getJson, type Json, PUBLIC, startFediverse } from '../kit/social/fediverse.ts'
 
 const [node, home, away] = await Promise.all([socialNode({ handle: 'reader' }), startFediverse(), startFediverse()])
 const me = actorOf(node)

@@ -1,7 +1,8 @@
 /** Each activity type in both directions, against a server that requires signed requests. */
 import type { ServerResponse } from 'node:http'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { feedOf, follow, itemWith, next, relation, textsOf } from '../kit/federated.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedOf, follow, itemWith, next, relation, textsOf } from '../kit/social/federated.ts'
 import {
   ACTIVITY_JSON,
   actorOf,
@@ -11,8 +12,7 @@ import {
   PUBLIC,
   STREAMS,
   startFediverse,
-} from '../kit/fediverse.ts'
-import { settled, socialNode } from '../kit/social.ts'
+} from '../kit/social/fediverse.ts'
 
 const server = await startFediverse()
 const alice = await socialNode({ handle: 'alice' })

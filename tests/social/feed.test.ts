@@ -8,6 +8,7 @@ import {
   threadRequest,
 } from '../../node-core/features/feed/messages.ts'
 import { postDelete, postIdOf, postPublish } from '../../node-core/features/sharing/index.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import {
   circleOf,
   feedIds,
@@ -20,8 +21,7 @@ import {
   receive,
   replyTexts,
   send,
-} from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+} from '../kit/social/feed.ts'
 
 // Carol follows Bob, and Bob follows Alice. All three are in Alice's circle.
 const nodes = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' }), socialNode({ handle: 'carol' })])

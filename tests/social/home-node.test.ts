@@ -7,9 +7,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/messaging.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { settled } from '../kit/social.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
 let laptop: MessagingNode

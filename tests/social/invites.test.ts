@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { findInvite } from '../../node-core/contract/invite-text.ts'
+import { findInvite } from '../../node-core/contract/social/invite-text.ts'
 import { readShortInvite, shortLink } from '../../node-core/network/delivery/index.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 

@@ -1,10 +1,10 @@
 import { afterAll, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import type { LiveEvent } from '../../node-core/contract/api/live.ts'
-import { follow } from '../kit/feed.ts'
-import { redeem } from '../kit/hosting.ts'
-import { tokenOf } from '../kit/realtime.ts'
-import { socialNode } from '../kit/social.ts'
+import { redeem } from '../kit/nodes/hosting.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { follow } from '../kit/social/feed.ts'
+import { tokenOf } from '../kit/social/realtime.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
 afterAll(async () => {

@@ -3,9 +3,9 @@ import { Readable } from 'node:stream'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { profileRequest } from '../../node-core/features/people/messages.ts'
 import { keptPackages } from '../../node-core/features/sharing/store.ts'
-import { feedIds, follow, publish } from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
-import { zipOf } from '../kit/zip.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds, follow, publish } from '../kit/social/feed.ts'
 
 const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
 const [ada, bo, cy] = all

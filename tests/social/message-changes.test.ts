@@ -1,7 +1,7 @@
 /** Replies, reactions, edits and deletions between two nodes. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { messageRecords } from '../../node-core/features/messages/collections.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/chats.ts'
+import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode

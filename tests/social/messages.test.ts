@@ -7,8 +7,8 @@ import { messageRecords } from '../../node-core/features/messages/collections.ts
 import * as mls from '../../node-core/features/messages/mls.ts'
 import { createSessions } from '../../node-core/features/messages/sessions.ts'
 import { dataMessage, joinMessage, pieceRequest, updateMessage } from '../../node-core/features/messages/wire.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/chats.ts'
-import { settled } from '../kit/social.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode

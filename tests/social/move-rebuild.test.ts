@@ -1,7 +1,7 @@
 /** A node lists no missing files while it rebuilds, so a move must not count it as complete. */
 import { expect, it } from 'vitest'
 import { type Move, moveAccount } from '../../node-core/bin/client/move.ts'
-import { socialNode } from '../kit/social.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
 it('does not finish a move until the destination has rebuilt', async () => {
   await using cleanup = new AsyncDisposableStack()

@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers'
 import { afterAll, expect, it, vi } from 'vitest'
 import { ownProfile, SELF } from '../../node-core/features/people/collections.ts'
 import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/features/people/index.ts'
-import { feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/social/feed.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
 afterAll(async () => {

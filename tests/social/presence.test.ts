@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { PRESENCE_EXPIRY_MS } from '../../node-core/contract/api/presence.ts'
 import { announce } from '../../node-core/features/presence/messages.ts'
-import { circleOf, logLength } from '../kit/feed.ts'
-import { liveOf, tokenOf } from '../kit/realtime.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, logLength } from '../kit/social/feed.ts'
+import { liveOf, tokenOf } from '../kit/social/realtime.ts'
 
 let ada: SocialNode
 let bo: SocialNode

@@ -5,10 +5,10 @@ import { Readable } from 'node:stream'
 import { DomUtils, parseDocument, parseFeed } from 'htmlparser2'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { blobIdOf } from '../../node-core/crypto/blob-id.ts'
-import { eventually, follow, itemWith } from '../kit/federated.ts'
-import { ACTIVITY_JSON, actorOf, getJson, post, signedHeaders, startFediverse } from '../kit/fediverse.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
-import { zipOf } from '../kit/zip.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { eventually, follow, itemWith } from '../kit/social/federated.ts'
+import { ACTIVITY_JSON, actorOf, getJson, post, signedHeaders, startFediverse } from '../kit/social/fediverse.ts'
 
 const alice = await socialNode({ handle: 'alice' })
 const carol = await socialNode({ handle: 'carol' })

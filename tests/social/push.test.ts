@@ -1,11 +1,11 @@
 /** Web Push to Bo's browser, through a push service on loopback. */
 import { createPublicKey, verify } from 'node:crypto'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { browserSession } from '../kit/browser-session.ts'
-import { befriend, type ChatNode, chatNode } from '../kit/chats.ts'
-import { pushService } from '../kit/push-service.ts'
-import { sdpWith } from '../kit/realtime.ts'
-import { settled, socialNode } from '../kit/social.ts'
+import { browserSession } from '../kit/nodes/browser-session.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
+import { pushService } from '../kit/social/push-service.ts'
+import { sdpWith } from '../kit/social/realtime.ts'
 
 let ada: ChatNode
 let bo: ChatNode

@@ -5,8 +5,8 @@ import { z } from 'zod'
 import { rosterRequest } from '../../node-core/features/circles/messages.ts'
 import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/features/reconcile/messages.ts'
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
-import { circleOf, feedIds, joinCircle, publish } from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, joinCircle, publish } from '../kit/social/feed.ts'
 
 let owner: SocialNode
 let ada: SocialNode

@@ -1,8 +1,8 @@
 /** Search beyond the library. Bo follows Ada. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { SearchScope } from '../../node-core/contract/api/search.ts'
-import { befriend, type ChatNode, chatNode } from '../kit/chats.ts'
-import { settled } from '../kit/social.ts'
+import { settled } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode

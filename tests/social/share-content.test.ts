@@ -2,11 +2,11 @@ import { Readable } from 'node:stream'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { previewLines } from '../../node-core/bin/cli/share-preview.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
-import { textOf } from '../../node-core/contract/post.ts'
+import { textOf } from '../../node-core/contract/social/post.ts'
 import { type ApiCall, createTools } from '../../node-core/features/assistant/tools.ts'
-import { publish } from '../kit/feed.ts'
-import { socialNode } from '../kit/social.ts'
-import { zipOf } from '../kit/zip.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { publish } from '../kit/social/feed.ts'
 
 const ada = await socialNode({ handle: 'ada' })
 afterAll(() => ada.close())

@@ -4,9 +4,9 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { DomUtils, parseDocument } from 'htmlparser2'
 import { afterAll, expect, it } from 'vitest'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
-import { eventually } from '../kit/federated.ts'
-import { agentSession, exportOf, image, richAnswer } from '../kit/share-samples.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { agentSession, exportOf, image, richAnswer } from '../kit/exports/share-samples.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { eventually } from '../kit/social/federated.ts'
 
 const [ada, reader] = await Promise.all([socialNode({ handle: 'ada' }), socialNode()])
 afterAll(() => Promise.all([ada.close(), reader.close()]))

@@ -5,13 +5,13 @@ import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
-import { openBox } from '../../node-core/contract/share-package.ts'
+import { openBox } from '../../node-core/contract/social/share-package.ts'
 import { circles, epochKeys } from '../../node-core/features/circles/store.ts'
 import { groupPurpose, postFetch, postGroup, postPiece, postView } from '../../node-core/features/sharing/messages.ts'
 import { shares } from '../../node-core/features/sharing/store.ts'
-import { circleOf, feedIds, follow, joinCircle, publish } from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
-import { zipOf } from '../kit/zip.ts'
+import { zipOf } from '../kit/exports/zip.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, follow, joinCircle, publish } from '../kit/social/feed.ts'
 
 const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
 const [ada, bo, cy] = all

@@ -8,10 +8,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { opened, textOf } from '../kit/exported.ts'
-import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
+import { opened, textOf } from '../kit/store/exported.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
 const device = { clock: systemClock, random: systemRandom, device: { name: 'second', kind: 'desktop' } } as const

@@ -5,8 +5,8 @@ import { fromBufferPromise } from 'yauzl'
 import { widensQuote } from '../../node-core/contract/api/shares.ts'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
 import { selectUsed } from '../../node-core/log/quota.ts'
-import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/feed.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
 
 const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
 const [ada, bo, cy] = all

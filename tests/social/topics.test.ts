@@ -2,10 +2,10 @@
 import { once } from 'node:events'
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { liveMessageBytes, liveProtocols } from '../../node-core/contract/live.ts'
-import { follow, publish } from '../kit/feed.ts'
-import { liveOf, tokenOf } from '../kit/realtime.ts'
-import { type SocialNode, settled, socialNode } from '../kit/social.ts'
+import { liveMessageBytes, liveProtocols } from '../../node-core/contract/http/live.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { follow, publish } from '../kit/social/feed.ts'
+import { liveOf, tokenOf } from '../kit/social/realtime.ts'
 
 let ada: SocialNode
 let bo: SocialNode

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parseHostAddress } from '../../node-core/bin/client/hosted.ts'
 import { verifyBackup } from '../../node-core/features/backup/chain.ts'
-import { moveThereAndBack } from '../kit/account-move.ts'
-import { signUp } from '../kit/hosting.ts'
-import { type SocialNode, socialNode } from '../kit/social.ts'
+import { moveThereAndBack } from '../kit/nodes/account-move.ts'
+import { signUp } from '../kit/nodes/hosting.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 let host: SocialNode
 beforeAll(async () => {

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js'
 import { expect, it } from 'vitest'
-import { processNode } from '../kit/process-node.ts'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { processNode } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
 it('continues pasted text, shares the session, and lets an agent only draft', { timeout: 180_000 }, async (context) => {

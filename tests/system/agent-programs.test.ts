@@ -4,9 +4,9 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, vi } from 'vitest'
-import { patient } from '../kit/paired-nodes.ts'
-import { type ProcessNode, processNode } from '../kit/process-node.ts'
-import { newMachine } from '../kit/product.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
 import { findProgram } from '../kit/programs.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
@@ -53,7 +53,7 @@ async function agent({ machine: { folder } }: ProcessNode, answer: string, progr
     'OPENCODE_DISABLE_MODELS_FETCH=1',
     'OPENCODE_DISABLE_AUTOUPDATE=1',
   ]
-  const model = [process.execPath, join(import.meta.dirname, '../kit/mock-model.child.ts'), log, answer]
+  const model = [process.execPath, join(import.meta.dirname, '../kit/services/mock-model.child.ts'), log, answer]
   const isolated = ['--net', 'sh', '-c', 'ip link set lo up && exec env -i "$@"', 'sh', ...variables]
   await promisify(execFile)('unshare', [...isolated, ...model, findProgram(program) ?? program, ...args], { cwd: folder })
   return JSON.parse(await readFile(log, 'utf8'))

@@ -9,8 +9,8 @@ import { promisify } from 'node:util'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { settingFromText, settings, validateSetting, variableOf } from '../../node-core/config.ts'
 import { createService, freePort, inheritedEnvironment, programPath } from '../../resources/cluster/service.ts'
-import { startEtcd } from '../kit/etcd.ts'
 import { requiresPrograms } from '../kit/requires.ts'
+import { startEtcd } from '../kit/services/etcd.ts'
 
 const deploy = join(import.meta.dirname, '../../resources/deploy')
 

@@ -5,8 +5,14 @@ import { Readable } from 'node:stream'
 import { encode } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { imports } from '../../node-core/contract/api/imports.ts'
-import { encryptedPath } from '../../node-core/contract/encrypted-requests.ts'
-import { browserProtocol, byteReader, readMessage, responseHead, writeMessage } from '../../node-core/contract/framed-http.ts'
+import { encryptedPath } from '../../node-core/contract/http/encrypted-requests.ts'
+import {
+  browserProtocol,
+  byteReader,
+  readMessage,
+  responseHead,
+  writeMessage,
+} from '../../node-core/contract/http/framed-http.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { targetOf } from '../../node-core/contract/multiaddr.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
@@ -15,10 +21,10 @@ import { createEncryptedFetch, fetchRequestKey } from '../../renderer/connection
 import { makeDeviceKeys, type PairedDevice, sign } from '../../renderer/device/key.ts'
 import { claim, type PendingPairing } from '../../renderer/device/pairing.ts'
 import { storeInMemory } from '../../renderer/stored-value.ts'
-import { barePeer, LOOPBACK } from '../kit/bare-peer.ts'
-import { ownExport } from '../kit/own-export.ts'
-import { importEnds, type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine, type Serving } from '../kit/product.ts'
+import { ownExport } from '../kit/exports/own-export.ts'
+import { barePeer, LOOPBACK } from '../kit/network/bare-peer.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 let machine: Machine
 let node: Serving

@@ -4,11 +4,11 @@ import { appendFile, cp, mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
-import { signIn } from '../kit/plain-http.ts'
-import { newMachine } from '../kit/product.ts'
+import { writeExport } from '../kit/exports/written-exports.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { signIn } from '../kit/nodes/plain-http.ts'
 import { leaveOut } from '../kit/requires.ts'
-import { newKey } from '../kit/strangers.ts'
-import { writeExport } from '../kit/written-exports.ts'
+import { newKey } from '../kit/social/strangers.ts'
 
 it('reads, exports, backs up, revokes, blocks and deletes on a full disk, running or stopped', async (test) => {
   await using machine = await newMachine()

@@ -4,8 +4,8 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
 import { keychainAcceptance } from '../acceptance/keychain.ts'
+import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { requires } from '../kit/requires.ts'
-import { SessionBus } from '../kit/secret-service.ts'
 
 const unavailable = { code: 'keychain-unavailable' }
 const secret = Uint8Array.of(0, 1, 2, 255)

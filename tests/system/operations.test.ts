@@ -9,11 +9,11 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { authorityAt, trustOnly } from '../../node-core/adapters/peer-http/authority.ts'
 import { httpPeer } from '../../node-core/adapters/peer-http/transport.ts'
 import { commandOptions } from '../../node-core/app/command-options.ts'
-import { patient } from '../kit/paired-nodes.ts'
-import { type PlainHttp, signIn } from '../kit/plain-http.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { patient } from '../kit/nodes/paired-nodes.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
-import { atTerminal } from '../kit/terminal.ts'
 
 let machine: Machine
 let http: PlainHttp

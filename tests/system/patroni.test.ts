@@ -7,8 +7,8 @@ import { expect, it } from 'vitest'
 import { startProxy } from '../../resources/cluster/haproxy.ts'
 import { postgresFolder, postgresPrograms, unprivilegedUser } from '../../resources/cluster/postgres.ts'
 import { answersOk, createService, freePort, programPath, until } from '../../resources/cluster/service.ts'
-import { startEtcd } from '../kit/etcd.ts'
 import { requiresPrograms } from '../kit/requires.ts'
+import { startEtcd } from '../kit/services/etcd.ts'
 
 it('creates the database, and promotes the synchronous replica when the primary stops', { timeout: 300_000 }, async (context) => {
   requiresPrograms(context, ...postgresPrograms, 'psql', 'patroni', 'etcd', 'haproxy')

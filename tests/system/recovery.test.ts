@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { followNode, patient } from '../kit/paired-nodes.ts'
-import { type Machine, newMachine } from '../kit/product.ts'
-import { socketOf } from '../kit/socket-of.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 
 const local = (machine: Machine) => socketClient(socketOf(machine), undefined)
 async function phraseOption(machine: Machine): Promise<string[]> {

@@ -6,7 +6,7 @@ import { openBucket } from '../../node-core/adapters/blobs-s3/bucket.ts'
 import { keyedHash } from '../../node-core/crypto/seal.ts'
 import { alice, blobsAcceptance, inPieces, readAll } from '../acceptance/blobs.ts'
 import { requiresPrograms } from '../kit/requires.ts'
-import { startSeaweedFs } from '../kit/seaweedfs.ts'
+import { startSeaweedFs } from '../kit/services/seaweedfs.ts'
 
 let s3: Awaited<ReturnType<typeof startSeaweedFs>>
 beforeEach(async (context) => {

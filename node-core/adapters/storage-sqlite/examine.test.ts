@@ -1,7 +1,7 @@
 import { open, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { temporaryFolder } from '../../../tests/kit/sqlite.ts'
+import { temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
 import { examineStore } from './examine.ts'
 import { openSqliteStorage } from './storage.ts'
 

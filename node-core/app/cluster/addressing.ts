@@ -7,7 +7,7 @@ import { createTokens } from '../../features/sessions/tokens.ts'
 import { TOKEN_PREFIX } from '../../features/tokens/tokens.ts'
 import type { AnonymousRequest } from '../../http/cluster/router.ts'
 import { parseObject } from '../../network/delivery/encoding.ts'
-import type { OpenedStore } from '../store.ts'
+import type { OpenedStore } from '../storage/store.ts'
 import type { Aliases } from './aliases.ts'
 
 const asDid = (value: unknown): Did | undefined =>

@@ -2,8 +2,8 @@
 import { Gauge, type Registry } from 'prom-client'
 import type { Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
-import type { Accounts } from '../accounts.ts'
-import type { OpenedStore } from '../store.ts'
+import type { Accounts } from '../storage/accounts.ts'
+import type { OpenedStore } from '../storage/store.ts'
 import type { ClusterStore } from './store.ts'
 
 /** Beyond this many, accounts without a request in progress are closed early, least recently used first. */

@@ -2,7 +2,7 @@
 import { openPostgresStorage, type PostgresStorage } from '../../adapters/storage-postgres/storage.ts'
 import { chunkKeyOf } from '../../log/chunk-place.ts'
 import type { Migration } from '../../ports/storage.ts'
-import type { SharedStore } from '../database.ts'
+import type { SharedStore } from '../storage/database.ts'
 import { aliasTable } from './aliases.ts'
 
 /** A busy writer must not lose its transaction to a short lease. */

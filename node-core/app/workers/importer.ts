@@ -14,8 +14,8 @@ import { fileAccess } from '../../features/imports/reading/local.ts'
 import { type Input, openSource } from '../../features/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../features/imports/run.ts'
 import type { Writer } from '../../features/writer.ts'
-import { openReader, type SharedStore } from '../database.ts'
-import { openBlobs, openStaging } from '../files.ts'
+import { openReader, type SharedStore } from '../storage/database.ts'
+import { openBlobs, openStaging } from '../storage/files.ts'
 import { connect, expose } from './rpc.ts'
 
 /** The thread's `workerData`. */

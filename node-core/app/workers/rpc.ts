@@ -1,7 +1,7 @@
 /** RPC between this process's threads over a message port. Preserves `VivimError` codes. */
 import { MessagePort, type Worker } from 'node:worker_threads'
 import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
-import type { ImportFault } from '../../contract/import-reasons.ts'
+import type { ImportFault } from '../../contract/library/import-reasons.ts'
 
 type Port = Pick<MessagePort | Worker, 'postMessage'> & { on(event: 'message', listener: (message: unknown) => void): unknown }
 // biome-ignore lint/suspicious/noExplicitAny: any function of promises; each side's interface types the calls

@@ -1,7 +1,7 @@
 /** Starts the worker threads. */
 import { MessageChannel, Worker } from 'node:worker_threads'
 import { VivimError } from '../../contract/errors.ts'
-import { importReason } from '../../contract/import-reasons.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { RunningImport, StartImport } from '../../features/imports/job.ts'
 import type { Recognised } from '../../features/imports/watching/auto-import.ts'

@@ -1,5 +1,5 @@
 /** Renders units as text. Markdown is printed as is; reasoning and tool use collapse to one line each. */
-import { withoutMarkers } from '../../contract/inline-markers.ts'
+import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import type { OutputOf } from '../client/client.ts'
 import { bytes, escapeControls, formatDateTime, oneLine, truncate } from './format.ts'
 import type { Terminal } from './terminal.ts'

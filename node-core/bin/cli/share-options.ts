@@ -1,6 +1,6 @@
 /** The content and policy options of `vivim share`. */
 import { type PolicyInput, type ShareSource, shareSource } from '../../contract/api/shares.ts'
-import { actions, consentRule } from '../../contract/policy.ts'
+import { actions, consentRule } from '../../contract/social/policy.ts'
 import type { NodeClient } from '../client/client.ts'
 import { duration, durationOf } from './durations.ts'
 import type { Values } from './options.ts'

@@ -1,6 +1,6 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
 import type { SharePreview } from '../../contract/api/shares.ts'
-import type { PostUnit } from '../../contract/post.ts'
+import type { PostUnit } from '../../contract/social/post.ts'
 import { escapeControls, oneLine, pluralize, truncate } from './format.ts'
 
 const labelled = (label: string, value: string | undefined): string[] => (value ? [`${label}: ${oneLine(value)}`] : [])

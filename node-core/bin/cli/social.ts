@@ -3,7 +3,7 @@
 import { cursor } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
-import type { Person } from '../../contract/person.ts'
+import type { Person } from '../../contract/social/person.ts'
 import type { NodeClient } from '../client/client.ts'
 import type { Context } from './context.ts'
 import { amountOf } from './filters.ts'

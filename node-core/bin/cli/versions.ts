@@ -1,6 +1,6 @@
 /** Applies the user's edits to units for display. */
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
-import { versionOf, withTrailingSpaceOf } from '../../contract/unit-version.ts'
+import { versionOf, withTrailingSpaceOf } from '../../contract/library/unit-version.ts'
 import type { NodeClient, OutputOf } from '../client/client.ts'
 import { collectPages } from './pagination.ts'
 import type { ApplyEdits } from './reader.ts'

@@ -1,7 +1,7 @@
 /** Both clients over the same handlers: what a command sees must not depend on where the node runs. */
 import { rm } from 'node:fs/promises'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, echoHandlers, newDid, openDoor } from '../../../tests/kit/door.ts'
+import { type Door, echoHandlers, newDid, openDoor } from '../../../tests/kit/nodes/http-server.ts'
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did, NoteId } from '../../contract/ids.ts'

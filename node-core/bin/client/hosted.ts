@@ -1,7 +1,7 @@
 /** Calls an account on another node over HTTPS, signed in with its recovery phrase. */
 import { type Api, api } from '../../contract/api/index.ts'
 import { errorOf, isVivimError, VivimError } from '../../contract/errors.ts'
-import { toRequest } from '../../contract/request.ts'
+import { toRequest } from '../../contract/http/request.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
 import { type InputOf, type NodeClient, type OutputOf, parseOutput } from './client.ts'
 

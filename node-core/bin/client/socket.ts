@@ -5,9 +5,9 @@ import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
 import { api } from '../../contract/api/index.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
+import { type PlainRequest, readEvents, toRequest } from '../../contract/http/request.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Method } from '../../contract/method.ts'
-import { type PlainRequest, readEvents, toRequest } from '../../contract/request.ts'
 import { type NodeClient, parseOutput } from './client.ts'
 
 const problem = z.object({ code: z.string(), title: z.string(), detail: z.string().optional() })

@@ -1,5 +1,5 @@
 /** Verifies a backup selected in the desktop app. */
-import type { FromNode, ToNode } from '../../contract/desktop.ts'
+import type { FromNode, ToNode } from '../../contract/desktop/desktop.ts'
 import { toProblem } from '../../contract/errors.ts'
 
 /** Reads and verifies the whole backup. Zeroes the recovery phrase buffer. */

@@ -1,7 +1,7 @@
 /** The node's side of the key protocol between the app and the node. */
 import { type DelegatedKeychain, type KeychainHolder, openDelegatedKeychain } from '../../adapters/keychain-handed/keychain.ts'
-import type { FromNode, ToNode } from '../../contract/desktop.ts'
-import type { KeychainAnswer, KeychainRequest, KeysAnswer, KeysTask, StartKeys } from '../../contract/desktop-keys.ts'
+import type { FromNode, ToNode } from '../../contract/desktop/desktop.ts'
+import type { KeychainAnswer, KeychainRequest, KeysAnswer, KeysTask, StartKeys } from '../../contract/desktop/desktop-keys.ts'
 import { errorOf, toProblem, VivimError } from '../../contract/errors.ts'
 
 export interface AppKeys {

@@ -1,5 +1,5 @@
 /** The desktop app's LAN access setting. */
-import type { FromNode } from '../../contract/desktop.ts'
+import type { FromNode } from '../../contract/desktop/desktop.ts'
 import { toProblem } from '../../contract/errors.ts'
 import type { Context } from '../cli/context.ts'
 import { closeToNetwork, openToNetwork } from '../lan-access.ts'

@@ -1,7 +1,7 @@
 /** Restores a library before the desktop node opens its store. */
 import { systemClock as clock, systemRandom as random } from '../../adapters/clock.ts'
-import type { FromNode } from '../../contract/desktop.ts'
-import type { StartKeys } from '../../contract/desktop-keys.ts'
+import type { FromNode } from '../../contract/desktop/desktop.ts'
+import type { StartKeys } from '../../contract/desktop/desktop-keys.ts'
 import { toProblem } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Context, OpenKeychainOptions } from '../cli/context.ts'

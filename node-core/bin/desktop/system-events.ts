@@ -1,7 +1,7 @@
 /** Handles system events from the app: background-work policy, wake from sleep and network changes. */
 
 import type { VivimNode } from '../../app/node.ts'
-import type { ToNode } from '../../contract/desktop.ts'
+import type { ToNode } from '../../contract/desktop/desktop.ts'
 
 export interface SystemEvents {
   /** Handles a message from the app. A policy received before the node opens is applied later. */

@@ -1,5 +1,5 @@
 /** Key operations requested from the desktop UI. Secrets are zeroed after use. */
-import type { KeysAnswer, KeysTask } from '../../contract/desktop-keys.ts'
+import type { KeysAnswer, KeysTask } from '../../contract/desktop/desktop-keys.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'

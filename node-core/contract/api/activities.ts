@@ -1,8 +1,8 @@
 /** New posts as ActivityStreams activities, for programs that watch the feed. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { actorId } from '../person.ts'
-import { post, postId, postUnit } from '../post.ts'
+import { actorId } from '../social/person.ts'
+import { post, postId, postUnit } from '../social/post.ts'
 
 const eventId = z.string().regex(/^\d{1,16}$/)
 

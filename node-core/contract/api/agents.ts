@@ -1,7 +1,7 @@
 /** Continuing a conversation elsewhere, and connecting agent programs on the node's computer. */
 import { z } from 'zod'
-import { continuationBudgets } from '../continuation.ts'
 import { entityPattern } from '../ids.ts'
+import { continuationBudgets } from '../library/continuation.ts'
 import { defineMethods } from '../method.ts'
 import { conversationId, count, messageId, pageOf } from './fields.ts'
 

@@ -1,8 +1,8 @@
 /** Posts by “a member of this circle”, with a zero-knowledge proof of membership in place of a signature. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { circleId } from '../policy.ts'
-import { postId } from '../post.ts'
+import { circleId } from '../social/policy.ts'
+import { postId } from '../social/post.ts'
 import { count, cursor, limitOf, nothing, pageOf, time } from './fields.ts'
 
 export const MAX_ANONYMOUS_LENGTH = 4000

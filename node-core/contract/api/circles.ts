@@ -1,8 +1,8 @@
 /** Circles: invited groups that share an encryption key. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person, who } from '../person.ts'
-import { circleActions, circleId, circleRoles, circleVisibility } from '../policy.ts'
+import { person, who } from '../social/person.ts'
+import { circleActions, circleId, circleRoles, circleVisibility } from '../social/policy.ts'
 import { count, cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
 
 export const assignableRole = z.enum(circleRoles).exclude(['owner'])

@@ -1,7 +1,7 @@
 /** Invite links, the home node, the delivery queue, domain lists and federation diagnostics. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person } from '../social/person.ts'
 import { count, cursor, did, limitOf, nothing, pageOf, time } from './fields.ts'
 import { reach } from './network.ts'
 

@@ -1,9 +1,9 @@
 /** The feed, and what a reader can do with a post. To quote a post, create a share. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { actorId, person } from '../person.ts'
-import { circleId } from '../policy.ts'
-import { post, postId } from '../post.ts'
+import { actorId, person } from '../social/person.ts'
+import { circleId } from '../social/policy.ts'
+import { post, postId } from '../social/post.ts'
 import { conversationId, count, cursor, limitOf, nothing, pageOf, time } from './fields.ts'
 
 export const MAX_REPLY_LENGTH = 5000

@@ -1,8 +1,8 @@
 /** One-time invites, and connecting with someone from their invite. */
 import { z } from 'zod'
-import { MAX_PASTED_LENGTH } from '../invite-text.ts'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { MAX_PASTED_LENGTH } from '../social/invite-text.ts'
+import { person } from '../social/person.ts'
 import { did, nothing, time } from './fields.ts'
 import { reach } from './network.ts'
 

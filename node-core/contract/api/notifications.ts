@@ -1,7 +1,7 @@
 /** Notifications, and hints that tell an open screen to refresh. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person } from '../social/person.ts'
 import { count, cursor, limitOf, pageOf, time } from './fields.ts'
 
 export const notification = z

@@ -1,7 +1,7 @@
 /** Profiles, relationships, requests from strangers, and reports. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { actorId, handle, person, who } from '../person.ts'
+import { actorId, handle, person, who } from '../social/person.ts'
 import { count, cursor, limitOf, nothing, pageOf, time } from './fields.ts'
 
 export const MAX_AVATAR_BYTES = 512 * 1024

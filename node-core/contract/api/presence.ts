@@ -1,7 +1,7 @@
 /** Who is online. Presence goes only to the members of circles that the user chose. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { circleId } from '../policy.ts'
+import { circleId } from '../social/policy.ts'
 import { count, did, label } from './fields.ts'
 
 /** Clients repeat `presence.set` at this interval, in milliseconds. */

@@ -1,7 +1,7 @@
 /** Comparing with contacts, and what a restored node is waiting for. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person } from '../social/person.ts'
 import { count, nothing, time } from './fields.ts'
 
 const shares = { kind: 'json', callers: 'session', capability: 'share' } as const

@@ -1,7 +1,7 @@
 /** Search: words, "phrases", prefixes* and -exclusions, with typo tolerance. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person } from '../person.ts'
+import { person } from '../social/person.ts'
 import {
   conversationFilters,
   conversationId,

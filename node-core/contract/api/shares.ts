@@ -1,10 +1,10 @@
 /** Shares, their policies, and consent. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person, who } from '../person.ts'
-import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../policy.ts'
-import { postContent, postId, postLimits } from '../post.ts'
-import { fileLanguages, MIN_FILE_PASSPHRASE } from '../share-file.ts'
+import { person, who } from '../social/person.ts'
+import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../social/policy.ts'
+import { postContent, postId, postLimits } from '../social/post.ts'
+import { fileLanguages, MIN_FILE_PASSPHRASE } from '../social/share-file.ts'
 import { deliveryState } from './delivery.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from './fields.ts'
 

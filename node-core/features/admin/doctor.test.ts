@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { doctorHandlers } from './doctor.ts'
 
 const handlersOf = (store: TestStore, accounts = [store.account]) =>

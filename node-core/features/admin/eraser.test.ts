@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { createEraser } from './eraser.ts'
 
 /** Starts an eraser, as a node does. Each pass returns the steps that it took. */

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { fakeClock, testScheduler } from '../../../tests/kit/clock.ts'
-import { testStore } from '../../../tests/kit/store.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryBlobs } from '../../adapters/blobs-memory/blobs.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId } from '../../contract/ids.ts'

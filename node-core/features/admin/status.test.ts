@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { testStore } from '../../../tests/kit/store.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import { accounts } from '../../contract/api/account.ts'
 import { statusHandlers } from './status.ts'
 

@@ -4,9 +4,9 @@
  */
 import type { Continuation } from '../../contract/api/agents.ts'
 import type { Message, Part } from '../../contract/content.ts'
-import { sourceLine } from '../../contract/continuation.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
+import { sourceLine } from '../../contract/library/continuation.ts'
 import { findInjected } from '../../text/injected.ts'
 
 type Turn = Continuation['turns'][number]

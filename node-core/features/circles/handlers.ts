@@ -3,7 +3,7 @@ import type { Circle, CircleDetail, circles as methods } from '../../contract/ap
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
-import { circleRoles, rolePermissions } from '../../contract/policy.ts'
+import { circleRoles, rolePermissions } from '../../contract/social/policy.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'

@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { assignableRole } from '../../contract/api/circles.ts'
 import { count } from '../../contract/api/fields.ts'
-import { circleId } from '../../contract/policy.ts'
-import { symmetricKey } from '../../contract/post.ts'
+import { circleId } from '../../contract/social/policy.ts'
+import { symmetricKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
 

@@ -4,7 +4,7 @@ import { assignableRole, circleSettings } from '../../contract/api/circles.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type CircleAction, circleId, circleRoles, outranks, rolePermissions } from '../../contract/policy.ts'
+import { type CircleAction, circleId, circleRoles, outranks, rolePermissions } from '../../contract/social/policy.ts'
 
 /** These keep a whole circle within one record and one message. */
 const MAX_MEMBERS = 1000

@@ -1,6 +1,6 @@
 /** The circles feature's interface for other features. */
 import type { Did } from '../../contract/ids.ts'
-import type { CircleRole } from '../../contract/policy.ts'
+import type { CircleRole } from '../../contract/social/policy.ts'
 import type { Contact } from '../../network/delivery/index.ts'
 
 /** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */

@@ -1,6 +1,6 @@
 import { decode } from '@ipld/dag-cbor'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { devices } from '../../contract/api/devices.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { type Grant, grantSchema } from '../../contract/events.ts'

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { type MadeEvent, otherDevice } from '../../../tests/kit/other-device.ts'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import type { Did } from '../../contract/ids.ts'
 import { signGrant } from '../../crypto/grants.ts'

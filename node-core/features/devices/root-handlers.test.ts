@@ -1,8 +1,8 @@
 /** The root key kept cold, and replaced after somebody stole it. */
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type MadeEvent, otherDevice } from '../../../tests/kit/other-device.ts'
-import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { devices } from '../../contract/api/devices.ts'
 import { roots } from '../../contract/api/roots.ts'
 import { isVivimError } from '../../contract/errors.ts'

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
-import { anyConversation } from '../../../tests/kit/conversations.ts'
+import { sized } from '../../../tests/kit/soak.ts'
+import { anyConversation } from '../../../tests/kit/store/arbitrary-conversation.ts'
 import {
   closeNodes,
   contentOf,
@@ -11,10 +12,9 @@ import {
   opened,
   sample,
   textOf,
-} from '../../../tests/kit/exported.ts'
-import { sized } from '../../../tests/kit/soak.ts'
+} from '../../../tests/kit/store/exported.ts'
 import type { Conversation } from '../../contract/content.ts'
-import { exportManifest } from '../../contract/export.ts'
+import { exportManifest } from '../../contract/library/export.ts'
 import type { ExportFile } from '../imports/formats/format.ts'
 import { detectFormat } from '../imports/formats/index.ts'
 import { vivim } from '../imports/formats/vivim/vivim.ts'

@@ -1,5 +1,6 @@
 /** Lazily generates the files of an export. */
 import type { Attachment } from '../../contract/content.ts'
+import type { BlobId } from '../../contract/ids.ts'
 import {
   type ExportedPersonal,
   type ExportManifest,
@@ -7,8 +8,7 @@ import {
   exportVersion,
   manifestName,
   notesName,
-} from '../../contract/export.ts'
-import type { BlobId } from '../../contract/ids.ts'
+} from '../../contract/library/export.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { AccountRef, ConversationTree, Library } from '../library/index.ts'
 import type { ArchiveEntry } from './archive.ts'

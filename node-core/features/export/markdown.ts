@@ -1,7 +1,7 @@
 /** Renders a conversation as Markdown: the active path, then the other branches. */
 import type { Attachment, Message } from '../../contract/content.ts'
-import type { ExportedPersonal } from '../../contract/export.ts'
-import { byIdOf, childrenOf, pathTo } from '../../contract/tree.ts'
+import type { ExportedPersonal } from '../../contract/library/export.ts'
+import { byIdOf, childrenOf, pathTo } from '../../contract/library/tree.ts'
 import type { ConversationTree, TreeEntry } from '../library/index.ts'
 import { summaryOf } from '../library/index.ts'
 import { closeOpenFence, details, inline, type LinkOf, partMarkdown } from './markdown-parts.ts'

@@ -13,10 +13,10 @@ import {
   opened,
   png,
   textOf,
-} from '../../../tests/kit/exported.ts'
+} from '../../../tests/kit/store/exported.ts'
 import type { Conversation } from '../../contract/content.ts'
-import { exportManifest } from '../../contract/export.ts'
 import { type ConversationId, type NoteId, toBase32 } from '../../contract/ids.ts'
+import { exportManifest } from '../../contract/library/export.ts'
 import { conversationIdFor } from '../library/ids.ts'
 import { noteHandlers } from '../notes/handlers.ts'
 

@@ -2,8 +2,8 @@
 import type { Conversation, Message } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
-import type { ExportedPersonal } from '../../contract/export.ts'
 import { toBase32 } from '../../contract/ids.ts'
+import type { ExportedPersonal } from '../../contract/library/export.ts'
 import type { AccountRef, ConversationTree, Library, TreeEntry } from '../library/index.ts'
 import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 

@@ -1,5 +1,5 @@
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { Library } from '../library/index.ts'

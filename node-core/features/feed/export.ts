@@ -1,7 +1,7 @@
 /** The feed's part of an export: own and private posts with their threads, and the user's own responses. */
 import type { Did } from '../../contract/ids.ts'
-import type { Person } from '../../contract/person.ts'
-import { textOf } from '../../contract/post.ts'
+import type { Person } from '../../contract/social/person.ts'
+import { textOf } from '../../contract/social/post.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { loggedResponses } from './responses.ts'

@@ -2,7 +2,7 @@
 
 import type { feed } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Feature, FeatureContext } from '../feature.ts'

@@ -1,8 +1,8 @@
 /** The messages that carry replies, likes and reshares. They go to the post's author, who applies the policy. */
 import { z } from 'zod'
 import { count, time } from '../../contract/api/fields.ts'
-import { actorId } from '../../contract/person.ts'
-import { postId, postKey } from '../../contract/post.ts'
+import { actorId } from '../../contract/social/person.ts'
+import { postId, postKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 
 export const MAX_THREAD_REPLIES = 1000

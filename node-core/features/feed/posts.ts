@@ -2,8 +2,8 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Action } from '../../contract/policy.ts'
-import { type StoredPost, storedPost } from '../../contract/post.ts'
+import type { Action } from '../../contract/social/policy.ts'
+import { type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { createCache } from '../cache/index.ts'

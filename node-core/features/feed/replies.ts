@@ -2,8 +2,8 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
-import { mentionsIn } from '../../contract/post-text.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { mentionsIn } from '../../contract/social/post-text.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'

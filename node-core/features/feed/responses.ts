@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeIfRoom } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { hashtagsIn, mentionsIn } from '../../contract/post-text.ts'
+import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
 import { mentionsHandle, mergePages, type PageSource } from './rules.ts'
 
 it('pages through merged lists in order, with nothing lost or repeated at equal times', async () => {

@@ -1,8 +1,8 @@
 /** Pure helpers of the feed. */
 import { VivimError } from '../../contract/errors.ts'
 import { type Cursor, didPattern } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
-import { hashtagsIn, mentionsIn } from '../../contract/post-text.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
 
 export const isExpired = ({ expires }: StoredPost, now: number): boolean => expires !== undefined && expires <= now
 export const tagsOf = ({ content }: StoredPost): string[] => hashtagsIn(content.comment ?? '')

@@ -2,7 +2,7 @@
 
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type PostContent, type StoredPost, textOf } from '../../contract/post.ts'
+import { type PostContent, type StoredPost, textOf } from '../../contract/social/post.ts'
 import type { SearchSource } from '../social-search/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { isReply, loggedResponses, type Response } from './responses.ts'

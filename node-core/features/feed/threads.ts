@@ -5,7 +5,7 @@
 
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { pairScope } from '../reconcile/index.ts'

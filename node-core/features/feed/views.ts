@@ -1,8 +1,8 @@
 /** Builds feed pages and threads for the API. Mutes, blocks and expiry apply on every read. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import { type StoredPost, textOf } from '../../contract/post.ts'
-import { foldTag } from '../../contract/post-text.ts'
+import { type StoredPost, textOf } from '../../contract/social/post.ts'
+import { foldTag } from '../../contract/social/post-text.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { StoredReply } from './responses.ts'

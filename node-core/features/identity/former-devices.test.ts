@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../tests/kit/second-node.ts'
-import { testStore } from '../../../tests/kit/store.ts'
+import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { phraseOf, rootKeyOf } from './accounts.ts'
 import { keepFormerChanges } from './former-devices.ts'

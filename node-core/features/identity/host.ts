@@ -1,4 +1,4 @@
-/** The life cycle of a store's accounts. Implementation: `app/accounts.ts`. */
+/** The life cycle of a store's accounts. Implementation: `app/storage/accounts.ts`. */
 import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from './keyring.ts'
 

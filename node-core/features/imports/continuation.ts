@@ -1,6 +1,6 @@
 /** Links a session that `vivim continue` started to its source. */
 import type { Conversation } from '../../contract/content.ts'
-import { sourceIn } from '../../contract/continuation.ts'
+import { sourceIn } from '../../contract/library/continuation.ts'
 
 /** A program may put its own preamble first. */
 const SEARCHED_MESSAGES = 8

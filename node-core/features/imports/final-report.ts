@@ -1,7 +1,7 @@
 /** Builds an import's final report and trims it to fit in an event. */
 import type { ImportReport } from '../../contract/api/imports.ts'
 import { type ImportId, toBase32 } from '../../contract/ids.ts'
-import { importReason } from '../../contract/import-reasons.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
 import type { IntakeCounts } from '../../ports/intake.ts'
 import { findingOf } from './findings.ts'
 import type { ImportRecord } from './records.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ImportReport } from '../../contract/api/imports.ts'
 import type { ImportId } from '../../contract/ids.ts'
-import { importReason } from '../../contract/import-reasons.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
 import { findingOf, upgradeStoredReport } from './findings.ts'
 
 const report: Omit<ImportReport, 'warnings' | 'complete'> = {

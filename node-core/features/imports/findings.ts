@@ -1,6 +1,6 @@
 /** Builds import report findings: a location, a reason code and an English message. */
 import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
-import { type ImportFault, wordsOf } from '../../contract/import-reasons.ts'
+import { type ImportFault, wordsOf } from '../../contract/library/import-reasons.ts'
 
 /** Maximum length of a location, in characters. */
 const MAX_REF_LENGTH = 300

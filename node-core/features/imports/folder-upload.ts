@@ -1,5 +1,5 @@
 /** Packs an uploaded folder into one archive for import. */
-import { importReason } from '../../contract/import-reasons.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
 import type { UploadedFile } from '../../contract/method.ts'
 import { displayPath, importError } from './reading/errors.ts'
 import { Budget, defaultLimits, type SourceLimits } from './reading/limits.ts'

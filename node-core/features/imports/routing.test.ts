@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { sourceOf } from '../../../tests/kit/exports.ts'
-import { testStore } from '../../../tests/kit/store.ts'
+import { sourceOf } from '../../../tests/kit/exports/exports.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 
 const jsonl = (...lines: unknown[]): string =>
   lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line))).join('\n')

@@ -2,7 +2,7 @@
  * Assigns each file of a source to a format and reads them all.
  * Invariant: every file is read, stored as an attachment, known to hold no conversations, or named in the report.
  */
-import { importReason } from '../../contract/import-reasons.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
 import { baseName, dirName, headText } from './formats/detect.ts'
 import { damaged } from './formats/documents.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from './formats/format.ts'

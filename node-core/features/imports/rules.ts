@@ -1,6 +1,6 @@
 /** Format-independent conversation statistics. */
 import type { Conversation, Message } from '../../contract/content.ts'
-import { activeLeaf, byIdOf, pathTo } from '../../contract/tree.ts'
+import { activeLeaf, byIdOf, pathTo } from '../../contract/library/tree.ts'
 
 export interface ConversationCounts {
   /** Message nodes, branches included. */

@@ -2,7 +2,7 @@
 import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import type { ImportReason } from '../../contract/import-reasons.ts'
+import type { ImportReason } from '../../contract/library/import-reasons.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
 import { linkContinuation } from './continuation.ts'

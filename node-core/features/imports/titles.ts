@@ -1,6 +1,6 @@
 /** Names conversations whose source gives no title. */
 import type { Conversation, Message } from '../../contract/content.ts'
-import { titleFromText } from '../../contract/title.ts'
+import { titleFromText } from '../../contract/library/title.ts'
 import { withoutInjected } from '../../text/injected.ts'
 import { arr, objects, str } from './formats/fields.ts'
 

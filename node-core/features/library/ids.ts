@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import type { Source } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
-import { conversationSeed, messageSeed } from '../../contract/snippet.ts'
+import { conversationSeed, messageSeed } from '../../contract/library/snippet.ts'
 
 /** 16 bytes. */
 export const conversationIdFor = (owner: Did, source: Source, key: string): Uint8Array =>

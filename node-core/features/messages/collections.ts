@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/chats.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import { symmetricKey } from '../../contract/post.ts'
+import { symmetricKey } from '../../contract/social/post.ts'
 import { defineCollection } from '../records/index.ts'
 import { content, type Roster, roster } from './wire.ts'
 

@@ -3,7 +3,7 @@ import { chatLimits, type chats } from '../../contract/api/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
-import type { PostContent } from '../../contract/post.ts'
+import type { PostContent } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { changeHandlers } from './change-handlers.ts'
 import {

@@ -3,7 +3,7 @@
 import { chatLimits } from '../../contract/api/chats.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { parseJson, withoutFileUrls } from '../../contract/share-package.ts'
+import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { fromContent } from './changes.ts'

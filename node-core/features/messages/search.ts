@@ -1,6 +1,6 @@
 /** Makes the messages of accepted chats searchable. */
 
-import { textOf } from '../../contract/post.ts'
+import { textOf } from '../../contract/social/post.ts'
 import type { SearchSource } from '../social-search/index.ts'
 import { chatRecords, isGroup, isListed, messageRecords, othersIn, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'

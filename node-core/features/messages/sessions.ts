@@ -5,7 +5,7 @@
 import { hkdfSync, type KeyObject } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import type { Did } from '../../contract/ids.ts'
-import { NONCE_BYTES } from '../../contract/share-package.ts'
+import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'

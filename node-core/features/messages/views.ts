@@ -3,7 +3,7 @@ import type { Chat, ChatMessage, chats } from '../../contract/api/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { Person } from '../../contract/person.ts'
+import type { Person } from '../../contract/social/person.ts'
 import { deliveryStateOf } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { chatFile, chatId, chatLimits, reactionEmoji } from '../../contract/api/chats.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import { postContent, symmetricKey } from '../../contract/post.ts'
+import { postContent, symmetricKey } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 

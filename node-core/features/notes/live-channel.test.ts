@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
-import { testStore } from '../../../tests/kit/store.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import type { Capability } from '../../contract/method.ts'
 import { noteChannel } from './live-channel.ts'
 import { createLiveNotes } from './live-notes.ts'

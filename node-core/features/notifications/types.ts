@@ -1,6 +1,6 @@
 import type { Notification, RefreshTopic } from '../../contract/api/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Person } from '../../contract/person.ts'
+import type { Person } from '../../contract/social/person.ts'
 
 export interface Notice {
   kind: Notification['kind']

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { reportFields } from '../../contract/api/people.ts'
-import { actorId } from '../../contract/person.ts'
+import { actorId } from '../../contract/social/person.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 
 const reference = z.string().max(2048).optional()

@@ -5,7 +5,7 @@
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { handle } from '../../contract/person.ts'
+import { handle } from '../../contract/social/person.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { defineCollection, type RecordBatch } from '../records/index.ts'
 import { blocked, followers, following, ownProfile, SELF } from './collections.ts'

@@ -1,7 +1,7 @@
 /** Pure conversions between the forms of a profile. */
 import { hash } from 'node:crypto'
 import { MAX_BIO_LENGTH, MAX_NAME_LENGTH } from '../../contract/api/people.ts'
-import type { Person } from '../../contract/person.ts'
+import type { Person } from '../../contract/social/person.ts'
 import type { KnownProfile, OwnProfile, RemoteProfile } from './types.ts'
 
 /** Control characters and direction overrides, with which a name could reorder the handle beside it. */

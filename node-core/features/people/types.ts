@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import type { BlobId, Did } from '../../contract/ids.ts'
-import type { Person } from '../../contract/person.ts'
+import type { Person } from '../../contract/social/person.ts'
 import type { RecordBatch } from '../records/index.ts'
 
 export interface OwnProfile {

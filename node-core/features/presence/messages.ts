@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { count } from '../../contract/api/fields.ts'
 import { MAX_PRESENCE_CIRCLES, onlineStatus, presenceDevice } from '../../contract/api/presence.ts'
-import { circleId } from '../../contract/policy.ts'
+import { circleId } from '../../contract/social/policy.ts'
 import { defineRequest } from '../../network/delivery/index.ts'
 
 const announcement = z.object({

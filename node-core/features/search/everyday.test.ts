@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import type { Conversation, Part, Role } from '../../contract/content.ts'
 
 const chat = (key: string, role: Role = 'user', part: Part = { type: 'text', text: key }): Conversation => ({

@@ -1,8 +1,8 @@
 /** Gathers the facts about an own share that `decide` needs. Every way of reaching a share goes through here. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type ConsentAnswer, type Permissions, rolePermissions } from '../../contract/policy.ts'
-import type { PackageRef, StoredPost } from '../../contract/post.ts'
+import { type ConsentAnswer, type Permissions, rolePermissions } from '../../contract/social/policy.ts'
+import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Roster } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'

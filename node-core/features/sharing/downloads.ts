@@ -2,7 +2,7 @@
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { PackageRef, StoredPost } from '../../contract/post.ts'
+import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
 import { MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
 import { createLock } from '../../util/lock.ts'
 import { withAllowance } from '../allowance.ts'

@@ -1,6 +1,6 @@
 /** Tells the features above sharing about posts that appear or are withdrawn. */
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { PostEvents, Withdrawal } from './types.ts'
 
 export interface Announcer {

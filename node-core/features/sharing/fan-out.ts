@@ -1,8 +1,8 @@
 /** Compares who should have a share with who was sent it, and queues the difference. */
 import type { DeliveryState } from '../../contract/api/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { actions, type Permissions } from '../../contract/policy.ts'
-import { NONCE_BYTES, sealBox } from '../../contract/share-package.ts'
+import { actions, type Permissions } from '../../contract/social/policy.ts'
+import { NONCE_BYTES, sealBox } from '../../contract/social/share-package.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'

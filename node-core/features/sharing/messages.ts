@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { blobId, count } from '../../contract/api/fields.ts'
 import { consentRequest } from '../../contract/api/shares.ts'
-import { circleId, consentAnswer, permissions } from '../../contract/policy.ts'
-import { packageRef, postId, postKey, storedPost } from '../../contract/post.ts'
+import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
+import { packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 

@@ -2,7 +2,7 @@
 import type { z } from 'zod'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Policy } from '../../contract/policy.ts'
+import type { Policy } from '../../contract/social/policy.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { loadAccess } from './access.ts'
 import { ownerOnly } from './audience.ts'

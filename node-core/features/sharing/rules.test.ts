@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Did } from '../../contract/ids.ts'
-import { actions, circleRoles, type Policy } from '../../contract/policy.ts'
+import { actions, circleRoles, type Policy } from '../../contract/social/policy.ts'
 import { type Member, mergeMembers } from '../circles/rules.ts'
 import { decide, hasConsent, mapActions, mergePolicies } from './rules.ts'
 

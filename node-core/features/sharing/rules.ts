@@ -10,7 +10,7 @@ import {
   type Permissions,
   type Policy,
   rolePermissions,
-} from '../../contract/policy.ts'
+} from '../../contract/social/policy.ts'
 
 export interface Viewer {
   /** Absent for an anonymous visitor. */

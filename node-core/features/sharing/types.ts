@@ -1,8 +1,8 @@
 /** The interfaces between sharing and the features above it. */
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
-import type { Action, Decision } from '../../contract/policy.ts'
-import type { PostContent, StoredPost } from '../../contract/post.ts'
+import type { Action, Decision } from '../../contract/social/policy.ts'
+import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
 
 /** The account's own and received posts, as the feed has stored them. Safe inside a batch. */

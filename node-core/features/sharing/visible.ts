@@ -1,6 +1,6 @@
 /** An own share as one person gets it. */
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { loadAccess, postOf, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { permissionsOf } from './rules.ts'

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { liveDoor } from '../../../tests/kit/live-sync.ts'
-import { otherDevice } from '../../../tests/kit/other-device.ts'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
+import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from '../../log/accept-check.ts'
 
 const conversation = (key: string, text = key) => ({

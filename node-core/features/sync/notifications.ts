@@ -1,6 +1,6 @@
 /** Reads pages of new events for live connections and event streams. */
 import type { SyncResponse, SyncScope, VectorClock } from '../../contract/api/sync.ts'
-import { liveMessageBytes } from '../../contract/live.ts'
+import { liveMessageBytes } from '../../contract/http/live.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'

@@ -1,7 +1,7 @@
 /** Signing in at another node over real HTTP, and what becomes of its tokens. */
 import { generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { type Door, newDid, openDoor } from '../../../tests/kit/door.ts'
+import { type Door, newDid, openDoor } from '../../../tests/kit/nodes/http-server.ts'
 import { httpPeer } from '../../adapters/peer-http/transport.ts'
 import { auth } from '../../contract/api/auth.ts'
 import { VivimError } from '../../contract/errors.ts'

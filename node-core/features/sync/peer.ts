@@ -13,9 +13,9 @@ import {
   syncResponse,
 } from '../../contract/api/sync.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
+import { toRequest } from '../../contract/http/request.ts'
 import type { ChainId } from '../../contract/ids.ts'
 import { addressOf } from '../../contract/method.ts'
-import { toRequest } from '../../contract/request.ts'
 import type { PeerTransport } from '../../ports/peer-transport.ts'
 
 /** Methods throw the peer's error code, or `unavailable` for an invalid response. */

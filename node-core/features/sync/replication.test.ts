@@ -1,8 +1,8 @@
 /** What the pace holds back of following another node, and that it is caught up with. In one process, without sockets. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { clocksOf, doorOf, fillerOf } from '../../../tests/kit/in-step.ts'
-import { secondNode } from '../../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { clocksOf, doorOf, fillerOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/tail.ts'
 import type { LivePeerTransport } from '../../ports/peer-transport.ts'

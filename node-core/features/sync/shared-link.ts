@@ -3,7 +3,7 @@ import { decode, encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import type { SyncRequest } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { liveMessage, liveMessageBytes } from '../../contract/live.ts'
+import { liveMessage, liveMessageBytes } from '../../contract/http/live.ts'
 import type { ReplicationChannel } from '../../ports/live.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
 

@@ -1,4 +1,4 @@
 /** The other half of the schedules, so that both run at once. */
-import { schedulesTest } from '../../../tests/kit/check-schedules.ts'
+import { schedulesTest } from '../../../tests/kit/sync/check-schedules.ts'
 
 schedulesTest(1)

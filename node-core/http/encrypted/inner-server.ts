@@ -8,7 +8,7 @@ import type { Socket } from 'node:net'
 import { duplexPair } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { VivimError } from '../../contract/errors.ts'
-import type { Bytes, Message, RequestHead, ResponseHead } from '../../contract/framed-http.ts'
+import type { Bytes, Message, RequestHead, ResponseHead } from '../../contract/http/framed-http.ts'
 import { newServer, refuseMalformed } from '../listener.ts'
 
 const REQUEST_HEADERS = ['accept', 'authorization', 'content-type', 'if-none-match', 'if-range', 'last-event-id', 'range']

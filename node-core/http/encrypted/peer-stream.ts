@@ -1,7 +1,7 @@
 /** Serves one API request from a browser on a libp2p stream. */
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { type Bytes, byteReader, readMessage, requestHead, writeMessage } from '../../contract/framed-http.ts'
+import { type Bytes, byteReader, readMessage, requestHead, writeMessage } from '../../contract/http/framed-http.ts'
 import type { InnerServer } from './inner-server.ts'
 
 const HEAD_TIMEOUT_MS = 10_000

@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
-import { KEY_LIFETIME_MS } from '../../contract/encrypted-requests.ts'
-import { byteReader, writeMessage } from '../../contract/framed-http.ts'
-import { clientCiphers } from '../../contract/request-ciphers.ts'
+import { KEY_LIFETIME_MS } from '../../contract/http/encrypted-requests.ts'
+import { byteReader, writeMessage } from '../../contract/http/framed-http.ts'
+import { clientCiphers } from '../../contract/http/request-ciphers.ts'
 import { createRequestKeys } from './request-keys.ts'
 
 type Keys = ReturnType<typeof createRequestKeys>

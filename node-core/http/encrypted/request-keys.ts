@@ -2,10 +2,11 @@
  * The node's request keys, and replay protection. Keys exist only in memory, each with the set of requests that it has opened.
  * Both are dropped together, so a replay fails after a restart too, whatever the client's clock says.
  */
-import { KEY_BYTES, KEY_LIFETIME_MS } from '../../contract/encrypted-requests.ts'
+
 import { VivimError } from '../../contract/errors.ts'
-import { type ByteReader, readMessage, requestHead } from '../../contract/framed-http.ts'
-import type { RequestKey } from '../../contract/request-ciphers.ts'
+import { KEY_BYTES, KEY_LIFETIME_MS } from '../../contract/http/encrypted-requests.ts'
+import { type ByteReader, readMessage, requestHead } from '../../contract/http/framed-http.ts'
+import type { RequestKey } from '../../contract/http/request-ciphers.ts'
 import type { Clock } from '../../ports/clock.ts'
 
 const MAX_REQUESTS_PER_KEY = 100_000
@@ -27,7 +28,7 @@ export function createRequestKeys(clock: Pick<Clock, 'now'>, maxRequests = MAX_R
   return {
     async current(): Promise<Uint8Array> {
       if (!fresh()) {
-        const key = await (await import('../../contract/request-ciphers.ts')).newRequestKey()
+        const key = await (await import('../../contract/http/request-ciphers.ts')).newRequestKey()
         // A concurrent call may have added a key in the meantime.
         if (!fresh()) entries = [{ key, created: clock.now(), seen: new Set() }, ...entries.slice(0, 1)]
       }

@@ -1,9 +1,14 @@
-/** The two routes of encrypted requests (contract/encrypted-requests.ts). */
+/** The two routes of encrypted requests (contract/http/encrypted-requests.ts). */
 import { Readable } from 'node:stream'
 import type { FastifyPluginAsync } from 'fastify'
-import { encryptedMediaType, encryptedPath, requestKeyPath, type SignedRequestKey } from '../../contract/encrypted-requests.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { byteReader, writeMessage } from '../../contract/framed-http.ts'
+import {
+  encryptedMediaType,
+  encryptedPath,
+  requestKeyPath,
+  type SignedRequestKey,
+} from '../../contract/http/encrypted-requests.ts'
+import { byteReader, writeMessage } from '../../contract/http/framed-http.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { InnerServer } from './inner-server.ts'

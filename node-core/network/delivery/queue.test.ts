@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
-import { type TestStore, testStore } from '../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { DAY, HOUR } from './encoding.ts'

@@ -1,7 +1,7 @@
 import { base58 } from '@scure/base'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { findInvite } from '../../contract/invite-text.ts'
+import { findInvite } from '../../contract/social/invite-text.ts'
 import { didOf } from '../../crypto/ed25519.ts'
 import { readShortInvite, shortLink } from './short-invite.ts'
 

@@ -1,6 +1,6 @@
 /** Reads from other servers. It needs only delivery, so the social features can build on it. Loaded on first use. */
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { RemoteProfile } from '../../features/people/index.ts'
 import type { Reading, ReadingDeps } from './remote/reading.ts'

@@ -2,7 +2,7 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { PostRef, ReplyBody } from '../../features/feed/index.ts'
 import type { OwnProfile } from '../../features/people/index.ts'
 import { postIdOf } from '../../features/sharing/index.ts'

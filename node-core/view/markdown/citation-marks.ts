@@ -1,5 +1,5 @@
 /** Markers that preserve citation positions through Markdown parsing. */
-import { withoutMarkers } from '../../contract/inline-markers.ts'
+import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import type { Unit } from '../unit.ts'
 
 export type Citation = NonNullable<Unit['citations']>[number]

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/conversations.ts'
 import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
-import { branchStarts, subagentSteps, type TreeNode } from '../../../node-core/contract/subagent-steps.ts'
+import { branchStarts, subagentSteps, type TreeNode } from '../../../node-core/contract/library/subagent-steps.ts'
 import { UnitList } from '../../../node-core/view/post.ts'
 import type { Unit } from '../../../node-core/view/unit.ts'
 import { useClient } from '../../app/client-context.tsx'

@@ -1,6 +1,6 @@
 import { SlidersHorizontal } from 'lucide-react'
 import { useRef, useState } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import type { FilterPopoverProps } from './filter-popover.tsx'
 import css from './filters.module.css'

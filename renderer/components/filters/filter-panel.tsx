@@ -1,10 +1,10 @@
 import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type Role, roles } from '../../../node-core/contract/content.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { type Facets, useFacets } from '../../queries/facets.ts'
-import { SearchField } from '../search-field.tsx'
-import { sourceNames } from '../source-name.ts'
+import { sourceNames } from '../format/source-name.ts'
+import { SearchField } from '../forms/search-field.tsx'
 import css from './filters.module.css'
 import { archivedChoices, type Facet, type Filters, periods, toggled } from './filters.ts'
 

@@ -1,6 +1,6 @@
 import { Popover, PopoverHeading, usePopoverStore } from '@ariakit/react'
 import { type ReactNode, type RefObject, useLayoutEffect } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import { FilterPanel, type FilterProps } from './filter-panel.tsx'
 import css from './filters.module.css'

@@ -1,7 +1,7 @@
 import { useIntl } from 'react-intl'
 import { useNow } from '../../app/clock.tsx'
-import { useText } from '../../app/language.tsx'
-import { relativeTime } from '../relative-time.ts'
+import { useText } from '../../app/language/language.tsx'
+import { relativeTime } from '../format/relative-time.ts'
 import css from './realtime.module.css'
 import { usePresence } from './use-presence.ts'
 

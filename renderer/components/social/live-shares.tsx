@@ -2,7 +2,7 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import { ErrorNotice } from '../notice.tsx'
 

@@ -1,6 +1,6 @@
 import { MessageCircle } from 'lucide-react'
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import css from './social.module.css'
 
 /** Opens the direct chat with a VIVIM account. */

@@ -1,10 +1,10 @@
 /** A post's content in the app. The components are those of public pages and shared files, in `node-core/view`. */
 import { useMutation } from '@tanstack/react-query'
 import { type ReactNode, useId } from 'react'
-import type { PostAttachment, PostContent } from '../../../node-core/contract/post.ts'
+import type { PostAttachment, PostContent } from '../../../node-core/contract/social/post.ts'
 import { KitContext } from '../../../node-core/view/kit.ts'
 import { Post, type PostProps } from '../../../node-core/view/post.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import { sessionKit } from '../content/unit-content.tsx'
 import { ErrorNotice } from '../notice.tsx'

@@ -1,8 +1,8 @@
 import { useState } from 'react'
 import { shares } from '../../../node-core/contract/api/shares.ts'
-import type { PostContent } from '../../../node-core/contract/post.ts'
+import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from './controls.tsx'
 import { PostBody } from './post-body.tsx'
 

@@ -1,5 +1,5 @@
 import { people } from '../../../node-core/contract/api/people.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Checkbox, Fold, Form, TextArea } from './controls.tsx'
 
 export function ReportForm({ who, posts = [] }: { who: string; posts?: string[] }) {

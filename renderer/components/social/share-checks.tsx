@@ -1,6 +1,6 @@
 /** What to check before sharing: how much is selected, finds that may be secrets, and a quote that would reach new people. */
 import { type PolicyInput, type SharePreview, type ShareSource, widensQuote } from '../../../node-core/contract/api/shares.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'
 import { toggled } from './share-policy.tsx'

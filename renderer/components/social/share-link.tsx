@@ -1,5 +1,5 @@
 import type { Share } from '../../../node-core/contract/api/shares.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useStatus } from '../../queries/status.ts'
 import { CopyButton } from '../copy-button.tsx'
 import { Field } from './controls.tsx'

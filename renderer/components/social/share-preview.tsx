@@ -5,7 +5,7 @@ import type { Redaction, SharePreview, ShareSource } from '../../../node-core/co
 import { store } from '../../../node-core/contract/api/store.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../button.tsx'
 import { Checkbox, Field, Fold, TextArea } from './controls.tsx'
 import { type Current, markRedactions } from './mark-redactions.ts'

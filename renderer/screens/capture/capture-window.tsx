@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import css from './capture.module.css'
 import { SnippetForm } from './snippet-form.tsx'
 

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import css from './capture.module.css'

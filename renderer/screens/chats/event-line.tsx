@@ -2,7 +2,7 @@
 import { Phone, PhoneMissed, Video } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import type { ChatMessage } from '../../../node-core/contract/api/chats.ts'
-import { type Text, useText } from '../../app/language.tsx'
+import { type Text, useText } from '../../app/language/language.tsx'
 import css from './chats.module.css'
 
 type Event = NonNullable<ChatMessage['event']>

@@ -1,7 +1,7 @@
 import { Check, CheckCheck, CircleAlert, Clock } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import type { DeliveryState } from '../../../node-core/contract/api/delivery.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 
 /** How far an own message has come. It says nothing about reading. A failure is also spelled out. */
 export function Ticks({ delivery: { state, total, delivered, outstanding } }: { delivery: DeliveryState }) {

@@ -1,5 +1,5 @@
 import { chats } from '../../../node-core/contract/api/chats.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
 import css from './unread-chats.module.css'
 

@@ -1,6 +1,6 @@
 import { type ConsentRequest, shares } from '../../../node-core/contract/api/shares.ts'
-import type { ConsentAnswer } from '../../../node-core/contract/policy.ts'
-import { useText } from '../../app/language.tsx'
+import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts'
+import { useText } from '../../app/language/language.tsx'
 import { ActionButton, Fold } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'

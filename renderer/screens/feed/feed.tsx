@@ -1,5 +1,5 @@
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { Posts } from '../../components/social/posts.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'

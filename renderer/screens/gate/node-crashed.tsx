@@ -1,5 +1,5 @@
 import type { Host } from '../../app/host.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'

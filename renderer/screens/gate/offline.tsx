@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { PlainCommand } from '../../components/command.tsx'
 import { Gate } from './gate.tsx'

@@ -1,5 +1,5 @@
-import { useText } from '../../app/language.tsx'
-import css from '../../components/toasts.module.css'
+import { useText } from '../../app/language/language.tsx'
+import css from '../../components/overlays/toasts.module.css'
 
 /** A notice that the node is slow to start. */
 export function Opening({ late }: { late: boolean }) {

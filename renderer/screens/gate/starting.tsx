@@ -1,4 +1,4 @@
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Gate } from './gate.tsx'
 
 export function Starting() {

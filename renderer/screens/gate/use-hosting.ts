@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react'
-import { useSession } from '../../app/session-context.tsx'
+import { useSession } from '../../app/session/session-context.tsx'
 import { requestJson } from '../../client.ts'
 
 const codeInUrl = (): string | undefined => /^#join=([\w-]{1,100})$/.exec(location.hash)?.[1]

@@ -1,9 +1,9 @@
 import { Fragment } from 'react'
-import { commandTable, keysOf } from '../../../node-core/contract/commands.ts'
-import { appCommands, commands, shortcutScopes, shortcuts } from '../../app/commands.ts'
+import { commandTable, keysOf } from '../../../node-core/contract/desktop/commands.ts'
+import { appCommands, commands, shortcutScopes, shortcuts } from '../../app/commands/commands.ts'
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
-import { isMac } from '../../app/shell.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { isMac } from '../../app/shell/shell.tsx'
 import css from './help.module.css'
 
 /** Shortcuts from the desktop menus. */

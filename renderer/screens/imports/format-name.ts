@@ -1,5 +1,5 @@
 import { sources } from '../../../node-core/contract/content.ts'
-import { sourceNames } from '../../components/source-name.ts'
+import { sourceNames } from '../../components/format/source-name.ts'
 
 /** The service names for an import's formats, if any were detected. */
 export function formatName(format: string | null): string | undefined {

@@ -1,7 +1,7 @@
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { useImportedConversations } from '../../queries/imports.ts'

@@ -1,7 +1,7 @@
 /** The import screen. */
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Deferred } from '../../components/deferred.tsx'
-import { DropArea } from '../../components/drop-area.tsx'
+import { DropArea } from '../../components/forms/drop-area.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'

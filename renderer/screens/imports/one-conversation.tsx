@@ -1,5 +1,5 @@
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import css from './imports.module.css'
 import { PasteForm } from './paste-form.tsx'
 

@@ -1,8 +1,8 @@
 import { type FormEvent, useId, useState } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import fields from '../../components/fields.module.css'
-import { FolderField } from '../../components/folder-field.tsx'
+import fields from '../../components/forms/fields.module.css'
+import { FolderField } from '../../components/forms/folder-field.tsx'
 import type { useWatch } from '../../queries/watching.ts'
 import css from './watched-folders.module.css'
 

@@ -1,6 +1,6 @@
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'

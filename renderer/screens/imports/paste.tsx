@@ -1,7 +1,7 @@
 /** The phone's share target. Any site can link here, so nothing is saved until the user asks. */
 import { useEffect, useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { PasteForm } from './paste-form.tsx'
 

@@ -1,4 +1,4 @@
-import { type Text, useText } from '../../app/language.tsx'
+import { type Text, useText } from '../../app/language/language.tsx'
 import { Notice } from '../../components/notice.tsx'
 import type { ImportReport, ImportState } from '../../queries/imports.ts'
 import css from './report.module.css'

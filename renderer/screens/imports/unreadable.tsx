@@ -1,5 +1,5 @@
 import { useDeferredValue, useState } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import type { ImportReport } from '../../queries/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'

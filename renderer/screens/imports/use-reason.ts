@@ -1,5 +1,5 @@
-import { knownReason } from '../../../node-core/contract/import-reasons.ts'
-import { useText } from '../../app/language.tsx'
+import { knownReason } from '../../../node-core/contract/library/import-reasons.ts'
+import { useText } from '../../app/language/language.tsx'
 import type { ImportFinding } from '../../queries/imports.ts'
 
 export interface LocalizedReason {

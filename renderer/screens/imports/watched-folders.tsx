@@ -1,10 +1,10 @@
 import { useId } from 'react'
 import { useIntl } from 'react-intl'
 import { programNames } from '../../../node-core/contract/api/watching.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { formatBytes } from '../../components/bytes.ts'
 import { DotSeparated } from '../../components/dotted.tsx'
+import { formatBytes } from '../../components/format/bytes.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Entries, Entry, EntryFact } from '../../components/parts.tsx'
 import {

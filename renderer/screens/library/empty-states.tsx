@@ -1,5 +1,5 @@
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import buttons from '../../components/button.module.css'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'

@@ -1,8 +1,8 @@
 import { MenuItem, MenuProvider } from '@ariakit/react'
 import { Archive, ArchiveRestore, Star, StarOff, Trash2 } from 'lucide-react'
-import { useText } from '../../app/language.tsx'
-import menu from '../../components/menu.module.css'
-import { PopupMenu } from '../../components/popup-menu.tsx'
+import { useText } from '../../app/language/language.tsx'
+import menu from '../../components/overlays/menu.module.css'
+import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
 
 interface RowMenuProps {
   /** The anchor button. Undefined while closed. */

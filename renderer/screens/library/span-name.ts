@@ -1,5 +1,5 @@
 import { useIntl } from 'react-intl'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import type { Span } from './groups.ts'
 
 /** Formats a date heading: “Today”, “March”, “March 2025”. */

@@ -1,7 +1,7 @@
 import { Folder, NotebookPen, Star, Tag } from 'lucide-react'
 import { useState } from 'react'
 import { Link } from 'wouter'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { type Filters, toggled } from '../../components/filters/filters.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useFacets } from '../../queries/facets.ts'

@@ -1,14 +1,14 @@
 /** Desktop screens for when the app is locked or its keys are unavailable. */
 
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
+import { isDamaged, isKeyFileCorrupt, type KeysState } from '../../../node-core/contract/desktop/shell-keys.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
-import { isDamaged, isKeyFileCorrupt, type KeysState } from '../../../node-core/contract/shell-keys.ts'
 import type { Host } from '../../app/host.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Gate } from '../gate/gate.tsx'
-import { UpdatesPart } from '../settings/updates.tsx'
+import { UpdatesPart } from '../settings/desktop/updates.tsx'
 import { ChooseKeyStorage } from './choose-key-storage.tsx'
 import { KeychainHelp } from './keychain-help.tsx'
 import css from './locked.module.css'

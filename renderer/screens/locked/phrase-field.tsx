@@ -1,6 +1,6 @@
 import { useId } from 'react'
-import { useText } from '../../app/language.tsx'
-import fields from '../../components/fields.module.css'
+import { useText } from '../../app/language/language.tsx'
+import fields from '../../components/forms/fields.module.css'
 import css from './locked.module.css'
 
 /** The recovery phrase input. */

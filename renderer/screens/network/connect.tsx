@@ -1,5 +1,5 @@
 import { network, overInternet } from '../../../node-core/contract/api/network.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'

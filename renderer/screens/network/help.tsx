@@ -1,8 +1,8 @@
 /** Help between friends: a reachable computer passes on and holds messages for the others. */
 import { helpOffers } from '../../../node-core/contract/api/invites.ts'
 import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
-import { useText } from '../../app/language.tsx'
-import { useCapability } from '../../app/session-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { useCapability } from '../../app/session/session-context.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'

@@ -1,5 +1,5 @@
 import { network } from '../../../node-core/contract/api/network.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useRead } from '../../queries/social.ts'

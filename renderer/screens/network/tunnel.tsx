@@ -6,14 +6,14 @@ import { type NetworkStatus, network } from '../../../node-core/contract/api/net
 import { type TunnelStatus, tunnel } from '../../../node-core/contract/api/tunnel.ts'
 import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
 import { type TunnelChoice, traitsOf, tunnelChoice, tunnelProviders } from '../../../node-core/contract/tunnel.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Form, Select } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
-import { QrCode } from '../settings/qr-code.tsx'
+import { QrCode } from '../settings/devices/qr-code.tsx'
 import { checked } from './checked.ts'
 
 type Traits = ReturnType<typeof traitsOf>

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { errorText } from '../../components/notice.tsx'
 import css from './note-form.module.css'

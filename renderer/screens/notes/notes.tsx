@@ -1,4 +1,4 @@
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
 import { Loading } from '../../components/loading.tsx'

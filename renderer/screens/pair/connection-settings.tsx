@@ -1,7 +1,7 @@
 import { useState, useSyncExternalStore } from 'react'
 import { auth } from '../../../node-core/contract/api/auth.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useOffline } from '../../app/offline-context.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Fact, Facts, PageSection } from '../../components/parts.tsx'

@@ -1,5 +1,5 @@
 import { type PersonDetails, people } from '../../../node-core/contract/api/people.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
 

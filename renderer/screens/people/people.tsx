@@ -1,6 +1,6 @@
 import { useLocation, useSearch } from 'wouter'
 import { people } from '../../../node-core/contract/api/people.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'

@@ -3,7 +3,7 @@ import { createContext, useContext } from 'react'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import type { Note, Target } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
-import type { Fold } from './rows.ts'
+import type { Fold } from './transcript/rows.ts'
 
 export interface RowActions {
   toggleFold(fold: Fold): void

@@ -1,18 +1,18 @@
 import { Pencil, Trash2, X } from 'lucide-react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
-import { Confirm } from '../../components/confirm.tsx'
 import { errorText } from '../../components/notice.tsx'
+import { Confirm } from '../../components/overlays/confirm.tsx'
 import { type Note, type Target, useDeleteNote } from '../../queries/notes.ts'
 import type { Unit } from '../../queries/units.ts'
 import { TagLink } from '../library/tag-link.tsx'
 import { type Editor, useRowActions } from './actions.ts'
 import css from './aside.module.css'
 import { useReaderConversation } from './conversation-context.ts'
+import { TagField } from './header/tag-field.tsx'
 import { NoteField } from './note-field.tsx'
-import { TagField } from './tag-field.tsx'
 
 /** A unit's notes and tags, in the margin or below it. A message's first unit also shows the message's. */
 export function Aside(props: {

@@ -9,7 +9,7 @@ import {
   useState,
 } from 'react'
 import { type CacheSnapshot, type CustomContainerComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useDeferredRows } from '../../components/deferred.tsx'
 import css from './reader.module.css'
 

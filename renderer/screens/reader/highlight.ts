@@ -1,5 +1,5 @@
 /** Highlights matches with the CSS Highlight API, without changing the DOM. */
-import { matchRanges } from './find.ts'
+import { matchRanges } from './find/find.ts'
 
 const all = 'found'
 const current = 'found-now'

@@ -1,6 +1,6 @@
 /** Converts units to Markdown, preserving the original source where it exists. */
 import type { Unit } from '../../queries/units.ts'
-import { numberOf } from './rows.ts'
+import { numberOf } from './transcript/rows.ts'
 
 export interface SelectedUnit {
   readonly unit: Unit

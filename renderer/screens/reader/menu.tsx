@@ -2,8 +2,8 @@ import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider, MenuSeparator } f
 import { Check, Ellipsis, type LucideIcon } from 'lucide-react'
 import type { ReactNode, Ref } from 'react'
 import buttons from '../../components/button.module.css'
-import css from '../../components/menu.module.css'
-import { PopupMenu } from '../../components/popup-menu.tsx'
+import css from '../../components/overlays/menu.module.css'
+import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
 
 export interface Action {
   readonly name: string

@@ -1,4 +1,4 @@
-import { NoteEditor } from '../../components/note-editor.tsx'
+import { NoteEditor } from '../../components/forms/note-editor.tsx'
 import type { Note, Target } from '../../queries/notes.ts'
 import { useRowActions } from './actions.ts'
 import { useAnnounce } from './announce.tsx'

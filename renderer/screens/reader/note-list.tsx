@@ -1,5 +1,5 @@
 import { useIntl } from 'react-intl'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type Note, type Target, useNotes } from '../../queries/notes.ts'
 import { useReaderConversation } from './conversation-context.ts'

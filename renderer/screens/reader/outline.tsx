@@ -1,12 +1,12 @@
 import { useEffect, useMemo, useRef } from 'react'
 import { VList, type VListHandle } from 'virtua'
 import type { ConversationId, MessageId } from '../../../node-core/contract/ids.ts'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type OutlineEntry, useOutline } from '../../queries/conversation.ts'
 import css from './outline.module.css'
-import { type TopIndex, useTopIndex } from './top-index.ts'
+import { type TopIndex, useTopIndex } from './transcript/top-index.ts'
 
 /** An outline of questions and headings that marks the current position. */
 export function Outline(props: {

@@ -1,7 +1,7 @@
 import { Dialog, DialogDismiss, DialogHeading, Tab, TabList, TabPanel, TabProvider } from '@ariakit/react'
 import { X } from 'lucide-react'
 import { type RefObject, useRef, useState } from 'react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import buttons from '../../components/button.module.css'
 import type { OutlineEntry } from '../../queries/conversation.ts'
 import type { Target } from '../../queries/notes.ts'
@@ -10,7 +10,7 @@ import { ChangedFiles } from './changed-files.tsx'
 import { NoteList } from './note-list.tsx'
 import { Outline } from './outline.tsx'
 import css from './panel.module.css'
-import type { TopIndex } from './top-index.ts'
+import type { TopIndex } from './transcript/top-index.ts'
 import { useWidth } from './use-width.ts'
 
 /** Minimum pane width for a side panel, in rem. */

@@ -1,5 +1,5 @@
 import { type KeyboardEvent, useEffect, useRef } from 'react'
-import { isTyping } from '../../app/shortcuts.ts'
+import { isTyping } from '../../app/commands/shortcuts.ts'
 
 export interface TranscriptKeys {
   /** Whether the scroller has focus while the current row renders. */

@@ -1,5 +1,5 @@
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
 import { RestoreForm } from '../locked/restore-form.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { commands } from '../../app/commands.ts'
+import { commands } from '../../app/commands/commands.ts'
 import english from '../../messages/en/index.ts'
 import { matchCommands } from './match-commands.ts'
 import type { PaletteCommand as Command } from './palette-commands.ts'

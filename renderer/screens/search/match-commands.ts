@@ -1,6 +1,6 @@
 /** Matches commands against palette input. */
 
-import type { Text } from '../../app/language.tsx'
+import type { Text } from '../../app/language/language.tsx'
 import type { PaletteCommand as Command } from './palette-commands.ts'
 
 const mostNamed = 3

@@ -1,4 +1,4 @@
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { useHitCount } from '../../queries/search.ts'
 import css from './search.module.css'

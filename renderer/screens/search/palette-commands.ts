@@ -1,4 +1,4 @@
-import { type Command, commands } from '../../app/commands.ts'
+import { type Command, commands } from '../../app/commands/commands.ts'
 import type { MessageId } from '../../messages/shape.ts'
 
 /** Unlike a menu command, a palette command needs no id from the shared command table. */

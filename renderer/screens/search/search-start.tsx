@@ -1,5 +1,5 @@
 import { History } from 'lucide-react'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { recentSearches } from './recent.ts'
 import css from './search.module.css'
 

@@ -1,14 +1,14 @@
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { useSession } from '../../app/session-context.tsx'
+import { useSession } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useStatus } from '../../queries/status.ts'
 import choice from './choice.module.css'
-import keys from './keys.module.css'
-import { QuickCapture } from './quick-capture.tsx'
+import { QuickCapture } from './desktop/quick-capture.tsx'
+import keys from './keys/keys.module.css'
 
 const endpoints = [
   ['/api/v1/docs', 'settings.advanced.docs'],

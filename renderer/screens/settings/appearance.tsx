@@ -1,4 +1,4 @@
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import css from './appearance.module.css'

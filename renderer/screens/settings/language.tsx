@@ -1,9 +1,9 @@
-import { useText } from '../../app/language.tsx'
-import { languageNames, languages, matchLanguage } from '../../app/languages.ts'
+import { useText } from '../../app/language/language.tsx'
+import { languageNames, languages, matchLanguage } from '../../app/language/languages.ts'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { HelpText, Page } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'
-import { SpellingPart } from './spelling.tsx'
+import { SpellingPart } from './desktop/spelling.tsx'
 
 /** UI language and spellcheck settings. */
 export function LanguageSection() {

@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { Choice } from './choice.tsx'

@@ -2,7 +2,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { push } from '../../../node-core/contract/api/push.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { browserSubscription, canPush, PushRefused, subscribeBrowser } from '../../offline/push.ts'

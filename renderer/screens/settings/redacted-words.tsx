@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { shares } from '../../../node-core/contract/api/shares.ts'
 import { useClient } from '../../app/client-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { Form, TextArea } from '../../components/social/controls.tsx'
 

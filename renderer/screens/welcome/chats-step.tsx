@@ -1,5 +1,5 @@
-import { useText } from '../../app/language.tsx'
-import { DropArea } from '../../components/drop-area.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { DropArea } from '../../components/forms/drop-area.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { ActiveImports } from '../imports/active-imports.tsx'

@@ -1,5 +1,5 @@
 import { useHost } from '../../app/host-context.tsx'
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { Command, useAddressed } from '../../components/command.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import css from './welcome.module.css'

@@ -1,6 +1,6 @@
-import { useText } from '../../app/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useAccount } from '../../queries/account.ts'
-import { PhraseSteps } from '../settings/phrase-steps.tsx'
+import { PhraseSteps } from '../settings/keys/phrase-steps.tsx'
 import css from './welcome.module.css'
 
 /** Asks the user to write down and confirm the recovery phrase. */

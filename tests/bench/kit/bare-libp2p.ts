@@ -5,7 +5,7 @@ import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { LOOPBACK } from '../../kit/bare-peer.ts'
+import { LOOPBACK } from '../../kit/network/bare-peer.ts'
 
 const createBare = () =>
   createLibp2p({

@@ -1,5 +1,5 @@
 /** A Fedify inbox in its own process. It reads each Note and counts it, and stores nothing on disk. */
-import { startFedify } from '../../kit/fedify.ts'
+import { startFedify } from '../../kit/social/fedify.ts'
 
 let notes = 0
 const { origin } = await startFedify('reader', async (context, activity) => {

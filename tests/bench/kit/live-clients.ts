@@ -8,7 +8,7 @@ import * as decoding from 'lib0/decoding'
 import * as encoding from 'lib0/encoding'
 import WebSocket from 'ws'
 import { writeUpdate } from 'y-protocols/sync'
-import { livePath, liveProtocols, tokenProtocol } from '../../../node-core/contract/live.ts'
+import { livePath, liveProtocols, tokenProtocol } from '../../../node-core/contract/http/live.ts'
 
 /** How one of the servers is spoken to. */
 export interface Speech {

@@ -1,5 +1,5 @@
 /** The second node of the `message` benchmark. It reports when each message is readable, and answers on request. */
-import { settled, socialNode } from '../../kit/social.ts'
+import { settled, socialNode } from '../../kit/nodes/social-node.ts'
 
 export type Order = { follow: string } | { send: string }
 

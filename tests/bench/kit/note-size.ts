@@ -1,5 +1,5 @@
 /** What the log and its notes take in a store, and whether a note has been compacted. */
-import { lookInto } from '../../kit/opened-store.ts'
+import { lookInto } from '../../kit/store/opened-store.ts'
 
 export interface NoteSize {
   /** Events that say what was written. */

@@ -2,7 +2,7 @@
 
 import type { BrowserContext, CDPSession, Page } from 'playwright-core'
 import { z } from 'zod'
-import { goTo } from '../../kit/navigate.ts'
+import { goTo } from '../../kit/browser/navigate.ts'
 import type { Served } from './served.ts'
 
 const found = z.object({ items: z.array(z.object({ conversation: z.object({ id: z.string() }).nullable() })) })

@@ -7,7 +7,7 @@
 import { encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
-import { serveSync } from '../../../node-core/app/peer-sync.ts'
+import { serveSync } from '../../../node-core/app/network/peer-sync.ts'
 import { did } from '../../../node-core/contract/api/fields.ts'
 import { peerUrlOf } from '../../../node-core/contract/peer-url.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
@@ -17,7 +17,7 @@ import { createClocks } from '../../../node-core/features/sync/clocks.ts'
 import { syncHandlers } from '../../../node-core/features/sync/handlers.ts'
 import { syncChannel } from '../../../node-core/features/sync/live.ts'
 import { createWakeups } from '../../../node-core/log/tail.ts'
-import { openDoor } from '../../kit/door.ts'
+import { openDoor } from '../../kit/nodes/http-server.ts'
 import { fillerOf } from './filler.ts'
 import { mixedChanges, tagChange, taken } from './mixed-log.ts'
 import { openWriting } from './writing.ts'
@@ -69,7 +69,7 @@ const order = z.union([
 process.on('message', async (message: unknown) => {
   const asked = order.parse(message)
   if ('peer' in asked) {
-    const peer = await (await import('../../kit/bare-peer.ts')).barePeer()
+    const peer = await (await import('../../kit/network/bare-peer.ts')).barePeer()
     process.once('disconnect', peer.stop)
     serveSync({ use: (attach) => void attach(peer) }, door.http.acceptPeer)
     process.send?.(peerUrlOf(peer.id, peer.addresses()))

@@ -3,7 +3,7 @@ import type { AnonymousStatus, anonymousPosts as methods } from '../../../contra
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Cursor, type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
-import { NONCE_BYTES } from '../../../contract/share-package.ts'
+import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { proveMembership, verifyCredential } from '../../../crypto/bbs.ts'
 import type { FeatureContext } from '../../feature.ts'
 import { can, findMember, type StoredCircle } from '../rules.ts'

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { anonymousText } from '../../../contract/api/anonymous-posts.ts'
 import { count, time } from '../../../contract/api/fields.ts'
-import { circleId } from '../../../contract/policy.ts'
+import { circleId } from '../../../contract/social/policy.ts'
 import { defineMessage } from '../../../network/delivery/index.ts'
 import { defineCollection, type RecordBatch } from '../../records/index.ts'
 

@@ -2,7 +2,7 @@
 
 import type { Json } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { jsonElements, notJson } from '../reading/json.ts'
 import { lines } from '../reading/lines.ts'
 import type { ExportFile, ImportItem } from './format.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { Conversation, Source } from '../../../contract/content.ts'
-import type { ImportFault, ImportReason } from '../../../contract/import-reasons.ts'
+import type { ImportFault, ImportReason } from '../../../contract/library/import-reasons.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */

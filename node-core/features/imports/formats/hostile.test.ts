@@ -2,7 +2,7 @@
 import { encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { makeExport, readAll, sourceOf } from '../../../../tests/kit/exports.ts'
+import { makeExport, readAll, sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { jsonElements } from '../reading/json.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { makeExport, sourceOf } from '../../../../tests/kit/exports.ts'
+import { makeExport, sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { detectFormat, formats } from './index.ts'
 

@@ -1,6 +1,6 @@
 /** The format registry. To add a format, export a `Format` from a new subfolder and list it here. */
 
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { looksLikeDatabase, openSnapshot } from '../reading/database.ts'
 import { importError } from '../reading/errors.ts'
 import { aiStudio } from './ai-studio/ai-studio.ts'

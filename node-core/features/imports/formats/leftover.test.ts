@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { makeExport, readAll, sourceOf } from '../../../../tests/kit/exports.ts'
-import { exportFormats } from '../../../../tests/kit/written-exports.ts'
+import { makeExport, readAll, sourceOf } from '../../../../tests/kit/exports/exports.ts'
+import { exportFormats } from '../../../../tests/kit/exports/written-exports.ts'
 import type { Message } from '../../../contract/content.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'

@@ -1,6 +1,6 @@
 /** LM Studio and Jan. */
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { activePath } from '../rules.ts'
 import { jan } from './jan/jan.ts'
 import { lmstudio } from './lmstudio/lmstudio.ts'

@@ -2,7 +2,7 @@
 import { encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
+import { makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
 import { sized } from '../../../../tests/kit/soak.ts'
 import type { Conversation, Json } from '../../../contract/content.ts'
 import { memoryFile } from '../reading/export-file.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Message } from '../../../contract/content.ts'
-import { wordsOf } from '../../../contract/import-reasons.ts'
+import { wordsOf } from '../../../contract/library/import-reasons.ts'
 import { orderTree, type TreeNode } from './tree.ts'
 
 const message = (id: string): Message => ({ id, parent: null, role: 'user', parts: [] })

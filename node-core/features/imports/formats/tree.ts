@@ -1,7 +1,7 @@
 /** Builds an ordered message tree from a provider's nodes and repairs broken links. */
 
 import type { Message } from '../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 
 export interface TreeNode {
   /** The provider's id of the node; unique among the nodes. */

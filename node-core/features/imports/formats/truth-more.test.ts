@@ -1,6 +1,6 @@
 /** Whole exports of the session files, local apps and smaller providers: counts, stable ids, detection. */
 import { describe, expect, it } from 'vitest'
-import { countAll, makeExport, readAll } from '../../../../tests/kit/exports.ts'
+import { countAll, makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
 import { codex } from './codex/codex.ts'

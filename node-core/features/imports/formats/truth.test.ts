@@ -1,6 +1,6 @@
 /** Parsed exports match the generator's expected contents. */
 import { describe, expect, it } from 'vitest'
-import { countAll, makeExport, readAll } from '../../../../tests/kit/exports.ts'
+import { countAll, makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
 import { sampled } from '../../../../tests/kit/soak.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'

@@ -1,7 +1,7 @@
 /** In every format, an entry with invalid UTF-8 is skipped and reported with its location. */
 import { describe, expect, it } from 'vitest'
-import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
-import { type ExportFormat, exportFormats } from '../../../../tests/kit/written-exports.ts'
+import { makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
+import { type ExportFormat, exportFormats } from '../../../../tests/kit/exports/written-exports.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { memoryFile } from '../reading/export-file.ts'
 import type { ExportFile } from './format.ts'

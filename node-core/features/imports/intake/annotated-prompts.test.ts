@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { testStore } from '../../../../tests/kit/store.ts'
+import { testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { type ConversationId, toBase32 } from '../../../contract/ids.ts'
 import { conversationIdFor } from '../../library/ids.ts'

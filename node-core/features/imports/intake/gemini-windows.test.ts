@@ -1,9 +1,9 @@
 /** Overlapping Gemini exports store each turn once, in one thread. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { sourceOf } from '../../../../tests/kit/exports.ts'
-import { dumpRows, dumpShown } from '../../../../tests/kit/library-dump.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
+import { dumpRows, dumpShown } from '../../../../tests/kit/store/library-dump.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { ExportSource } from '../formats/format.ts'
 
 const start = Date.parse('2026-01-02T10:00:00.000Z')

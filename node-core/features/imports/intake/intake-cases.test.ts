@@ -1,9 +1,9 @@
 /** Intake edge cases: duplicates, races, and size and depth limits. */
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { sourceOf } from '../../../../tests/kit/exports.ts'
-import { dumpRows, dumpShown } from '../../../../tests/kit/library-dump.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
+import { dumpRows, dumpShown } from '../../../../tests/kit/store/library-dump.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation, Json, Message } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { blobIdOf } from '../../../crypto/blob-id.ts'

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { makeExport, readAll } from '../../../../tests/kit/exports.ts'
-import { dumpShown } from '../../../../tests/kit/library-dump.ts'
+import { makeExport, readAll } from '../../../../tests/kit/exports/exports.ts'
 import { sampled } from '../../../../tests/kit/soak.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { dumpShown } from '../../../../tests/kit/store/library-dump.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { verifyLog } from '../../../log/verify.ts'
 import { detectFormat } from '../formats/index.ts'
 

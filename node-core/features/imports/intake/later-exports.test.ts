@@ -1,10 +1,10 @@
 /** In every format, an older export never reverts a newer one, regardless of import order. */
 import { describe, expect, it } from 'vitest'
-import { makeExport } from '../../../../tests/kit/exports.ts'
-import { dumpShown } from '../../../../tests/kit/library-dump.ts'
+import { makeExport } from '../../../../tests/kit/exports/exports.ts'
+import { type ExportFormat, exportFormats } from '../../../../tests/kit/exports/written-exports.ts'
 import { sampled } from '../../../../tests/kit/soak.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
-import { type ExportFormat, exportFormats } from '../../../../tests/kit/written-exports.ts'
+import { dumpShown } from '../../../../tests/kit/store/library-dump.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 
 const formats = Object.keys(exportFormats) as ExportFormat[]
 /** LM Studio does not timestamp renames, so the last import wins. */

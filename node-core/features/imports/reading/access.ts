@@ -1,7 +1,7 @@
 /** Random access to a file, a byte range, an extracted archive or a buffer. */
 
 import { VivimError } from '../../../contract/errors.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { importError } from './errors.ts'
 
 export interface RandomAccess {

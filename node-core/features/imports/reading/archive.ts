@@ -1,5 +1,5 @@
 /** Opens an archive and its nested archives. */
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { decompressed, looksCompressed } from './compressed.ts'

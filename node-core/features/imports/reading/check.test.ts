@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportSource } from '../formats/format.ts'
 import { memoryAccess } from './access.ts'
 import { validateSource } from './check.ts'

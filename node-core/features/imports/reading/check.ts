@@ -1,5 +1,5 @@
 /** Validates a whole export before anything is stored, so that damage cannot cause a partial import. */
-import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
 import { headerCandidates } from '../../../util/csv.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import { csvRows } from './csv.ts'

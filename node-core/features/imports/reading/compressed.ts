@@ -2,7 +2,7 @@
 import { pipeline, Readable } from 'node:stream'
 import { createGunzip, createZstdDecompress } from 'node:zlib'
 import { VivimError } from '../../../contract/errors.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 import { exportFile } from './export-file.ts'

@@ -1,7 +1,7 @@
 /** Streaming CSV parser (RFC 4180). Quoted fields may contain commas, newlines and doubled quotes. */
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { csvOptions } from '../../../util/csv.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'

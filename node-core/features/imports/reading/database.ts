@@ -2,7 +2,7 @@
 import Database from 'better-sqlite3'
 import type { Json, JsonObject } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 

@@ -1,6 +1,6 @@
 /** Converts UTF-16 and Windows-1252 text files to UTF-8, the only encoding that formats read. */
 import { isAscii } from 'node:buffer'
-import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import { exportFile } from './export-file.ts'
 import { isDataName } from './names.ts'

@@ -1,6 +1,6 @@
 /** Builds import errors with an English message, plus a reason code and location for translation. */
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
-import { type ImportReason, wordsOf } from '../../../contract/import-reasons.ts'
+import { type ImportReason, wordsOf } from '../../../contract/library/import-reasons.ts'
 
 /** Prepares a name for display by replacing control characters and truncating it. */
 export const displayPath = (name: string): string => {

@@ -1,5 +1,5 @@
 /** Builds an {@link ExportFile} from a stream factory. */
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess, readChunks } from './access.ts'

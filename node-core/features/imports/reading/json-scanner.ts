@@ -4,7 +4,7 @@
  */
 
 import type { VivimError } from '../../../contract/errors.ts'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { type ErrorLocation, importError } from './errors.ts'
 import { JsonSkim } from './json-skim.ts'
 import { SpanBuffer } from './span-buffer.ts'

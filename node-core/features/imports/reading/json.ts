@@ -1,6 +1,6 @@
 /** The elements of a JSON file of any size, one at a time. */
 import type { Json } from '../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
 import type { Scanned } from './json-scanner.ts'

@@ -1,5 +1,5 @@
 /** Resource limits for reading exports. */
-import { type ImportFault, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
 import { displayPath, importError } from './errors.ts'
 
 /** Default maximum size of an element or line, in bytes. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { collect } from './collect.ts'
 import { exportFile, memoryFile } from './export-file.ts'
 import { lines } from './lines.ts'

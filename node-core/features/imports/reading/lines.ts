@@ -1,5 +1,5 @@
 /** The lines of a text file of any size (JSON Lines and the like), one at a time. */
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { throwIfCancelled } from './access.ts'
 import { importError } from './errors.ts'

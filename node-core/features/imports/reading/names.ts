@@ -1,6 +1,6 @@
 /** Validates and classifies paths in archives and folders. */
 import type { VivimError } from '../../../contract/errors.ts'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { importError } from './errors.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** Opens the selected files and folders as one export. */
 
 import { basename } from 'node:path'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { throwIfCancelled } from './access.ts'

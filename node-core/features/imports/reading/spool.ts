@@ -1,6 +1,6 @@
 /** Temporary storage that gives random access to a compressed nested archive. Implementations must encrypt data on disk. */
 
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
 import { importError } from './errors.ts'

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream'
 import { extract } from 'tar-stream'
 import { VivimError } from '../../../contract/errors.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { sliceAccess } from './access.ts'
 import { importError } from './errors.ts'

@@ -1,7 +1,7 @@
 /** UTF-8 validation that reports the offset of the first invalid byte. */
 
 import { isUtf8 } from 'node:buffer'
-import { type ImportReason, importReason } from '../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { importError } from './errors.ts'
 
 export interface Utf8Check {

@@ -3,7 +3,7 @@
 import type { Entry, ZipFile } from 'yauzl'
 import yauzl from 'yauzl'
 import { VivimError } from '../../../contract/errors.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { sliceAccess } from './access.ts'

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { leaveOut } from '../../../../tests/kit/requires.ts'
-import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
+import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { type ChangeWatcher, changeWatcherFactory } from './changes.ts'
 
 let folder: ReturnType<typeof temporaryFolder>

@@ -2,8 +2,8 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testScheduler } from '../../../../tests/kit/clock.ts'
-import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
-import { testStore } from '../../../../tests/kit/store.ts'
+import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
+import { testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedFolder } from './watched-folder.ts'
 
 it('scans again soon when a file changed during a scan', async () => {

@@ -1,10 +1,10 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { folderKit, session, turn } from '../../../../tests/kit/folders.ts'
-import { testJobs } from '../../../../tests/kit/jobs.ts'
-import { temporaryFolder } from '../../../../tests/kit/sqlite.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { folderKit, session, turn } from '../../../../tests/kit/store/folders.ts'
+import { testJobs } from '../../../../tests/kit/store/jobs.ts'
+import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 
 describe('watched folders', () => {
   let folder: ReturnType<typeof temporaryFolder>

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { otherDevice } from '../../../../tests/kit/other-device.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import { otherDevice } from '../../../../tests/kit/sync/other-device.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { fromBase32 } from '../../../contract/ids.ts'
 import { verifyLog } from '../../../log/verify.ts'

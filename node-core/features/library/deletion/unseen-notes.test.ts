@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { eventsOf, secondNode } from '../../../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { compactNotes } from '../../notes/index.ts'
 import { leftoverTombstones } from './leftover.ts'
 

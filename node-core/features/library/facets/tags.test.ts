@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { type Conversation, MAX_TAG_LENGTH } from '../../../contract/content.ts'
 import { distinctTags, foldedTag } from './taggings.ts'
 

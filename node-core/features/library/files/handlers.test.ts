@@ -1,8 +1,8 @@
 /** What is said of a file that something uses and that is not here: whether it is still to come. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { doorOf, fillOf, outboundOf } from '../../../../tests/kit/in-step.ts'
-import { secondNode } from '../../../../tests/kit/second-node.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import { doorOf, fillOf, outboundOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { backfillOnce } from '../../sync/fill-peer.ts'
 import { syncOnce, unknownPeer } from '../../sync/outbound.ts'

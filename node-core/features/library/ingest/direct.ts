@@ -1,7 +1,7 @@
 /** Adds one conversation to the library without an import job. */
 import type { Conversation } from '../../../contract/content.ts'
 import { type ConversationId, type Did, toBase32 } from '../../../contract/ids.ts'
-import { snippet } from '../../../contract/snippet.ts'
+import { snippet } from '../../../contract/library/snippet.ts'
 import { conversationIdFor } from '../ids.ts'
 import { encodeConversation, type Spill } from './encode.ts'
 import { encodeParts } from './pack.ts'

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
 import type { Conversation, JsonObject, Message } from '../../../contract/content.ts'
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { messageKeyFor } from '../ids.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'

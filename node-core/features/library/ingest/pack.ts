@@ -1,5 +1,5 @@
 /** Packs a conversation's new data into event parts. */
-import { importReason } from '../../../contract/import-reasons.ts'
+import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'

@@ -1,9 +1,9 @@
 /** Events that are applied together come to what they come to one by one. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { otherDevice } from '../../../../tests/kit/other-device.ts'
 import { sized } from '../../../../tests/kit/soak.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import { otherDevice } from '../../../../tests/kit/sync/other-device.ts'
 import type { EventTarget } from '../../../contract/events.ts'
 import type { IncomingEvent } from '../../../log/accept-check.ts'
 import { openNames } from '../facets/facets.ts'

@@ -1,8 +1,15 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { conversationOf, expectedOf, histories, type Step, type Version, vocabulary } from '../../../../tests/kit/histories.ts'
-import { dumpFound, dumpRows, dumpShown } from '../../../../tests/kit/library-dump.ts'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import {
+  conversationOf,
+  expectedOf,
+  histories,
+  type Step,
+  type Version,
+  vocabulary,
+} from '../../../../tests/kit/store/histories.ts'
+import { dumpFound, dumpRows, dumpShown } from '../../../../tests/kit/store/library-dump.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId, NoteId } from '../../../contract/ids.ts'
 import { verifyLog } from '../../../log/verify.ts'

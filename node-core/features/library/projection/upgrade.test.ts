@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type TestStore, testStore } from '../../../../tests/kit/store.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { clearAccount } from '../../search/projection.ts'
 import { libraryUpgradeMigration } from './upgrade.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { testStore } from '../../../../tests/kit/store.ts'
+import { testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 
 describe('conversation details', () => {

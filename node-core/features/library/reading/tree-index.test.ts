@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { activeLeaf, byIdOf, childrenOf, newestLeaf, pathTo } from '../../../contract/tree.ts'
+import { activeLeaf, byIdOf, childrenOf, newestLeaf, pathTo } from '../../../contract/library/tree.ts'
 import { encodeTree, type TreeEntry } from '../store/tree-block.ts'
 import { inOrder } from '../store/view.ts'
 import { move } from './paths.ts'

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /**
  * Navigates a conversation's tree in its stored form, so that reading a page does not decode every entry. It applies the
- * rules of `contract/tree.ts` to typed arrays. A node is an entry's position in the provider's order. Tables are built on
+ * rules of `contract/library/tree.ts` to typed arrays. A node is an entry's position in the provider's order. Tables are built on
  * first use.
  */
 import { type TreeEntry, TreeRecords } from '../store/tree-block.ts'

@@ -1,5 +1,5 @@
 /** Derives a conversation's displayed values from its state. Pure. */
-import { activeLeaf, byIdOf, pathTo } from '../../../contract/tree.ts'
+import { activeLeaf, byIdOf, pathTo } from '../../../contract/library/tree.ts'
 import type { ConversationState, FieldName, Fields } from '../rules.ts'
 import type { TreeEntry } from './tree-block.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import type { Json, Message, Part } from '../../../contract/content.ts'
-import { withoutMarkers } from '../../../contract/inline-markers.ts'
+import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
 import { type BlockKind, blocksOf } from './markdown.ts'
 
 export type UnitKind = BlockKind | 'reasoning' | 'tool-call' | 'tool-result' | 'artifact' | 'attachment' | 'unknown'

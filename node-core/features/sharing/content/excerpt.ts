@@ -1,5 +1,5 @@
 /** The start of a post, small enough to travel in a message and to list in a feed. */
-import { type PostContent, type PostUnit, textOf } from '../../../contract/post.ts'
+import { type PostContent, type PostUnit, textOf } from '../../../contract/social/post.ts'
 
 const EXCERPT_BYTES = 20_000
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
-import { postLimits } from '../../../contract/post.ts'
+import { postLimits } from '../../../contract/social/post.ts'
 import { createLock } from '../../../util/lock.ts'
 import type { Field, Redacted, RedactOptions } from './redact.ts'
 

@@ -5,10 +5,10 @@ import type { Api } from '../../../contract/api/index.ts'
 import type { ShareSource } from '../../../contract/api/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
+import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
+import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
 import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
-import { type PostUnit, postLimits } from '../../../contract/post.ts'
-import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/subagent-steps.ts'
-import { versionOf, withTrailingSpaceOf } from '../../../contract/unit-version.ts'
+import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
 import { rolledBack, separate } from './own-words.ts'
 
 export type Unit = z.output<typeof unit> & Pick<PostUnit, 'step'>

@@ -8,7 +8,7 @@
 import { hash, pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { NONCE_BYTES, sealBox } from '../../../contract/share-package.ts'
+import { NONCE_BYTES, sealBox } from '../../../contract/social/share-package.ts'
 import type { RandomBytes } from '../../../ports/clock.ts'
 import { type PageLanguage, pageMessages } from '../../../render/language.ts'
 import { escaped, fileHead } from './document.ts'

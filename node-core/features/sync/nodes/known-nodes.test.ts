@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { testStore } from '../../../../tests/kit/store.ts'
+import { testStore } from '../../../../tests/kit/store/store.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import { dropNode, parseNodeAddress, putNode, readNodes } from './known-nodes.ts'
 

@@ -1,7 +1,7 @@
 /** The edge's HTTP endpoint. It serves a fixed set of public paths, and redirects every other read to the origin. */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
-import { openRoutes } from '../../../contract/open-routes.ts'
+import { openRoutes } from '../../../contract/http/open-routes.ts'
 import { missingPage, pagePolicy } from '../pages/pages.ts'
 import { HTML } from '../site/responses.ts'
 import type { EdgeCache } from './cache.ts'

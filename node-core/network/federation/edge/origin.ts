@@ -1,7 +1,7 @@
 /** The edge's requests to its origin. They carry nothing from the reader's request but the path. */
 import { hash } from 'node:crypto'
 import { VivimError } from '../../../contract/errors.ts'
-import { postLimits } from '../../../contract/post.ts'
+import { postLimits } from '../../../contract/social/post.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import { STATEMENT_PREFIX, type VerifiedStatement, verifyStatement } from './statement.ts'
 

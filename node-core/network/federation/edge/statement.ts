@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { count } from '../../../contract/api/fields.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { postLimits, postUnit } from '../../../contract/post.ts'
+import { postLimits, postUnit } from '../../../contract/social/post.ts'
 import { verifyDocument } from '../../delivery/index.ts'
 
 export const STATEMENT_PREFIX = '/edge'

@@ -1,6 +1,6 @@
 /** Reads the text and the files of a remote object. */
-import type { PostAttachment, PostContent } from '../../../contract/post.ts'
-import { foldTag, hashtagsIn } from '../../../contract/post-text.ts'
+import type { PostAttachment, PostContent } from '../../../contract/social/post.ts'
+import { foldTag, hashtagsIn } from '../../../contract/social/post-text.ts'
 import { htmlToText, imagesIn, MAX_HTML_LENGTH, remoteHtmlToMarkdown } from '../markup/from-html.ts'
 import { excerpt, type Markup, markup } from '../markup/html.ts'
 import { markdownToHtml } from '../markup/to-html.ts'

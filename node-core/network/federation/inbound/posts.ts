@@ -1,7 +1,7 @@
 /** Incoming activities about posts. The feed decides what to keep; this module finds the accounts concerned. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import type { StoredPost } from '../../../contract/post.ts'
+import type { StoredPost } from '../../../contract/social/post.ts'
 import { likeMessage, type PostRef, replyDeleteMessage, replyMessage, reshareMessage } from '../../../features/feed/index.ts'
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../../features/sharing/index.ts'
 import { homeAccounts, ownersOf } from '../local.ts'

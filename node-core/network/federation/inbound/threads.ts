@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import type { PostContent, StoredPost } from '../../../contract/post.ts'
+import type { PostContent, StoredPost } from '../../../contract/social/post.ts'
 import { type Feed, type ReplyBody, replyMessage } from '../../../features/feed/index.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import type { BridgeDeps } from '../deps.ts'

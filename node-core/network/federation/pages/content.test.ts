@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { PostUnit } from '../../../contract/post.ts'
+import type { PostUnit } from '../../../contract/social/post.ts'
 import { portableHtml, summaryOf } from './content.ts'
 
 const post = {

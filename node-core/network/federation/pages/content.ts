@@ -1,5 +1,5 @@
 /** A post's text as shown in link previews and to other servers. */
-import type { PostUnit } from '../../../contract/post.ts'
+import type { PostUnit } from '../../../contract/social/post.ts'
 import { fenceFor } from '../../../text/html-to-markdown.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { excerpt, Markup, markup } from '../markup/html.ts'

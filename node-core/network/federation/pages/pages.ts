@@ -1,6 +1,6 @@
 /** Public pages. They have no script and read neither the clock nor the request, so any cache may reuse them. */
 import { hash } from 'node:crypto'
-import type { PostUnit } from '../../../contract/post.ts'
+import type { PostUnit } from '../../../contract/social/post.ts'
 import { type Block, isImage, type PostBlock } from '../../../render/job.ts'
 import { renderPage } from '../../../render/render-page.ts'
 import { styles } from '../../../render/styles.ts'

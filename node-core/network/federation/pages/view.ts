@@ -1,5 +1,5 @@
 /** The input of the public pages and feeds. Rendering is a pure function of these values. */
-import type { PostUnit } from '../../../contract/post.ts'
+import type { PostUnit } from '../../../contract/social/post.ts'
 
 export interface AuthorView {
   readonly name: string

@@ -1,7 +1,7 @@
 /** `/edge` followed by a public path returns the author's signed statement of what is at that path. */
 import { createHash } from 'node:crypto'
 import type { Did } from '../../../contract/ids.ts'
-import type { StoredPost } from '../../../contract/post.ts'
+import type { StoredPost } from '../../../contract/social/post.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Resource, STATEMENT_PREFIX, type Statement } from '../edge/statement.ts'
 import { type Author, found, replyView } from '../local.ts'

@@ -1,6 +1,6 @@
 /** Finds what a public request names. Missing, private, expired and revoked things are all `not-found`. */
 import { entityPattern } from '../../../contract/ids.ts'
-import type { StoredPost } from '../../../contract/post.ts'
+import type { StoredPost } from '../../../contract/social/post.ts'
 import type { ReplyBody } from '../../../features/feed/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, findAuthor, found, homeAccounts } from '../local.ts'

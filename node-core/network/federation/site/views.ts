@@ -1,5 +1,5 @@
 /** Loads what a public page shows. The node renders it, or signs it for an edge. */
-import type { StoredPost } from '../../../contract/post.ts'
+import type { StoredPost } from '../../../contract/social/post.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, found, postView } from '../local.ts'
 import type { PostView, ThreadView, TimelineView } from '../pages/view.ts'

@@ -2,7 +2,7 @@ import { useRef } from 'react'
 import css from './artifact.module.css'
 
 /**
- * Shows an artifact in a sandboxed iframe (see `node-core/contract/page-policy.ts`). Content goes in through a dedicated
+ * Shows an artifact in a sandboxed iframe (see `node-core/contract/http/page-policy.ts`). Content goes in through a dedicated
  * port, and messages from the frame are ignored.
  */
 export function ArtifactFrame({ text, title, live }: { text: string; title: string; live: boolean }) {

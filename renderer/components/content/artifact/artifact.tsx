@@ -6,7 +6,7 @@ import { hasScripts, languageOf, type Shape, shapeOf } from '../../../../node-co
 import { Markdown } from '../../../../node-core/view/markdown/markdown.ts'
 import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useClient } from '../../../app/client-context.tsx'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
 import { CodeBlock } from '../code/code-block.tsx'
 import css from './artifact.module.css'

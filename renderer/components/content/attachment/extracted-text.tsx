@@ -2,7 +2,7 @@ import { FileText } from 'lucide-react'
 import { Fold } from '../../../../node-core/view/fold.ts'
 import { firstLine } from '../../../../node-core/view/tools/summary.ts'
 import type { Unit } from '../../../../node-core/view/unit.ts'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { CodeBlock } from '../code/code-block.tsx'
 
 /** Text that the provider extracted or transcribed from a file. */

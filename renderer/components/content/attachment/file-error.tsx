@@ -1,10 +1,10 @@
 import { useIntl } from 'react-intl'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { Unit } from '../../../../node-core/view/unit.ts'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
-import { formatBytes } from '../../bytes.ts'
 import { DotSeparated } from '../../dotted.tsx'
+import { formatBytes } from '../../format/bytes.ts'
 import { ErrorNotice, Notice } from '../../notice.tsx'
 import css from './attachment.module.css'
 

@@ -2,7 +2,7 @@ import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
 import { Download, Maximize, Minus, Plus, X } from 'lucide-react'
 import { type KeyboardEvent, useState } from 'react'
 import { useIntl } from 'react-intl'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { IconButton } from '../../button.tsx'
 import css from './picture-view.module.css'
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import type { Unit } from '../../../../node-core/view/unit.ts'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
 import css from './attachment.module.css'
 import { FileError } from './file-error.tsx'

@@ -1,7 +1,7 @@
 import { Play } from 'lucide-react'
 import { useState } from 'react'
 import type { Unit } from '../../../../node-core/view/unit.ts'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
 import { Button } from '../../button.tsx'
 import css from './attachment.module.css'

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 
 type Typeset = typeof import('./typeset.ts').typeset
 let typeset: Typeset | undefined

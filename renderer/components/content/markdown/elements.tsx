@@ -2,7 +2,7 @@
 import { Popover, PopoverDisclosure, PopoverProvider } from '@ariakit/react'
 import { useLayoutEffect, useRef, useState } from 'react'
 import type { FootnoteProps, TableProps } from '../../../../node-core/view/kit.ts'
-import { useText } from '../../../app/language.tsx'
+import { useText } from '../../../app/language/language.tsx'
 
 /** A footnote number with a popover. */
 export function Footnote({ label, children }: FootnoteProps) {

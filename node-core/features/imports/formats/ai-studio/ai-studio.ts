@@ -1,6 +1,6 @@
 /** Imports Google AI Studio prompts from Google Drive. The file name is the title, and there are no ids. */
 import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { baseName } from '../detect.ts'
 import { attachment, embedded } from '../embedded.ts'
 import { obj, objects, text, time } from '../fields.ts'

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { type Capture, captureLimits, chatSites, parseOrUndefined } from '../../../../contract/capture.ts'
 import type { Conversation } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { importError } from '../../reading/errors.ts'
 import { memoryFile } from '../../reading/export-file.ts'
 import { decode } from '../../reading/text.ts'

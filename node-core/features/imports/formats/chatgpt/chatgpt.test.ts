@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { conversation, one, raw, read } from '../../../../../tests/kit/chatgpt.ts'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { conversation, one, raw, read } from '../../../../../tests/kit/exports/chatgpt.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { idOfPointer } from './assets.ts'
 import { chatgpt } from './chatgpt.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { one, raw } from '../../../../../tests/kit/chatgpt.ts'
+import { one, raw } from '../../../../../tests/kit/exports/chatgpt.ts'
 
 describe('contents', () => {
   it('reads text and code', async () => {

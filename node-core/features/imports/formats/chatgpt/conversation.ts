@@ -1,7 +1,7 @@
 /** One entry of ChatGPT's `conversations.json` as a conversation. */
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, copyUnmapped, type Fields, isBlank, nonEmptyObject, obj, str, text, time } from '../fields.ts'
 import { emptyMessage, put, putMicros } from '../message-builders.ts'
 import { orderTree, type TreeNode } from '../tree.ts'

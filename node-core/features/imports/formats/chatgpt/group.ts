@@ -1,7 +1,7 @@
 /** Entries of ChatGPT's `group_chats.json`. */
 
 import type { Attachment, Conversation, Json, JsonObject } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, ident, isBlank, obj, objects, str, text } from '../fields.ts'
 import { uniqueIds } from '../message-builders.ts'
 import { orderTree, type TreeNode } from '../tree.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import type { Json } from '../../../../contract/content.ts'
 import { activePath, countConversation } from '../../rules.ts'
 import { claudeCode } from './claude-code.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import type { Message } from '../../../../contract/content.ts'
 import { claude } from './claude.ts'
 

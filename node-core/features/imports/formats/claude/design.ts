@@ -1,7 +1,7 @@
 /** Parses Claude design chats, which use a different, camelCase schema. */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, copyUnmapped, type Fields, ident, nonEmptyObject, obj, objects, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, putMicros, roleOf, uniqueIds } from '../message-builders.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { Conversation, Json, Message } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { copyUnmapped, type Fields, ident, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import { chain, put, uniqueIds } from '../message-builders.ts'
 import { mimeOf } from '../mime.ts'

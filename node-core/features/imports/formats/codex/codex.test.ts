@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import type { Json } from '../../../../contract/content.ts'
 import { countConversation } from '../../rules.ts'
 import { codex } from './codex.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { Json, JsonObject } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName, headText } from '../detect.ts'
 import { brokenLine, damaged, jsonLines } from '../documents.ts'

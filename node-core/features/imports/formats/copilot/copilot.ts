@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto'
 import type { Conversation, Message } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { headerCandidates } from '../../../../util/csv.ts'
 import { csvRows } from '../../reading/csv.ts'
 import type { DateOrder } from '../../reading/dates.ts'

@@ -1,5 +1,5 @@
 /** Reads a CSV time column that a spreadsheet may have reformatted. */
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { type DateOrder, parseWrittenTime } from '../../reading/dates.ts'
 import { time } from '../fields.ts'
 

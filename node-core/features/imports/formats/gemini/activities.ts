@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto'
 import type { JsonObject } from '../../../../contract/content.ts'
-import type { ImportReason } from '../../../../contract/import-reasons.ts'
+import type { ImportReason } from '../../../../contract/library/import-reasons.ts'
 import { htmlCells } from '../../reading/html.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { arr, copyUnmapped, type Fields, nonEmptyObject, obj, objects, str, text, time, unmappedFields } from '../fields.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { gemini } from './gemini.ts'
 import { planThreads, threadGap } from './threads.ts'
 import { parseActivityTime } from './times.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { Attachment, Conversation, JsonObject, Message } from '../../../../contract/content.ts'
-import { titleFromText } from '../../../../contract/title.ts'
+import { titleFromText } from '../../../../contract/library/title.ts'
 import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from '../format.ts'

@@ -1,5 +1,5 @@
 /** The first pass over Gemini logs: matches records with stored turns, infers the verb and plans the threads. */
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { text } from '../fields.ts'
 import type { ExportFile, FormatContext, ImportItem } from '../format.ts'
 import { type Activity, activitiesOf } from './activities.ts'

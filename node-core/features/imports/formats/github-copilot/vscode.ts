@@ -1,6 +1,6 @@
 /** Imports VS Code chat sessions: an exported or stored JSON object, or the newer JSON Lines log of changes to it. */
 import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { baseName } from '../detect.ts'
 import { arr, ident, num, obj, objects, refOf, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'

@@ -1,7 +1,7 @@
 /** Imports Jan threads: one folder each, with `thread.json` and `messages.jsonl`. Either file alone also works. */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { baseName, dirName, headText } from '../detect.ts'
 import { damaged, documents, jsonLines } from '../documents.ts'
 import { attachmentAt, type FilesByName, filesByName } from '../embedded.ts'

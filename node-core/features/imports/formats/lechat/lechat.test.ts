@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { lechat } from './lechat.ts'
 
 const id = '0a1b2c3d-1111-4222-8333-444455556666'

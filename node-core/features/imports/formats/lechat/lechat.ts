@@ -4,7 +4,7 @@
  */
 
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName, dirName } from '../detect.ts'
 import { damaged } from '../documents.ts'

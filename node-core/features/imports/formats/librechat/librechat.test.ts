@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { librechat } from './librechat.ts'
 
 const none = '00000000-0000-0000-0000-000000000000'

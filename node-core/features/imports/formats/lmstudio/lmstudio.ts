@@ -4,7 +4,7 @@
  */
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
 import { arr, bool, num, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { activePath, countConversation } from '../../rules.ts'
 import { detailParts } from './details.ts'
 import { openwebui } from './openwebui.ts'

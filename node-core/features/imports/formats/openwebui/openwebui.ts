@@ -4,7 +4,7 @@
  */
 
 import type { Conversation, JsonObject } from '../../../../contract/content.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { documents } from '../documents.ts'
 import { type FilesByName, filesByName } from '../embedded.ts'
 import { arr, bool, ident, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'

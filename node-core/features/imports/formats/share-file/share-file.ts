@@ -1,8 +1,8 @@
 /** Imports a share that was saved as an HTML file. Only its data block is read, so no script of the file ever runs. */
 import type { Conversation, Part } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
-import { escapeMarkdown, messagesOf } from '../../../../contract/post-messages.ts'
-import { MAX_FILE_BYTES, shareFileKind } from '../../../../contract/share-file.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
+import { escapeMarkdown, messagesOf } from '../../../../contract/social/post-messages.ts'
+import { MAX_FILE_BYTES, shareFileKind } from '../../../../contract/social/share-file.ts'
 import { embedded } from '../embedded.ts'
 import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
 import { fileFormat } from '../shared/file-format.ts'

@@ -1,7 +1,7 @@
 /** Builds formats for programs that keep their sessions in SQLite. */
 import type { Source } from '../../../../contract/content.ts'
 import { isVivimError } from '../../../../contract/errors.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { looksLikeDatabase, openSnapshot, type Snapshot } from '../../reading/database.ts'
 import { databaseEndings, databaseOwner } from '../../reading/names.ts'
 import { damaged } from '../documents.ts'

@@ -1,6 +1,6 @@
 /** Builds formats whose files stand alone. */
 import type { Conversation, Json, JsonObject, Source } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { headText } from '../detect.ts'
 import { brokenLine, damaged, documents, jsonLines } from '../documents.ts'
 import { obj, refOf } from '../fields.ts'

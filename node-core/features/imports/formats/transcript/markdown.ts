@@ -1,7 +1,7 @@
 /** Imports Markdown transcripts: those that label each speaker, and Perplexity's, where each question is a heading. */
 import type { Message, Role } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
-import { titleFromText } from '../../../../contract/title.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
+import { titleFromText } from '../../../../contract/library/title.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { time } from '../fields.ts'
 import type { Format } from '../format.ts'

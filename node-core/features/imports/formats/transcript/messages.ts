@@ -3,7 +3,7 @@
  * A record is either a conversation with a list of messages, or one message of the file's only conversation.
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/import-reasons.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { readAll, sourceOf } from '../../../../../tests/kit/exports.ts'
-import { wordsOf } from '../../../../contract/import-reasons.ts'
+import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
+import { wordsOf } from '../../../../contract/library/import-reasons.ts'
 import type { ImportItem } from '../format.ts'
 import { detectFormat } from '../index.ts'
 import { vivim } from './vivim.ts'

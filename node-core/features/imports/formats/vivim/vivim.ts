@@ -1,5 +1,5 @@
 /**
- * Imports VIVIM exports (`contract/export.ts`). Conversations keep their source, key and attachments. Each is followed by
+ * Imports VIVIM exports (`contract/library/export.ts`). Conversations keep their source, key and attachments. Each is followed by
  * its edits, tags and notes.
  */
 
@@ -12,8 +12,8 @@ import {
   exportManifest,
   exportVersion,
   manifestName,
-} from '../../../../contract/export.ts'
-import { type ImportReason, importReason } from '../../../../contract/import-reasons.ts'
+} from '../../../../contract/library/export.ts'
+import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { importError } from '../../reading/errors.ts'
 import { notJson } from '../../reading/json.ts'
 import { decode } from '../../reading/text.ts'

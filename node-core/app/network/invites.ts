@@ -1,0 +1,28 @@
+/** Wires up invites and their public page. */
+import type { circles as circleMethods } from '../../contract/api/circles.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { Hosting } from '../../features/hosting/hosting.ts'
+import type { InvitesDeps } from '../../features/invites/deps.ts'
+import { createInvites } from '../../features/invites/invites.ts'
+import { invitePageRoute } from '../../network/federation/pages/invite.ts'
+
+interface Deps extends Omit<InvitesDeps, 'acceptCircle'> {
+  circles: InvitesDeps['circles'] & Feature<Pick<typeof circleMethods, 'circles.accept'>>
+  hosting: Pick<Hosting, 'isActive'>
+}
+
+export function createInvitesFeature(context: FeatureContext, { hosting, ...deps }: Deps): ReturnType<typeof createInvites> {
+  const { circles, people, delivery } = deps
+  const acceptCircle = (account: Did, circle: string) =>
+    circles.handlers['circles.accept'](
+      { circle },
+      { account, caller: 'local', capabilities: [], signal: context.scheduler.signal },
+    )
+  async function nameOf(handle: string): Promise<string | undefined> {
+    const account = await people.accountByHandle(handle)
+    const profile = account && (await hosting.isActive(account)) ? await people.profileOf(account) : undefined
+    return profile && (profile.name || profile.handle)
+  }
+  return { ...createInvites(context, { ...deps, acceptCircle }), routes: invitePageRoute(delivery.publicUrl, nameOf) }
+}

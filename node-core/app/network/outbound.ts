@@ -1,0 +1,32 @@
+/** Chooses the HTTP client, the DNS resolver and the proxies for traffic to other people's servers. */
+import { systemResolver, txtLookup } from '../../adapters/web/dns.ts'
+import { createGuardedWeb, type GuardedDeps } from '../../adapters/web/guarded.ts'
+import type { Proxies } from '../../adapters/web/proxies.ts'
+import type { Config } from '../../config.ts'
+import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
+import type { TxtLookup } from '../../ports/web.ts'
+
+export type OutboundAdapters = Partial<Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup }>
+
+export interface Outbound extends DeliveryDeps {
+  readonly proxies: Proxies
+  /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
+  isolatedClient(circuit: string): ReturnType<DeliveryDeps['createClient']>
+}
+
+export function createOutbound(
+  config: Config,
+  proxies: Proxies,
+  localUrl: () => string | null,
+  { txt = txtLookup(), ...web }: OutboundAdapters = {},
+): Outbound {
+  const common = { names: systemResolver, userAgent: `VIVIM/${config.version}`, ...web }
+  return {
+    proxies,
+    localUrl,
+    // Tor cannot look up TXT records, and a direct query would reveal the name.
+    txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
+    createClient: (permit) => createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers }),
+    isolatedClient: (circuit) => createGuardedWeb({ ...common, proxies: proxies.isolated(circuit) }),
+  }
+}

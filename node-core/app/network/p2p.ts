@@ -1,0 +1,63 @@
+/** Wires the libp2p peer into a node. */
+import { changeSettings } from '../../bin/change-settings.ts'
+import type { network } from '../../contract/api/network.ts'
+import { browserProtocol } from '../../contract/http/framed-http.ts'
+import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-transfer.ts'
+import { linkDelivery } from '../../network/p2p/delivery-link.ts'
+import { networkHandlers } from '../../network/p2p/handlers.ts'
+import type { PeerHost } from '../../network/p2p/host.ts'
+import { handleLimited } from '../../network/p2p/rpc.ts'
+import { modeOf, type PeerSettings } from '../../network/p2p/settings.ts'
+import { createRelayClient } from '../../network/relay/client.ts'
+import { createCleanupStack } from '../cleanup.ts'
+import { openRelayServices } from './relay.ts'
+
+export interface P2p extends Feature<typeof network> {
+  readonly transfer: BlobTransfer
+  /** Stores the settings, and restarts the peer with them. */
+  applySettings(changes: Partial<PeerSettings>): Promise<void>
+}
+
+export function createP2p(context: FeatureContext, { delivery, host }: { delivery: Delivery; host: PeerHost }): P2p {
+  const { config } = context
+  const closing = createCleanupStack(context.failed('closing the relay'))
+  if (modeOf(config) === 'manual' && delivery.mode() === 'off') delivery.setMode('lan')
+  linkDelivery(context, host, delivery)
+  const relays = createRelayClient(context, host, delivery)
+  // A hosted user's contact could otherwise use this node to probe the operator's network.
+  const isPersonal = (): boolean =>
+    config.databaseUrl === undefined && context.accounts().every(({ did }) => did === context.host.first)
+  host.configure(() => ({ dialsSubnets: isPersonal }))
+
+  const saveSettings = (changes: Partial<PeerSettings>): Promise<void> => changeSettings(config.dataDirectory, changes)
+  async function applySettings(changes: Partial<PeerSettings>): Promise<void> {
+    await saveSettings(changes)
+    const restarted = host.reconfigure(changes)
+    if (changes.network) delivery.setMode(changes.network)
+    await restarted
+    delivery.addressesChanged()
+  }
+  return {
+    applySettings,
+    transfer: createBlobTransfer(context, host, delivery),
+    handlers: networkHandlers({
+      host,
+      delivery,
+      owner: context.host.first,
+      relays: relays.status,
+      saveSettings,
+      applySettings,
+    }),
+    async start({ acceptBrowser }) {
+      host.use((peer) => handleLimited(peer, browserProtocol, acceptBrowser))
+      if (config.roles.includes('relay')) host.use(await openRelayServices(context, closing))
+      void host.start()
+    },
+    async stop() {
+      await host.stop()
+      await closing.close()
+    },
+  }
+}

@@ -1,0 +1,51 @@
+/** Works out the URLs at which other machines can probably reach this node. */
+import { isIP, isIPv4 } from 'node:net'
+import type { Config } from '../../config.ts'
+import type { ReachableAddresses } from '../../features/devices/pairing-handlers.ts'
+import { isEveryAddress, isLoopbackAddress } from '../../http/hosts.ts'
+import type { Tls } from '../../ports/tls.ts'
+
+/**
+ * Lists the public URL and the tunnel's, then the certificate's DNS names, IPv4 addresses and `.local` names (which some phones cannot
+ * resolve). IPv6 addresses are omitted as hard to read. Falls back to `own`, the local URL, because a phone cannot store
+ * keys without TLS.
+ */
+export function reachableAddresses(
+  config: Pick<Config, 'host' | 'publicUrl'>,
+  own: string | null,
+  tls: Pick<Tls, 'root' | 'names'> | undefined,
+  tunnelUrl?: string,
+): ReachableAddresses {
+  if (own === null) return { addresses: [], certificate: null }
+  const { host, publicUrl } = config
+  const port = new URL(own).port === '' ? '' : `:${new URL(own).port}`
+  const there = listensExternally(host) && tls ? tls.names.filter((name) => isReachable(name, host)) : []
+  const addresses = there.filter(isIPv4)
+  const local = there.filter((name) => name.endsWith('.local'))
+  const names = there.filter((name) => !isIP(name) && !local.includes(name))
+  const known = publicUrl === undefined ? undefined : new URL(publicUrl).hostname
+  const urls = [...names, ...addresses, ...local].filter((name) => name !== known).map((name) => `https://${name}${port}`)
+  // An ordinary browser cannot open an onion or I2P address, so that comes last.
+  const isOrdinary = tunnelUrl?.startsWith('https:')
+  const all = [...new Set([publicUrl, isOrdinary ? tunnelUrl : undefined, ...urls, tunnelUrl])].filter((url) => url !== undefined)
+  const [first] = [...addresses, ...local]
+  return {
+    addresses: all.length > 0 ? all : [own],
+    certificate: tls?.root && first !== undefined ? { page: `http://${first}${port}`, fingerprint: tls.root.fingerprint } : null,
+  }
+}
+
+const listensExternally = (host: string): boolean => !isLoopbackAddress(host) && host !== 'localhost'
+
+/** Whether other machines can connect using this certificate name. Wildcards do not count. */
+const isReachable = (name: string, host: string): boolean =>
+  isIP(name)
+    ? !isLoopbackAddress(name) && (isEveryAddress(host) || name === host)
+    : name !== 'localhost' && !name.startsWith('*.')
+
+/** The node's URLs that are known only while it runs. */
+export interface NodeUrls {
+  /** Null before the node is listening. */
+  local(): string | null
+  tunnel(): string | undefined
+}

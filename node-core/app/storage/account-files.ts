@@ -1,0 +1,35 @@
+/** The files of all accounts: blobs and staged uploads. */
+import type { Did } from '../../contract/ids.ts'
+import type { OpenAccount } from '../../features/identity/keyring.ts'
+import type { Blobs } from '../../ports/blobs.ts'
+import { fenceBlobs } from '../cluster/fenced-blobs.ts'
+import { openBlobs, openStaging } from './files.ts'
+import type { OpenedStore } from './store.ts'
+
+export interface AccountFiles {
+  readonly blobs: Blobs
+  /** Deletes the blobs and staged uploads of a closed account. */
+  deleteAll(account: OpenAccount): Promise<void>
+}
+
+export async function openAccountFiles(store: OpenedStore): Promise<AccountFiles> {
+  const { config, reader, writer, random, accountOf, cluster } = store
+  /** Closed accounts whose files are being deleted. */
+  const deleting = new Map<Did, OpenAccount>()
+  const stored = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
+  const blobs = cluster ? fenceBlobs(stored, (queries) => writer.write(queries), cluster.membership.isValid) : stored
+  return {
+    blobs,
+    async deleteAll(account) {
+      deleting.set(account.did, account)
+      try {
+        await blobs.sweep(account.did, new Set(), Number.POSITIVE_INFINITY)
+      } finally {
+        deleting.delete(account.did)
+      }
+      const sql = "SELECT staged FROM import WHERE account = ? AND staged <> ''"
+      for (const { staged } of await reader.all<{ staged: string }>(sql, [account.id]))
+        await openStaging(config.dataDirectory, account, random).remove(staged)
+    },
+  }
+}

@@ -1,0 +1,54 @@
+/** Opens a data directory's blobs and staged files. Shared by all threads. */
+import { join } from 'node:path'
+import { openFsBlobs } from '../../adapters/blobs-fs/blobs.ts'
+import { openRandomAccess } from '../../adapters/random-access-file.ts'
+import type { Did } from '../../contract/ids.ts'
+import { FrameReader, sealFrames } from '../../crypto/frames.ts'
+import { keyedHash } from '../../crypto/seal.ts'
+import type { OpenAccount } from '../../features/identity/keyring.ts'
+import { createStaging, type Staging } from '../../features/imports/staging.ts'
+import type { Blobs } from '../../ports/blobs.ts'
+import type { RandomBytes } from '../../ports/clock.ts'
+import type { SharedStore } from './database.ts'
+
+export const blobsDirectory = (dataDirectory: string): string => join(dataDirectory, 'blobs')
+export const stagingDirectory = (dataDirectory: string): string => join(dataDirectory, 'staging')
+
+export async function openBlobs(
+  dataDirectory: string,
+  find: (did: Did) => OpenAccount,
+  random: RandomBytes,
+  shared?: SharedStore,
+): Promise<Blobs> {
+  const keys = (did: Did) => {
+    const account = find(did)
+    return { seal: account.blobs, name: keyedHash(account.names) }
+  }
+  if (shared?.bucket) return (await import('../../adapters/blobs-s3/blobs.ts')).openS3Blobs({ ...shared.bucket, keys, random })
+  return await openFsBlobs({
+    directory: shared?.blobs ?? blobsDirectory(dataDirectory),
+    shared: shared !== undefined,
+    random,
+    keys,
+  })
+}
+
+/** Staged files are encrypted with the account's blob key, with their name as associated data. */
+export function openStaging(dataDirectory: string, account: OpenAccount, random: RandomBytes): Staging {
+  const place = (name: string): string => `staging/${account.did}/${name}`
+  return createStaging(
+    stagingDirectory(dataDirectory),
+    {
+      seal: (name, bytes) => sealFrames(bytes, { keys: account.blobs, random, place: () => place(name) }),
+      open: async (name, path) => FrameReader.open(await openRandomAccess(path), account.blobs, place(name)),
+    },
+    () => Buffer.from(random(16)).toString('hex'),
+  )
+}
+
+/** Reads a whole blob. Use only for blobs known to fit in memory. */
+export async function readWholeBlob(blobs: Blobs, owner: Did, id: string): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = []
+  for await (const piece of blobs.read(owner, id as Parameters<Blobs['read']>[1])) pieces.push(piece)
+  return Buffer.concat(pieces)
+}

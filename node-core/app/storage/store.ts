@@ -1,0 +1,188 @@
+/** Opens the store: the writer thread, the reader, the account keys and commit notifications. */
+
+import { after, systemClock, systemRandom } from '../../adapters/clock.ts'
+import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
+import type { Config } from '../../config.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { integrityOf } from '../../features/admin/integrity.ts'
+import { createOperations } from '../../features/admin/operations.ts'
+import type { Integrity } from '../../features/admin/status.ts'
+import { createWorkPolicy } from '../../features/admin/work-policy.ts'
+import type { CommitListener } from '../../features/feature.ts'
+import { type AccountDeps, createAccount, openAccounts } from '../../features/identity/accounts.ts'
+import { createKeyring, isAccountClosed, type OpenAccount } from '../../features/identity/keyring.ts'
+import { createScheduler } from '../../features/scheduler.ts'
+import type { Logger } from '../../http/problems.ts'
+import { createWakeups, type Tail } from '../../log/tail.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Keychain } from '../../ports/keychain.ts'
+import type { Migration, Reader } from '../../ports/storage.ts'
+import type { CleanupStack } from '../cleanup.ts'
+import type { ClusterStore } from '../cluster/store.ts'
+import { startWriter } from '../workers/spawn.ts'
+import type { WriterNotification } from '../workers/writer.ts'
+import { remoteTransactor } from './remote-store.ts'
+
+export interface StoreOptions {
+  /** A cluster has its own, in the database. */
+  keychain?: Keychain
+  logger: Logger
+  /** The main thread's clock. Worker threads always use the system's. */
+  clock?: Clock
+  /** Receives progress messages for slow startup steps. */
+  onStart?(what: string): void
+}
+
+export type OpenedStore = Awaited<ReturnType<typeof openStore>>
+
+const random = systemRandom
+
+/**
+ * Opens the store, or creates it with a first account, and rebuilds outdated projections.
+ * Errors: `keys-missing`, storage and keychain errors.
+ */
+export async function openStore(
+  config: Config,
+  migrations: readonly Migration[],
+  { logger, onStart, clock = systemClock, ...given }: StoreOptions,
+  closing: CleanupStack,
+) {
+  const started = clock.now()
+  const wakeups = createWakeups()
+  const listeners: CommitListener[] = []
+  const ofForks: ((account: number) => void)[] = []
+  const openListeners: ((account: number) => void)[] = []
+  const closeListeners: ((account: OpenAccount) => void)[] = []
+  let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
+  let generation = 0
+
+  const failed =
+    (where: string) =>
+    (error: unknown, what = where): void => {
+      if (!isAccountClosed(error)) logger.error({ err: error }, what)
+    }
+  const { databaseUrl } = config
+  const prepared =
+    databaseUrl === undefined
+      ? undefined
+      : await (await import('../cluster/store.ts')).prepareCluster(config, databaseUrl, random)
+  let cluster: ClusterStore | undefined
+
+  const onNews = (news: WriterNotification): void => {
+    if (news.news === 'commit') {
+      generation++
+      wakeups.wake(news.account)
+      for (const listener of listeners) listener(news.account, news.contentOnly)
+    } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
+    else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
+    else if (news.news === 'uncertain') cluster?.membership.startOver()
+    else integrity = integrityOf(integrity, news, clock.now())
+  }
+  const { writer, closed } = await startWriter(
+    { dataDirectory: config.dataDirectory, shared: prepared?.shared, migrations },
+    onNews,
+  )
+  closing.push(async () => {
+    await writer.close().catch(() => {})
+    await closed
+  })
+  if ((await writer.facts()).unclean) integrity = { state: 'checking', checked: null, problems: [] }
+  cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
+  const reader: Reader = cluster?.reader ?? (await openLocalReader(config.dataDirectory, closing))
+  const scheduler = createScheduler({ clock, after, failed })
+  closing.push(scheduler.stop)
+  const keychain = cluster?.keychain ?? given.keychain
+  if (!keychain) throw new VivimError('keychain-unavailable')
+
+  const keyring = createKeyring(random)
+  const accountDeps: AccountDeps = {
+    ...{ reader, keychain, clock, random, writer },
+    device: { name: config.deviceName, kind: config.deviceKind },
+    ...(cluster && { reserveNumber: cluster.leases.acquireNew }),
+  }
+  const { opened, missing, first }: StoredAccounts = await (cluster?.bootstrap ?? openAll)(accountDeps)
+  if (missing.length > 0) logger.error({ accounts: missing.length }, 'skipped accounts whose keys are missing from the keychain')
+  for (const account of opened) keyring.open(account)
+  if (!first) throw new VivimError('internal')
+
+  const keysOf = keyring.keysOf
+  for (const account of opened) {
+    for (const projection of await writer.outdated(account.id)) {
+      onStart?.(`Rebuilding ${projection} from the log`)
+      await writer.rebuild(account.id, projection, false)
+    }
+  }
+  /** Throws `keys-missing` for a stored account that has not been recovered, as after restoring a multi-account backup. */
+  const assertUnlocked = (did: unknown): void => {
+    if (missing.some((one) => one === did))
+      throw new VivimError(
+        'keys-missing',
+        'This account needs its own recovery phrase. Stop the node and run “vivim account recover”.',
+      )
+  }
+  const append: typeof writer.append = (...call) => writer.append(...call)
+  const accept: typeof writer.accept = (...call) => writer.accept(...call)
+  const write: typeof writer.write = (queries) => writer.write(queries)
+  return {
+    ...{ config, logger, keychain, clock, random, after, started },
+    ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
+    ...{ keyring, keysOf, accountDeps, opened, missing, first, cluster },
+    migrations,
+    assertUnlocked,
+    accountOf(did: Did): OpenAccount {
+      assertUnlocked(did)
+      return keyring.get(did)
+    },
+    operations: createOperations(clock),
+    accountAt: (id: number): OpenAccount => keyring.get(id),
+    wakeups,
+    scheduler,
+    workPolicy: createWorkPolicy(),
+    tailOf: (account: number): Tail => ({ reader, account, sealer: keysOf(account).sealer, wakeups }),
+    /** Calls `listener` with the local account ID after each commit. */
+    onCommit: (listener: CommitListener): void => void listeners.push(listener),
+    /** Calls `listener` with the local account ID when a device's chain forks. */
+    onFork: (listener: (account: number) => void): void => void ofForks.push(listener),
+    /** Drops an account's keys in both threads. */
+    async closeAccount(account: OpenAccount): Promise<void> {
+      const seals = keyring.takeUsed()
+      keyring.close(account.id)
+      generation++
+      // Features treat a commit as the signal that what they read from the log is out of date.
+      for (const listener of listeners) listener(account.id, false)
+      for (const listener of closeListeners) listener(account)
+      await writer.forget(account.id, seals)
+    },
+    /** Calls `listener` for each account that opens after startup. */
+    onOpen: (listener: (account: number) => void): void => void openListeners.push(listener),
+    announceOpen(account: number): void {
+      for (const listener of openListeners) listener(account)
+    },
+    onClose: (listener: (account: OpenAccount) => void): void => void closeListeners.push(listener),
+    /** Increases on each commit or invalidation. Cached results are valid while it is unchanged. */
+    generation: (): number => generation,
+    stale: (): void => void generation++,
+    integrity: (): Integrity => integrity,
+    /** Returns a callback that logs a background error. */
+    failed,
+  }
+}
+
+interface StoredAccounts {
+  opened: OpenAccount[]
+  missing: Did[]
+  first: Pick<OpenAccount, 'id' | 'did' | 'device'> | undefined
+}
+
+async function openAll(deps: AccountDeps): Promise<StoredAccounts> {
+  const { opened, missing } = await openAccounts(deps)
+  if (opened.length === 0) opened.push(await createAccount(deps))
+  return { opened, missing, first: opened[0] }
+}
+
+async function openLocalReader(directory: string, closing: CleanupStack): Promise<Reader> {
+  const reader = await openSqliteReader({ directory })
+  closing.push(() => reader[Symbol.asyncDispose]())
+  return reader
+}

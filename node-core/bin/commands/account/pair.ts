@@ -1,0 +1,114 @@
+/** `vivim pair`: shows a pairing code, then asks the user to approve the new device. */
+import { setTimeout as pause } from 'node:timers/promises'
+import { encodeQR } from 'qr'
+import type { Pairing } from '../../../contract/api/pairings.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { canHaveFullAccess, showCode } from '../../../contract/pairing.ts'
+import { command } from '../../cli/arguments.ts'
+import { formatDateTime, oneLine } from '../../cli/format.ts'
+import type { Terminal } from '../../cli/terminal.ts'
+import type { NodeClient } from '../../client/client.ts'
+import { runningNode } from '../../client/connect.ts'
+
+/** Poll interval while waiting for a device to claim the pairing, in milliseconds. */
+const pollIntervalMs = 500
+
+const onlyKnown =
+  'This node can pair only existing devices. To authorize new ones, run “vivim account root --warm” with your recovery phrase.'
+
+export const pairCommand = command({
+  name: 'pair',
+  summary: 'pairs a phone or another browser with your account',
+  examples: [
+    ['pair', 'shows a QR code and a pairing code, then asks you to approve the device'],
+    ['pair --json', 'starts pairing from a script; confirm it in the app'],
+  ],
+  more: 'The device shows a fingerprint of its keys. Approve it only if the same fingerprint appears here.',
+  async run({ context }) {
+    const { terminal, signal } = context
+    const config = context.config()
+    await using node = await runningNode(config, context.account)
+    if (!node)
+      throw new VivimError(
+        'unavailable',
+        `No node is running on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`,
+      )
+    const opened = await node.call('pairings.create', {}, signal)
+    const { addresses } = await node.call('pairings.list', {}, signal)
+    const [address = ''] = addresses
+    const link = `${address}${opened.link ?? ''}`
+    const { peerUrl } = await node.call('network.status', {}, signal)
+    const peerLink = peerUrl && peerUrl + link.slice(link.indexOf('#'))
+    if (terminal.json) {
+      terminal.printJson({
+        pairing: opened.pairing,
+        link,
+        ...(peerLink ? { peerLink } : {}),
+        code: opened.code,
+        expiresAt: opened.expiresAt,
+        addresses,
+      })
+      return 0
+    }
+    const { items } = await node.call('devices.list', {}, signal)
+    if (items.some(({ current, capabilities }) => current && !capabilities.includes('grant'))) terminal.say(onlyKnown)
+    show(terminal, opened, link, address)
+    if (peerLink) terminal.say(`On another computer, from any network: vivim device add-node "${peerLink}"`)
+    if (!terminal.interactive) {
+      terminal.say('Confirm the device in the app, under Settings → Devices.')
+      return 0
+    }
+    let claimed: Pairing
+    try {
+      claimed = await waitForClaim(node, opened.pairing, signal)
+    } catch (error) {
+      // Invalidate the abandoned pairing code.
+      await node.call('pairings.cancel', { pairing: opened.pairing }).catch(() => {})
+      throw error
+    }
+    return await decide(terminal, node, claimed, signal)
+  },
+})
+
+function show(terminal: Terminal, { code, expiresAt }: Pairing, link: string, address: string): void {
+  if (terminal.shown) terminal.print(encodeQR(link, 'ascii', { ecc: 'low', border: 2 }))
+  terminal.print(link)
+  if (code) terminal.say(`Without a camera: open ${address} there, choose “Pair this browser”, and type ${showCode(code)}`)
+  terminal.say(`Works once, until ${formatDateTime(expiresAt)}.`)
+  if (/^https?:\/\/(localhost|127\.|\[::1\])/.test(address))
+    terminal.say('The node can be reached from this machine only. “vivim tls setup” opens it to your network.')
+}
+
+async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): Promise<Pairing> {
+  for (;;) {
+    const { items } = await node.call('pairings.list', {}, signal)
+    const found = items.find(({ pairing }) => pairing === id)
+    if (!found) throw new VivimError('pairing-invalid', 'The pairing expired, or was cancelled or confirmed elsewhere.')
+    if (found.device) return found
+    await pause(pollIntervalMs, undefined, { signal }).catch(() => {
+      throw new VivimError('cancelled')
+    })
+  }
+}
+
+async function decide(terminal: Terminal, node: NodeClient, { pairing, device }: Pairing, signal: AbortSignal): Promise<0 | 1> {
+  if (!device) throw new VivimError('internal')
+  terminal.say(`\n“${oneLine(device.name)}” wants to pair. It must show this fingerprint: ${terminal.bold(device.fingerprint)}`)
+  const answer = await terminal.ask('Does the fingerprint match? [y/N] ', signal)
+  if (!/^y(es)?$/i.test(answer.trim())) {
+    await node.call('pairings.cancel', { pairing }, signal).catch((error: unknown) => {
+      if (!isVivimError(error, 'not-found')) throw error
+    })
+    terminal.say('Rejected. No device was paired.')
+    return 1
+  }
+  let full = false
+  if (canHaveFullAccess(device.kind)) {
+    terminal.say('This device is a node: it stores and edits the library. It can also authorize and revoke devices,')
+    terminal.say('so that phones can pair with it. Allow this only if it is as secure as this machine.')
+    full = /^y(es)?$/i.test((await terminal.ask('Allow it to authorize devices? [y/N] ', signal)).trim())
+  }
+  const { device: made } = await node.call('pairings.confirm', { pairing, fingerprint: device.fingerprint, full }, signal)
+  terminal.say(`“${oneLine(made.name)}” is one of your devices now.`)
+  return 0
+}

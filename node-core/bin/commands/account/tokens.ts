@@ -1,0 +1,110 @@
+/** `vivim token`: creates, lists and revokes API tokens. */
+
+import { tokenScopes } from '../../../contract/api/tokens.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import { type Command, command } from '../../cli/arguments.ts'
+import { duration, durationOf } from '../../cli/durations.ts'
+import { formatDateTime, oneLine } from '../../cli/format.ts'
+import { type Validator, validators } from '../../cli/validators.ts'
+
+const scope: Validator = {
+  what: 'read, write, share or add',
+  accepts: (text) => text === 'add' || text.split(',').every((one) => tokenScopes.some((known) => known === one)),
+}
+
+export const accessOptions = {
+  tag: { type: 'string', multiple: true, most: 20, value: 'TAG', takes: validators.tag, summary: 'limits MCP to this tag' },
+  project: {
+    type: 'string',
+    multiple: true,
+    most: 20,
+    value: 'NAME',
+    takes: validators.name,
+    summary: 'limits MCP to this project',
+  },
+} as const
+
+const create = command({
+  name: 'token create',
+  summary: 'creates an API token and prints it once',
+  words: 'NAME',
+  least: 1,
+  most: 1,
+  options: {
+    scope: {
+      type: 'string',
+      multiple: true,
+      value: 'SCOPE',
+      takes: scope,
+      summary: 'read (default), write, share, or add alone',
+    },
+    expires: {
+      type: 'string',
+      value: 'DURATION',
+      takes: duration,
+      summary: 'how long it is valid, like 30d (default: until revoked)',
+    },
+    ...accessOptions,
+  },
+  examples: [['token create scripts --scope write --expires 90d', 'can read and write for 90 days']],
+  async run({ values, words: [name = ''], context: { terminal, signal, connect } }) {
+    const asked = values.scope.flatMap((text) => text.split(','))
+    const scopes = ([...tokenScopes, 'add'] as const).filter(
+      (one) => asked.includes(one) || (one === 'read' && !asked.includes('add')),
+    )
+    const expires = values.expires === undefined ? null : Date.now() + durationOf(values.expires)
+    await using node = await connect()
+    const created = await node.call(
+      'tokens.create',
+      { name, scopes, expires, tags: [...values.tag], projects: [...values.project] },
+      signal,
+    )
+    if (terminal.json) terminal.printJson(created)
+    else terminal.print(created.token)
+    return 0
+  },
+})
+
+const list = command({
+  name: 'token list',
+  summary: 'lists API tokens',
+  options: {},
+  examples: [['token list', 'with scopes, expiry and last use']],
+  async run({ context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const page = await node.call('tokens.list', {}, signal)
+    if (terminal.json) terminal.printJson(page)
+    else
+      for (const { id, name, scopes, expires, lastUsed } of page.items) {
+        const used = lastUsed === null ? 'never used' : `used ${formatDateTime(lastUsed)}`
+        terminal.print(
+          `${id}  ${scopes.join()}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
+        )
+      }
+    return 0
+  },
+})
+
+const revoke = command({
+  name: 'token revoke',
+  summary: 'revokes an API token',
+  words: 'ID|NAME',
+  least: 1,
+  most: 1,
+  options: {},
+  examples: [['token revoke scripts', 'takes effect at once']],
+  async run({ words: [given], context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const [found, other] = (await node.call('tokens.list', {}, signal)).items.filter(
+      ({ id, name }) => id === given || name === given,
+    )
+    if (!found) throw new VivimError('not-found', 'There is no such token. “vivim token list” shows them.')
+    if (other) throw new VivimError('bad-request', 'Several tokens have that name. Give the id.')
+    await node.call('tokens.revoke', { token: found.id }, signal)
+    if (terminal.json) terminal.printJson({ id: found.id })
+    else terminal.print('Revoked.')
+    return 0
+  },
+})
+
+export const tokenCommands: readonly Command[] = [create, list, revoke]

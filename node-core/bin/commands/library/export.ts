@@ -1,0 +1,107 @@
+/** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
+import { once } from 'node:events'
+import { open, rm } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import type { Writable } from 'node:stream'
+import { rename } from '../../../adapters/rename.ts'
+import { api } from '../../../contract/api/index.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import { parseInput } from '../../../dispatch.ts'
+import { command } from '../../cli/arguments.ts'
+import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
+import { bytes } from '../../cli/format.ts'
+import { refuseExisting } from '../../cli/new-file.ts'
+import type { Progress } from '../../cli/progress.ts'
+import { validators } from '../../cli/validators.ts'
+
+export const exportCommand = command({
+  name: 'export',
+  summary: 'exports Markdown, JSON and attachments as a ZIP that can be imported again',
+  words: 'FILE',
+  least: 1,
+  options: {
+    ...filterOptions,
+    'conversation': {
+      type: 'string',
+      multiple: true,
+      most: 100,
+      value: 'ID',
+      takes: validators.conversation,
+      summary: 'only this conversation',
+    },
+  },
+  examples: [
+    ['export everything.zip', 'the whole library'],
+    ['export work.zip --project Work', 'only matching conversations'],
+    ['export - | ssh server "cat > everything.zip"', 'into a pipe'],
+  ],
+  more: 'The file is not encrypted: anyone who has it can read it. For an encrypted copy, use “vivim backup”.',
+  async run({ values, words: [file = ''], context: { terminal, signal, connect } }) {
+    const input = parseInput(api['export.get'].input, {
+      ...filtersOf(values),
+      ...nonEmptyLists({ conversation: values.conversation }),
+    })
+    const piped = file === '-'
+    const path = resolve(file)
+    if (piped && terminal.shown) throw new VivimError('bad-request', 'Cannot write a ZIP to a terminal; name a file.')
+    if (!piped) await refuseExisting(path)
+    await using node = await connect()
+    const download = await node.download('export.get', input, signal)
+    const progress = terminal.progress()
+    try {
+      const seen = counting(download.bytes, download.size, progress)
+      const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
+      progress.end()
+      if (piped) return 0
+      if (terminal.json) terminal.printJson({ path, bytes: size })
+      else terminal.say(`Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`)
+      return 0
+    } finally {
+      progress.end()
+    }
+  },
+})
+
+async function* counting(chunks: AsyncIterable<Uint8Array>, total: number | undefined, progress: Progress) {
+  let done = 0
+  for await (const chunk of chunks) {
+    done += chunk.length
+    progress.show({ stage: 'Exporting', done, total: total ?? null, detail: bytes(done) })
+    yield chunk
+  }
+}
+
+/** Writes the file atomically and returns its size in bytes. */
+export async function toFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<number> {
+  const part = `${path}.part`
+  let size = 0
+  try {
+    const file = await open(part, 'w', 0o600).catch((cause: unknown) => {
+      throw new VivimError('bad-request', `${path} cannot be written.`, { cause })
+    })
+    try {
+      await file.chmod(0o600)
+      for await (const chunk of chunks) {
+        await file.writeFile(chunk)
+        size += chunk.length
+      }
+      await file.sync()
+    } finally {
+      await file.close()
+    }
+    await rename(part, path)
+    return size
+  } catch (error) {
+    await rm(part, { force: true })
+    throw error
+  }
+}
+
+async function toStream(chunks: AsyncIterable<Uint8Array>, output: Writable): Promise<number> {
+  let size = 0
+  for await (const chunk of chunks) {
+    size += chunk.length
+    if (!output.write(chunk)) await once(output, 'drain')
+  }
+  return size
+}

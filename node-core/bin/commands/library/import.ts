@@ -1,0 +1,61 @@
+/** `vivim import`: imports files or a folder as one export, or a share link. `-` reads standard input. */
+import { stat } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { Readable } from 'node:stream'
+import { VivimError } from '../../../contract/errors.ts'
+import { command } from '../../cli/arguments.ts'
+import { readInput } from '../../cli/import-input.ts'
+import { trackImport } from '../../cli/import-progress.ts'
+import { validators } from '../../cli/validators.ts'
+
+export const importCommand = command({
+  name: 'import',
+  summary: 'imports an export of any AI service, or a share link; the format is detected',
+  words: 'FILE…',
+  least: 1,
+  most: 1000,
+  options: {
+    'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file name, when reading standard input' },
+  },
+  examples: [
+    ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
+    ['import claude-1.zip claude-2.zip', 'an export in parts'],
+    ['import ~/.claude/projects', 'a folder of session files'],
+    ['import https://chatgpt.com/share/ID', 'a public share link'],
+    ['import - < copied.txt', 'copied text, or a link'],
+    ['import --json export.zip', 'the report as JSON'],
+    ['import - --name conversations.json < conversations.json', 'from a pipe'],
+  ],
+  more:
+    'Reimporting adds only new content. Ctrl-C cancels; “vivim imports resume ID” resumes.\n' +
+    'Exit code 3: done, but some files or conversations could not be read; the report names them.',
+  async run({ values, words, context }) {
+    const { terminal, signal } = context
+    const piped = words[0] === '-'
+    if (words.includes('-') && words.length > 1)
+      throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
+    const isLink = words.length === 1 && /^https?:\/\//.test(words[0] ?? '')
+    const paths = words.map((path) => resolve(path))
+    if (!piped && !isLink) await Promise.all(paths.map(assertExists))
+    const input = isLink
+      ? { pasted: true, bytes: Readable.from([Buffer.from(words[0] ?? '')]) }
+      : piped
+        ? await readInput(terminal.streams.input, values.name)
+        : undefined
+    await using node = await context.connect()
+    if (input?.pasted)
+      return await trackImport(context, node, (await node.upload('captures.paste', {}, input.bytes, signal)).import)
+    const run = input
+      ? await node.upload('imports.upload', { name: values.name ?? 'export' }, input.bytes, signal)
+      : await node.call('imports.open', { paths }, signal)
+    return await trackImport(context, node, run.id)
+  },
+})
+
+async function assertExists(path: string): Promise<void> {
+  try {
+    await stat(path)
+  } catch (cause) {
+    throw new VivimError('not-found', `No file or folder: ${path}`, { cause })
+  }
+}

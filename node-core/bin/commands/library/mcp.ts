@@ -1,0 +1,72 @@
+/** `vivim mcp`: an MCP server on standard input and output. */
+
+import { finished } from 'node:stream/promises'
+import { agentClients } from '../../../contract/api/agents.ts'
+import type { Access } from '../../../contract/api/tokens.ts'
+import type { ToolName, ToolResult } from '../../../features/assistant/tool-definitions.ts'
+import { createLock } from '../../../util/lock.ts'
+import { command } from '../../cli/arguments.ts'
+import { hasSessions, importLastSession } from '../../cli/last-session.ts'
+import { oneOf } from '../../cli/social.ts'
+import type { NodeClient } from '../../client/client.ts'
+import { accessOptions } from '../account/tokens.ts'
+
+export const mcpCommand = command({
+  name: 'mcp',
+  summary: 'lets an AI assistant search and read your library (Model Context Protocol)',
+  options: {
+    write: { type: 'boolean', summary: 'also lets it save snippets and draft shares' },
+    client: {
+      type: 'string',
+      value: 'PROGRAM',
+      takes: oneOf(agentClients),
+      summary: 'with --write, lets it draft a share of its own session',
+    },
+    ...accessOptions,
+  },
+  examples: [['mcp --tag work', 'read-only, and only conversations tagged “work”']],
+  async run({ values, context: { signal, connect, config } }) {
+    const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
+      import('../../../features/assistant/mcp-server.ts'),
+      import('@modelcontextprotocol/sdk/server/stdio.js'),
+    ])
+    const scopes: Access['scopes'] = values.write ? ['read', 'write'] : ['read']
+    const exclusive = createLock()
+    // One connection per call, one call at a time: an idle assistant must not hold the store's lock against the app.
+    const withNode = (work: (node: NodeClient) => Promise<ToolResult>): Promise<ToolResult> =>
+      exclusive(async () => {
+        await using node = await connect()
+        return await work(node)
+      })
+    function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
+      const name = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
+      return node.call(
+        'assistant.call',
+        { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input },
+        signal,
+      )
+    }
+    const server = createMcpServer(config().version, scopes, (tool, input) => withNode((node) => run(node, tool, input)))
+    const { client } = values
+    if (values.write && hasSessions(client))
+      server.registerTool(
+        'draft_session_share',
+        {
+          description:
+            'Saves this session to the user’s library and drafts a share of it. Nothing is sent until the user confirms it.',
+          annotations: { readOnlyHint: false, destructiveHint: false, openWorldHint: false },
+        },
+        () =>
+          toolReply(() =>
+            withNode(async (node) =>
+              run(node, 'draft_share', { items: [(await importLastSession(node, config(), signal, client)).id] }),
+            ),
+          ),
+      )
+    await server.connect(new StdioServerTransport())
+    await Promise.allSettled([finished(process.stdin, { signal, writable: false })])
+    await exclusive.idle()
+    await server.close()
+    return 0
+  },
+})

@@ -1,0 +1,145 @@
+/** `vivim search`: finds messages, titles and notes. */
+import { api } from '../../../contract/api/index.ts'
+import { searchScopes } from '../../../contract/api/search.ts'
+import { parseInput } from '../../../dispatch.ts'
+import { command } from '../../cli/arguments.ts'
+import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
+import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
+import { collectPages } from '../../cli/pagination.ts'
+import type { Terminal } from '../../cli/terminal.ts'
+import { type Validator, validateArgument, validators } from '../../cli/validators.ts'
+import type { OutputOf } from '../../client/client.ts'
+
+type Hit = OutputOf<'search.find'>['items'][number]
+
+const question: Validator = {
+  what: 'a query of 1 to 1,000 characters',
+  accepts: (text) => text.trim() !== '' && text.length <= 1000,
+}
+
+const scope: Validator = {
+  what: `one of ${searchScopes.join(', ')}`,
+  accepts: (text) => searchScopes.some((one) => one === text),
+}
+
+export const searchCommand = command({
+  name: 'search',
+  summary: 'finds messages, titles and notes',
+  words: 'WORDS…',
+  least: 1,
+  most: 100,
+  options: {
+    'in': { type: 'string', value: 'WHERE', takes: scope, summary: 'library (default), posts, messages, people or all' },
+    ...filterOptions,
+    'role': {
+      type: 'string',
+      multiple: true,
+      most: 4,
+      value: 'ROLE',
+      takes: validators.role,
+      summary: 'only messages of user, assistant, system or tool',
+    },
+    'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
+    'all-words': { type: 'boolean', summary: 'finds nothing instead of the nearest matches when a word is missing' },
+    'newest': { type: 'boolean', summary: 'sorts by date instead of relevance' },
+    'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
+    'cursor': {
+      type: 'string',
+      value: 'CURSOR',
+      takes: validators.cursor,
+      summary: 'continues from the “next” value of an earlier result',
+    },
+  },
+  examples: [
+    ['search sourdough hydration', 'messages with both words'],
+    ['search \'"exact phrase"\'', 'the words in this order'],
+    ['search postg* --source chatgpt --from 2024', 'prefix search, with filters'],
+    ['search -- python -django', 'excludes a word'],
+    ['search tag:work rust OR go', 'either word, in conversations with a tag'],
+    ['search --in all lighthouse', 'also posts, replies, chat messages and contacts'],
+    ['search --json recipe', 'with IDs and match positions, for scripts'],
+  ],
+  more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
+  async run({ values, words, context }) {
+    const { terminal, signal } = context
+    validateArgument('“vivim search”', question, words.join(' '))
+    const {
+      q,
+      prefix: _,
+      cursor: from,
+      ...rest
+    } = parseInput(api['search.find'].input, {
+      q: words.join(' '),
+      ...filtersOf(values),
+      ...(values.in === undefined ? {} : { in: values.in }),
+      ...nonEmptyLists({ role: values.role }),
+      ...(values.conversation === undefined ? {} : { conversation: values.conversation }),
+      ...(values.cursor === undefined ? {} : { cursor: values.cursor }),
+      order: values.newest ? 'newest' : 'rank',
+    })
+    const most = amountOf(values.limit, 20)
+    await using node = await context.connect()
+    let total = 0
+    let indexing: true | undefined
+    let nearest: true | undefined
+    const page = await collectPages(
+      most,
+      async ({ limit, cursor }) => {
+        // Prefix matching is only for search-as-you-type.
+        const answer = await node.call(
+          'search.find',
+          { ...rest, q, prefix: false, nearest: !values['all-words'], limit, cursor },
+          signal,
+        )
+        total = answer.total
+        indexing = answer.indexing
+        nearest = answer.nearest
+        return answer
+      },
+      from,
+    )
+    if (terminal.json) terminal.printJson({ ...page, total, nearest, indexing })
+    else {
+      if (nearest) terminal.say('Nothing has all the words. Showing the nearest matches.')
+      if (indexing) terminal.say('Older posts and messages are still being indexed.')
+      for (const hit of page.items) for (const line of linesOf(hit, terminal)) terminal.print(line)
+      terminal.say(
+        total === 0
+          ? 'Nothing was found.'
+          : `${pluralize(page.items.length, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
+      )
+    }
+    return 0
+  },
+})
+
+function linesOf({ conversation, kind, message, unit, note, role, time, snippet, social }: Hit, look: Terminal): string[] {
+  const title = social
+    ? oneLine(social.title ?? social.person.name)
+    : conversation
+      ? oneLine(conversation.title ?? 'Untitled')
+      : 'Note'
+  const facts = [
+    conversation?.source,
+    social && `@${oneLine(social.person.handle)}`,
+    kind === 'message' ? role : kind,
+    time === null ? null : day(time),
+  ].filter(Boolean)
+  return [
+    `${look.bold(title)}  ${look.dim(facts.join(' · '))}`,
+    `  ${marked(snippet, look)}`,
+    `  ${look.dim(social ? oneLine(social.id) : (unit ?? message ?? conversation?.id ?? note ?? ''))}`,
+    '',
+  ]
+}
+
+function marked({ text, marks }: Hit['snippet'], look: Terminal): string {
+  const clean = (part: string) => escapeControls(part.replaceAll(/\s/g, ' '))
+  let line = ''
+  let at = 0
+  for (const [from, to] of marks) {
+    line += clean(text.slice(at, from)) + look.bold(clean(text.slice(from, to)))
+    at = to
+  }
+  return line + clean(text.slice(at))
+}

@@ -1,0 +1,158 @@
+/** `vivim doctor`: diagnoses problems and suggests fixes. */
+import { stat } from 'node:fs/promises'
+import { systemResolver } from '../../../adapters/web/dns.ts'
+import { createGuardedWeb } from '../../../adapters/web/guarded.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import { probePublicUrl } from '../../../features/identity/public-address.ts'
+import { command, type ExitCode } from '../../cli/arguments.ts'
+import type { Context } from '../../cli/context.ts'
+import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
+import { validateArgument, validators } from '../../cli/validators.ts'
+import type { NodeClient } from '../../client/client.ts'
+import { deliveryWarnings } from '../social/reconcile.ts'
+import { openOrDiagnose, printDamage } from './doctor-damages.ts'
+
+export const doctorCommand = command({
+  name: 'doctor',
+  summary: 'diagnoses problems, verifies data, rebuilds indexes and repairs timestamps',
+  words: '[NAME…]',
+  most: 20,
+  options: {
+    'verify': { type: 'boolean', summary: 'checks every page, signature, hash and file' },
+    'rebuild': { type: 'boolean', summary: 'rebuilds all or the named projections from the log' },
+    'redate': { type: 'boolean', summary: 'repairs events dated in the future; correct the system clock first' },
+  },
+  examples: [
+    ['doctor', 'a quick check, including the public address'],
+    ['doctor --verify', 'a full check, with progress'],
+    ['doctor --rebuild library', 'the library and its search index, from the log'],
+    ['doctor --redate', 'after the clock was ahead for a while'],
+  ],
+  more: 'If the store does not open, reports the damaged file and how to fix it. Exit code 1: something is wrong.',
+  async run({ values, words, context }) {
+    for (const name of words) validateArgument('--rebuild', validators.name, name)
+    if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
+    const opened = await openOrDiagnose(context)
+    if (!('call' in opened)) return printDamage(context, opened)
+    await using node = opened
+    if (values.redate) {
+      const answer = await node.call('doctor.redate', {}, context.signal)
+      if (context.terminal.json) context.terminal.printJson(answer)
+      else context.terminal.print(`Redated: ${pluralize(answer.events, 'event')}.`)
+      return 0
+    }
+    if (values.rebuild) await rebuild(context, node, words)
+    if (values.verify) return await verify(context, node)
+    return values.rebuild ? 0 : await quickCheck(context, node)
+  },
+})
+
+interface Finding {
+  readonly ok: boolean
+  readonly what: string
+  readonly remedy?: string
+}
+/** Free disk space, in bytes, considered enough for a large import. */
+const minFreeBytes = 1_000_000_000
+
+async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode> {
+  const { terminal, signal } = context
+  const config = context.config()
+  const status = await node.call('status.get', {}, signal)
+  const { free } = await node.call('storage.get', {}, signal)
+  const mode = config.platform === 'win32' ? 0o700 : (await stat(config.dataDirectory)).mode & 0o777
+  const findings: Finding[] = [
+    {
+      ok: status.integrity.state !== 'damaged',
+      what: `The store is ${status.integrity.state}.`,
+      remedy: 'Restore a backup, or run a full check: vivim doctor --verify',
+    },
+    ...status.integrity.problems.map((problem) => ({ ok: false, what: oneLine(problem) })),
+    {
+      ok: (mode & 0o077) === 0,
+      what: `The data directory is ${config.dataDirectory}${mode & 0o077 ? ', and other users can read it' : ''}.`,
+      remedy: `chmod 700 ${config.dataDirectory}`,
+    },
+    { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Free up space before the next import.' },
+    { ok: true, what: `The keys are stored in: ${status.keychain}.` },
+    { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
+    // The check connects directly, which Tor-only mode forbids.
+    ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
+      ? await checkReachability(node, status.instance, signal)
+      : []),
+    ...(await deliveryWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
+    ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
+  ]
+  if (terminal.json) terminal.printJson({ findings })
+  else
+    for (const { ok, what, remedy } of findings)
+      terminal.print(`${ok ? 'ok' : terminal.bold('!!')}  ${what}${!ok && remedy ? ` → ${remedy}` : ''}`)
+  return status.integrity.state === 'damaged' ? 1 : 0
+}
+
+/** Checks that the node is reachable at its first advertised address. */
+async function checkReachability(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
+  const [url] = (await node.call('pairings.list', {}, signal)).addresses
+  const led =
+    url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
+  if (led === 'unknown') return []
+  if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
+  const what = led === 'other' ? `A different node answers at ${url}.` : `No node answers at ${url} when asked from here.`
+  return [{ ok: false, what, remedy: 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.' }]
+}
+
+const checkedOf = ({ events, chunks, files, seconds }: { events: number; chunks: number; files: number; seconds: number }) =>
+  `${pluralize(events, 'event')}, ${pluralize(chunks, 'part')} of their payloads and ${pluralize(files, 'file')}, checked in ${duration(seconds)}`
+
+async function verify({ terminal, signal }: Context, node: NodeClient): Promise<ExitCode> {
+  const progress = terminal.progress()
+  const found: { where: string; what: string }[] = []
+  try {
+    for await (const { event, data } of node.events('doctor.verify', {}, signal)) {
+      if (event === 'progress')
+        progress.show({ stage: data.stage, done: data.done, total: data.total, detail: number(data.done) })
+      else if (event === 'problem') {
+        progress.end()
+        found.push(data)
+        if (!terminal.json) terminal.print(`${terminal.bold('!!')}  ${oneLine(data.where)}: ${oneLine(data.what)}`)
+      } else {
+        progress.end()
+        if (terminal.json) terminal.printJson({ ...data, found })
+        else
+          terminal.print(
+            data.problems === 0
+              ? `No problems found: ${checkedOf(data)}.`
+              : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
+          )
+        return data.problems === 0 ? 0 : 1
+      }
+    }
+  } finally {
+    progress.end()
+  }
+  throw new VivimError('unavailable', 'The node stopped before everything was checked.')
+}
+
+async function rebuild({ terminal, signal }: Context, node: NodeClient, projections: readonly string[]): Promise<void> {
+  const progress = terminal.progress()
+  try {
+    for await (const { event, data } of node.events(
+      'doctor.rebuild',
+      projections.length > 0 ? { projections: [...projections] } : {},
+      signal,
+    )) {
+      if (event === 'progress')
+        progress.show({ stage: data.stage, done: data.done, total: data.total, detail: number(data.done) })
+      else {
+        progress.end()
+        if (terminal.json) terminal.printJson(data)
+        else terminal.print(`Rebuilt from ${pluralize(data.events, 'event')} in ${duration(data.seconds)}.`)
+        return
+      }
+    }
+  } finally {
+    progress.end()
+  }
+  throw new VivimError('unavailable', 'The node stopped during the rebuild; it resumes at the next start.')
+}

@@ -1,0 +1,62 @@
+/** `vivim restore`: restores a backup into an empty data directory. */
+import { resolve } from 'node:path'
+import { VivimError } from '../../../contract/errors.ts'
+import { command } from '../../cli/arguments.ts'
+import { bytes, formatDateTime } from '../../cli/format.ts'
+import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
+import { runningNode } from '../../client/connect.ts'
+
+export const restoreCommand = command({
+  name: 'restore',
+  summary: 'restores a backup into an empty data directory; asks for the recovery phrase',
+  words: 'FILE|FOLDER',
+  least: 1,
+  options: phraseOption,
+  examples: [
+    ['restore /media/usb/vivim-2024-03-01.backup', 'on a new machine'],
+    ['restore vivim.backup --data ~/restored', 'into a separate data directory'],
+    ['restore /media/usb', 'the newest backup in a folder'],
+  ],
+  more: 'This node becomes a new device of the account: backups contain no device keys.',
+  async run({ values, words: [file = ''], context }) {
+    const { terminal, signal } = context
+    const config = context.config()
+    if (await runningNode(config))
+      throw new VivimError('store-locked', 'A node is running on that data directory; restore into an empty one (--data DIR).')
+    const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
+    const { keychain, remember } = await context.keychain(config, { anew: true })
+    const { restoreBackup } = await import('../../../app/restore/restore.ts')
+    const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
+    const progress = terminal.progress()
+    try {
+      const restored = await restoreBackup(resolve(file), {
+        dataDirectory: config.dataDirectory,
+        phrase,
+        keychain,
+        clock,
+        random,
+        device: { name: config.deviceName, kind: config.deviceKind },
+        signal,
+        onProgress: (done, total) => progress.show({ stage: 'Restoring', done, total, detail: bytes(done) }),
+      })
+      await remember()
+      progress.end()
+      if (terminal.json) terminal.printJson(restored)
+      else {
+        terminal.say(
+          `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
+        )
+        terminal.say(
+          'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
+        )
+        terminal.say(
+          'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
+        )
+        for (const did of restored.others) terminal.say(`The keys of ${did} need its own recovery phrase: vivim account recover`)
+      }
+      return 0
+    } finally {
+      progress.end()
+    }
+  },
+})

@@ -1,0 +1,135 @@
+/** `vivim circle`. */
+import { assignableRole, type Circle, type CircleDetail } from '../../../contract/api/circles.ts'
+import { circleVisibility } from '../../../contract/social/policy.ts'
+import { type Command, command } from '../../cli/arguments.ts'
+import type { Context } from '../../cli/context.ts'
+import { oneLine, pluralize } from '../../cli/format.ts'
+import type { Values } from '../../cli/options.ts'
+import { findCircle, nameOf, oneOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
+import { validators } from '../../cli/validators.ts'
+import type { NodeClient } from '../../client/client.ts'
+import { anonymousPostCommands } from './anonymous-posts.ts'
+
+const lineOf = ({ id, name, state, role, memberCount }: Circle): string =>
+  `${id}  ${oneLine(name)}  ${state === 'active' ? role : state}, ${pluralize(memberCount, 'member')}`
+const detailLines = (circle: CircleDetail): string[] => [
+  lineOf(circle),
+  ...circle.members.map(({ person, role, state }) => `  ${nameOf(person)}  ${state === 'active' ? role : state}`),
+]
+
+const withCircle = (
+  context: Context,
+  name: string,
+  ask: (node: NodeClient, circle: string, signal: AbortSignal) => Promise<CircleDetail | object>,
+): Promise<0> =>
+  printResult(
+    context,
+    async (node, signal) => ask(node, await findCircle(node, name, signal), signal),
+    (result) => ('members' in result ? detailLines(result) : 'Done.'),
+  )
+
+const settingOptions = {
+  'visibility': {
+    type: 'string',
+    value: 'LEVEL',
+    takes: oneOf(circleVisibility.options),
+    summary: 'secret (default), private or visible',
+  },
+  'history': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether new members get earlier shares' },
+  'anonymous': { type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary: 'whether members may post anonymously' },
+  'rotate-days': { type: 'string', value: 'N', takes: validators.amount, summary: 'replaces the key at this age' },
+} as const
+const settingsOf = ({ visibility, history, anonymous, 'rotate-days': days }: Values<typeof settingOptions>) => ({
+  visibility: circleVisibility.optional().parse(visibility),
+  history: history === undefined ? undefined : history === 'on',
+  anonymous: anonymous === undefined ? undefined : anonymous === 'on',
+  rotateDays: days === undefined ? undefined : Number(days),
+})
+
+const simple = (verb: string, method: 'get' | 'accept' | 'leave' | 'rotate' | 'delete', summary: string): Command =>
+  command({
+    name: `circle ${verb}`,
+    summary,
+    words: 'CIRCLE',
+    least: 1,
+    options: {},
+    examples: [[`circle ${verb} Family`, 'by name or id']],
+    run: ({ words: [name = ''], context }) =>
+      withCircle(context, name, (node, circle, signal) => node.call(`circles.${method}`, { circle }, signal)),
+  })
+
+const withRole = (verb: 'invite' | 'set-role', summary: string): Command =>
+  command({
+    name: `circle ${verb}`,
+    summary,
+    words: 'CIRCLE WHO',
+    least: 2,
+    options: {
+      role: {
+        type: 'string',
+        value: 'ROLE',
+        takes: oneOf(assignableRole.options),
+        summary: 'admin, moderator, member (default) or viewer',
+      },
+    },
+    examples: [[`circle ${verb} Family bo@example.org --role viewer`, 'WHO can also be a DID or an invite link']],
+    run: ({ words: [name = '', who = ''], values: { role = 'member' }, context }) =>
+      withCircle(context, name, (node, circle, signal) =>
+        node.call(`circles.${verb}`, { circle, who, role: assignableRole.parse(role) }, signal),
+      ),
+  })
+
+export const circleCommands: readonly Command[] = [
+  command({
+    name: 'circle create',
+    summary: 'creates a circle',
+    words: 'NAME',
+    least: 1,
+    options: settingOptions,
+    examples: [['circle create Family', 'a secret circle']],
+    run: ({ words: [name = ''], values, context }) =>
+      printResult(context, (node, signal) => node.call('circles.create', { name, ...settingsOf(values) }, signal), lineOf),
+  }),
+  command({
+    name: 'circle list',
+    summary: 'lists your circles and invitations',
+    options: pageOptions,
+    examples: [['circle list', 'with your role in each']],
+    run: ({ values, context }) =>
+      printResult(
+        context,
+        (node, signal) => readPages(values, (page) => node.call('circles.list', page, signal)),
+        pageLines('No circles yet.', lineOf),
+      ),
+  }),
+  simple('show', 'get', 'lists a circle’s members'),
+  withRole('invite', 'invites a person'),
+  simple('accept', 'accept', 'accepts an invitation'),
+  withRole('set-role', 'changes a member’s role'),
+  command({
+    name: 'circle remove',
+    summary: 'removes a member and replaces the circle’s key',
+    words: 'CIRCLE WHO',
+    least: 2,
+    options: {},
+    examples: [['circle remove Family bo@example.org', 'they cannot read new shares']],
+    run: ({ words: [name = '', who = ''], context }) =>
+      withCircle(context, name, (node, circle, signal) => node.call('circles.remove', { circle, who }, signal)),
+  }),
+  command({
+    name: 'circle edit',
+    summary: 'changes a circle’s settings',
+    words: 'CIRCLE',
+    least: 1,
+    options: { name: { type: 'string', value: 'NAME', takes: validators.name, summary: 'a new name' }, ...settingOptions },
+    examples: [['circle edit Family --history on', 'new members get earlier shares']],
+    run: ({ words: [name = ''], values, context }) =>
+      withCircle(context, name, (node, circle, signal) =>
+        node.call('circles.edit', { circle, name: values.name, ...settingsOf(values) }, signal),
+      ),
+  }),
+  ...anonymousPostCommands,
+  simple('rotate', 'rotate', 'replaces a circle’s key'),
+  simple('leave', 'leave', 'leaves a circle or declines an invitation'),
+  simple('delete', 'delete', 'deletes a circle that you own'),
+]

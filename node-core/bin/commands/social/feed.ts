@@ -1,0 +1,180 @@
+/** `vivim feed`, `reply`, `like`, `reshare`, `save` and `notifications`. */
+import type { FeedItem, Reply } from '../../../contract/api/feed.ts'
+import type { Notification } from '../../../contract/api/notifications.ts'
+import { didPattern } from '../../../contract/ids.ts'
+import { textOf } from '../../../contract/social/post.ts'
+import { command } from '../../cli/arguments.ts'
+import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import { validators } from '../../cli/validators.ts'
+
+const counts = ({ replies, likes, reshares }: FeedItem): string =>
+  [pluralize(replies, 'reply', 'replies'), pluralize(likes, 'like'), pluralize(reshares, 'reshare')].join(', ')
+
+function postLines(item: FeedItem, text: string): string[] {
+  const { id, author, circle, audience, published, resharedBy, quoteAuthor, content } = item
+  return [
+    `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : audience}  ${formatDateTime(published)}`,
+    ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
+    ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
+    ...indented(text),
+    ...(quoteAuthor
+      ? [`Quoting ${nameOf(quoteAuthor)}${item.quoteVerified ? '' : ' (unverified)'}: ${oneLine(content.quote?.text ?? '')}`]
+      : []),
+    counts(item),
+    '',
+  ]
+}
+
+function excerptOf({ id, limited, content, text }: FeedItem): string {
+  if (limited) return `“vivim feed show ${id}” uses one of this post’s limited views.`
+  return content.warning ? `“vivim feed show ${id}” shows it.` : truncate(text, 600)
+}
+
+const replyLines = ({ id, author, parent, published, text, verified }: Reply): string[] => [
+  `${id}  ${nameOf(author)}  ${formatDateTime(published)}${parent ? `  answers ${parent}` : ''}${verified ? '' : '  (unverified)'}`,
+  ...indented(text),
+]
+
+const list = command({
+  name: 'feed',
+  summary: 'lists your posts, posts shared with you and posts of people you follow',
+  options: {
+    person: { type: 'string', value: 'WHO', takes: textUpTo(8192), summary: 'only this person’s posts' },
+    circle: { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'only posts in this circle' },
+    tag: { type: 'string', value: 'TAG', takes: validators.tag, summary: 'only posts with this hashtag' },
+    ...pageOptions,
+  },
+  examples: [
+    ['feed', 'the newest 20'],
+    ['feed --tag python', 'by hashtag'],
+  ],
+  run: ({ values, context }) =>
+    printResult(
+      context,
+      async (node, signal) => {
+        const who = values.person
+        const person = who && !didPattern.test(who) ? (await node.call('people.lookup', { who }, signal)).id : who
+        const circle = values.circle && (await findCircle(node, values.circle, signal))
+        return await readPages(values, (page) => node.call('feed.list', { person, circle, tag: values.tag, ...page }, signal))
+      },
+      pageLines('No posts. “vivim follow WHO” follows someone.', (item: FeedItem) => postLines(item, excerptOf(item))),
+    ),
+})
+
+const byId = (name: string, summary: string) =>
+  ({
+    name,
+    summary,
+    words: 'ID',
+    least: 1,
+    examples: [[`${name} ID`, 'by an id from “vivim feed” or “vivim feed show”']],
+  }) as const
+
+const show = command({
+  ...byId('feed show', 'shows a whole post and its replies'),
+  run: ({ words: [id = ''], context }) =>
+    printResult(
+      context,
+      async (node, signal) => {
+        const { post, replies } = await node.call('feed.thread', { id }, signal)
+        const content = post.truncated || post.limited ? await node.call('posts.open', { post: post.id }, signal) : post.content
+        return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
+      },
+      ({ post, replies }) => [...postLines(post, post.text), ...replies.flatMap(replyLines)],
+    ),
+})
+
+const amount = (summary: string) => ({ type: 'string', value: 'N', takes: validators.amount, summary }) as const
+const retention = command({
+  name: 'feed retention',
+  summary: 'shows or sets the limits on other people’s public posts',
+  options: { days: amount('maximum age'), posts: amount('maximum number'), megabytes: amount('maximum size') },
+  examples: [['feed retention --days 30', 'deletes older ones, now and from now on']],
+  run({ values, context }) {
+    const given = Object.entries(values).flatMap(([name, text]) => (text ? [[name, Number(text)] as const] : []))
+    return printResult(
+      context,
+      (node, signal) =>
+        given.length > 0 ? node.call('retention.set', Object.fromEntries(given), signal) : node.call('retention.get', {}, signal),
+      ({ stored, posts, days, megabytes }) =>
+        `${number(stored)} of at most ${pluralize(posts, 'post')} stored, for up to ${pluralize(days, 'day')} and ${number(megabytes)} MB.`,
+    )
+  },
+})
+
+const reply = command({
+  name: 'reply',
+  summary: 'replies to a post or a reply; the post’s audience sees it',
+  words: 'ID TEXT',
+  least: 2,
+  examples: [['reply ID "That fixed it, thanks"', 'by an id from “vivim feed”']],
+  run: ({ words: [id = '', text = ''], context }) =>
+    printResult(context, (node, signal) => node.call('feed.reply', { id, text }, signal), replyLines),
+})
+
+const deleteReply = command({
+  ...byId('reply delete', 'deletes your reply, or a reply to your post'),
+  run: ({ words: [id = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.delete-reply', { id }, signal),
+      () => 'Deleted.',
+    ),
+})
+
+const reaction = (name: 'like' | 'reshare', summary: string) =>
+  command({
+    ...byId(name, summary),
+    options: { undo: { type: 'boolean', summary: 'takes it back' } },
+    run: ({ values, words: [id = ''], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call(values.undo ? (`feed.un${name}` as const) : (`feed.${name}` as const), { id }, signal),
+        counts,
+      ),
+  })
+
+const save = command({
+  ...byId('save', 'copies a post to your library, with its author’s name'),
+  run: ({ words: [id = ''], context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('feed.save', { id }, signal),
+      (saved) => `Saved. “vivim show ${saved.id}” shows it.`,
+    ),
+})
+
+const notificationLine = ({ read, time, kind, from, subject, text }: Notification): string =>
+  [read ? ' ' : '*', formatDateTime(time), kind, nameOf(from), oneLine(subject ?? ''), oneLine(text)].filter(Boolean).join('  ')
+
+const notifications = command({
+  name: 'notifications',
+  summary: 'lists notifications; unread ones have a star',
+  options: { read: { type: 'boolean', summary: 'also marks them as read' }, ...pageOptions },
+  examples: [['notifications --read', 'shows them and clears the unread count']],
+  run: ({ values, context }) =>
+    printResult(
+      context,
+      async (node, signal) => {
+        const found = await readPages(values, (page) => node.call('notifications.list', page, signal))
+        const { unread } = values.read
+          ? await node.call('notifications.read', { until: found.items[0]?.time ?? 0 }, signal)
+          : await node.call('notifications.list', { limit: 1 }, signal)
+        return { ...found, unread }
+      },
+      pageLines('No notifications.', notificationLine),
+    ),
+})
+
+export const feedCommands = [
+  list,
+  show,
+  retention,
+  reply,
+  deleteReply,
+  reaction('like', 'likes a post'),
+  reaction('reshare', 'shows a post to your followers'),
+  save,
+  notifications,
+]

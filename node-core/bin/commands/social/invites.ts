@@ -1,0 +1,153 @@
+/** `vivim connect`, `invite` and `follow`: from a fresh install to a connected friend. */
+import { did } from '../../../contract/api/fields.ts'
+import type { FriendInvite } from '../../../contract/api/invites.ts'
+import { type NetworkStatus, overInternet } from '../../../contract/api/network.ts'
+import { findInvite } from '../../../contract/social/invite-text.ts'
+import { command } from '../../cli/arguments.ts'
+import { formatDateTime } from '../../cli/format.ts'
+import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
+import { personLine } from './people.ts'
+
+export const reachTexts: Record<NetworkStatus['reach'], string> = {
+  none: 'Nobody can reach you yet. Run “vivim connect” while “vivim serve” is running.',
+  lan: 'Only people on your local network can reach you so far. “vivim connect” connects over the internet.',
+  internet: 'Friends can reach you over the internet.',
+}
+const aDid = { what: 'a DID from “vivim connect help”', accepts: (text: string) => did.safeParse(text).success }
+const onOff = (summary: string) => ({ type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary }) as const
+
+const connect = command({
+  name: 'connect',
+  summary: 'connects over the internet, with no server of your own',
+  options: {
+    'no-ipfs': { type: 'boolean', summary: 'does not use the public IPFS network' },
+    'no-stun': { type: 'boolean', summary: 'does not use public STUN servers' },
+    'no-port-mapping': { type: 'boolean', summary: 'does not ask the router to open ports' },
+  },
+  examples: [['connect', 'then run “vivim invite --once”']],
+  more:
+    'Public computers help you and your friends find each other: they see your IP address, and when and with whom you connect. ' +
+    'They cannot read what you share.',
+  run: ({ values, context }) =>
+    printResult(
+      context,
+      (node, signal) => {
+        const parts = { ipfs: !values['no-ipfs'], publicStun: !values['no-stun'], portMapping: !values['no-port-mapping'] }
+        return node.call('network.configure', { ...overInternet, ...parts }, signal)
+      },
+      ({ state, reach }) =>
+        reach === 'internet'
+          ? reachTexts.internet
+          : state === 'off'
+            ? 'Saved. “vivim serve” starts the node.'
+            : 'Connecting. “vivim peers” shows when friends can reach you.',
+    ),
+})
+
+const help = command({
+  name: 'connect help',
+  summary: 'offers your help to friends, or answers their offers',
+  options: {
+    friends: onOff('relays and holds messages for the people you follow'),
+    accept: { type: 'string', value: 'DID', takes: aDid, summary: 'accepts a friend’s offer' },
+    decline: { type: 'string', value: 'DID', takes: aDid, summary: 'declines a friend’s offer' },
+  },
+  examples: [
+    ['connect help --friends on', 'on a node that is reachable and usually online'],
+    ['connect help', 'lists the offers that you have not answered'],
+  ],
+  run: ({ values: { friends, accept, decline }, context }) =>
+    printResult(
+      context,
+      async (node, signal) => {
+        if (friends) await node.call('network.configure', { helpFriends: friends === 'on' }, signal)
+        if (accept) await node.call('help-offers.answer', { id: did.parse(accept), accept: true }, signal)
+        if (decline) await node.call('help-offers.answer', { id: did.parse(decline), accept: false }, signal)
+        const { helpFriends, reachability } = await node.call('network.status', {}, signal)
+        return { helpFriends, reachability, ...(await node.call('help-offers.list', {}, signal)) }
+      },
+      ({ helpFriends, reachability, items }) => [
+        !helpFriends
+          ? 'You are not helping friends.'
+          : reachability === 'public'
+            ? 'You are helping your friends.'
+            : 'You will help your friends once this node has a public address.',
+        ...items.map(({ id, person }) => `${nameOf(person)} offers to help: ${id}`),
+      ],
+    ),
+})
+
+const invite = command({
+  name: 'invite',
+  summary: 'prints a link by which others can find you',
+  options: {
+    once: { type: 'boolean', summary: 'for one person, for 7 days: you then follow each other' },
+    circle: { type: 'string', value: 'CIRCLE', takes: textUpTo(200), summary: 'with --once: the person also joins this circle' },
+    long: { type: 'boolean', summary: 'the long link, which older versions of VIVIM need' },
+  },
+  examples: [
+    ['invite --once --circle Family', 'a friend then runs “vivim follow LINK”'],
+    ['invite', 'a link for anyone, which grants no access'],
+  ],
+  more: 'The link holds your DID and addresses. The long link also holds your public key and this device’s name.',
+  async run({ values: { once, circle, long }, context: { terminal, signal, connect } }) {
+    if ((circle && !once) || (long && once)) {
+      terminal.say(long && once ? 'A one-time invite has no long form.' : '--circle needs --once.')
+      return 2
+    }
+    await using node = await connect()
+    const result = once
+      ? await node.call('invites.create', { circle: circle && (await findCircle(node, circle, signal)) }, signal)
+      : await node.call('delivery.invite', {}, signal)
+    if (terminal.json) terminal.printJson(result)
+    else terminal.print('shortLink' in result && !long ? result.shortLink : result.link)
+    if (!result.reachable) terminal.say(`${reachTexts[result.reach]} Then make a new link.`)
+    return 0
+  },
+})
+
+const inviteLine = ({ id, state, expires, usedBy }: FriendInvite): string =>
+  `${id}  ${usedBy ? `used by ${nameOf(usedBy)}` : state === 'open' ? `open until ${formatDateTime(expires)}` : state}`
+
+const list = command({
+  name: 'invite list',
+  summary: 'lists your one-time invites',
+  examples: [['invite list', 'with the ids to revoke']],
+  run: ({ context }) =>
+    printResult(context, (node, signal) => node.call('invites.list', {}, signal), pageLines('No invites.', inviteLine)),
+})
+
+const revoke = command({
+  name: 'invite revoke',
+  summary: 'cancels a one-time invite',
+  words: 'ID',
+  least: 1,
+  examples: [['invite revoke ID', 'by its id in the list']],
+  run: ({ words: [id = ''], context }) =>
+    printResult(context, (node, signal) => node.call('invites.revoke', { id }, signal), inviteLine),
+})
+
+const follow = command({
+  name: 'follow',
+  summary: 'follows a person',
+  words: 'WHO',
+  least: 1,
+  examples: [
+    ['follow bob@example.org', 'by address or DID'],
+    ['follow "PASTED MESSAGE"', 'by the invite link in it'],
+  ],
+  run: ({ words: [who = ''], context }) =>
+    printResult(
+      context,
+      async (node, signal) => {
+        const found = findInvite(who)
+        if (!found) return await node.call('people.follow', { who }, signal)
+        const { id, state } = await node.call('invites.accept', { text: found.link }, signal)
+        if (state !== 'connected') context.terminal.say('Waiting for your friend to come online. The node keeps trying.')
+        return await node.call('people.get', { person: id }, signal)
+      },
+      personLine,
+    ),
+})
+
+export const inviteCommands = [connect, help, invite, list, revoke, follow]

@@ -1,0 +1,216 @@
+/** `vivim profile`, `people` and the other commands about people. */
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import {
+  MAX_BIO_LENGTH,
+  MAX_NAME_LENGTH,
+  type PersonDetails,
+  type Profile,
+  type Report,
+  type StrangerRequest,
+} from '../../../contract/api/people.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import { handle } from '../../../contract/social/person.ts'
+import { command } from '../../cli/arguments.ts'
+import { oneLine, pluralize } from '../../cli/format.ts'
+import { nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import { validators } from '../../cli/validators.ts'
+
+const onOff = (summary: string) =>
+  ({
+    type: 'string',
+    value: 'on|off',
+    takes: { what: '“on” or “off”', accepts: (text: string) => text === 'on' || text === 'off' },
+    summary,
+  }) as const
+const isOn = (value: string | undefined): boolean | undefined => (value === undefined ? undefined : value === 'on')
+
+const profileLines = (profile: Profile): string[] => [
+  nameOf(profile),
+  ...(profile.bio ? [oneLine(profile.bio)] : []),
+  `${pluralize(profile.followers, 'follower')}, ${profile.following} following${profile.approveFollowers ? '; follows need approval' : ''}`,
+]
+
+export function personLine(person: PersonDetails): string {
+  const states = [
+    { none: 'not following', pending: 'follow requested', accepted: 'following' }[person.following],
+    { none: '', pending: 'asks to follow you', accepted: 'follows you' }[person.follower],
+    person.muted && 'muted',
+    person.blocked && 'blocked',
+  ]
+  return `${nameOf(person)}: ${states.filter(Boolean).join(', ')}${person.handle.includes('@') ? '' : `  ${oneLine(person.id)}`}`
+}
+
+const show = command({
+  name: 'profile',
+  summary: 'shows your profile',
+  examples: [['profile', 'your handle, name and follower count']],
+  run: ({ context }) =>
+    printResult(
+      context,
+      (node, signal) => node.call('profile.get', {}, signal),
+      ({ profile }) => (profile ? profileLines(profile) : 'You have no profile. “vivim profile set --handle NAME” creates one.'),
+    ),
+})
+
+const set = command({
+  name: 'profile set',
+  summary: 'creates or changes your profile',
+  options: {
+    'handle': {
+      type: 'string',
+      value: 'NAME',
+      takes: { what: 'up to 30 letters, digits or underscores', accepts: (text: string) => handle.safeParse(text).success },
+      summary: 'the name in your address, NAME@host',
+    },
+    'name': { type: 'string', value: 'TEXT', takes: textUpTo(MAX_NAME_LENGTH), summary: 'your display name' },
+    'bio': { type: 'string', value: 'TEXT', takes: textUpTo(MAX_BIO_LENGTH), summary: 'a short description' },
+    'avatar': { type: 'string', value: 'FILE', takes: validators.file, summary: 'a PNG, JPEG or WebP picture of up to 512 KiB' },
+    'no-avatar': { type: 'boolean', summary: 'removes your picture' },
+    'approve': onOff('whether new followers need your approval'),
+    'discoverable': onOff('whether Fediverse servers may suggest your profile'),
+    'indexable': onOff('whether Fediverse servers may include your public posts in their search'),
+  },
+  examples: [['profile set --handle alice --name Alice', 'creates a profile']],
+  more: 'On a node with a public URL, a profile is public and turns on federation for the account.',
+  async run({ values: { handle, name, bio, avatar, approve, discoverable, indexable, 'no-avatar': noAvatar }, context }) {
+    const picture =
+      avatar &&
+      (await readFile(avatar).catch((cause: unknown) => {
+        throw new VivimError('not-found', `Cannot read ${avatar}.`, { cause })
+      }))
+    const choices = { approveFollowers: isOn(approve), discoverable: isOn(discoverable), indexable: isOn(indexable) }
+    return await printResult(
+      context,
+      async (node, signal) => {
+        const saved = await node.call('profile.set', { handle, name, bio, ...choices }, signal)
+        if (picture) return await node.upload('profile.set-avatar', {}, Readable.from([picture]), signal)
+        return noAvatar ? await node.call('profile.remove-avatar', {}, signal) : saved
+      },
+      profileLines,
+    )
+  },
+})
+
+const lists = (
+  [
+    ['people', 'following', 'the people you follow'],
+    ['people followers', 'followers', 'your followers'],
+    ['people muted', 'muted', 'the people you muted'],
+    ['people blocked', 'blocked', 'the people you blocked'],
+  ] as const
+).map(([name, relation, whom]) =>
+  command({
+    name,
+    summary: `lists ${whom}`,
+    options: pageOptions,
+    examples: [[name, 'the most recent 20']],
+    run: ({ values, context }) =>
+      printResult(
+        context,
+        (node, signal) => readPages(values, (page) => node.call('people.list', { relation, ...page }, signal)),
+        pageLines('Nobody.', personLine),
+      ),
+  }),
+)
+
+const changes = (
+  [
+    ['people find', 'people.lookup', 'looks up a person'],
+    ['people remove', 'people.remove-follower', 'removes a follower'],
+    ['unfollow', 'people.unfollow', 'stops following a person'],
+    ['mute', 'people.mute', 'hides a person’s posts and notifications'],
+    ['unmute', 'people.unmute', 'shows a muted person again'],
+    ['block', 'people.block', 'ends follows both ways and refuses a person’s content'],
+    ['unblock', 'people.unblock', 'removes a block'],
+  ] as const
+).map(([name, method, summary]) =>
+  command({
+    name,
+    summary,
+    words: 'WHO',
+    least: 1,
+    examples: [[`${name} bob@example.org`, 'by address; a DID or an invite link also works']],
+    run: ({ words: [who = ''], context }) =>
+      printResult(context, (node, signal) => node.call(method, { who }, signal), personLine),
+  }),
+)
+
+const requests = command({
+  name: 'requests',
+  summary: 'lists follow requests and content from strangers',
+  options: pageOptions,
+  examples: [['requests', 'with the ids to accept or decline']],
+  run: ({ values, context }) =>
+    printResult(
+      context,
+      (node, signal) => readPages(values, (page) => node.call('requests.list', page, signal)),
+      pageLines(
+        'No requests.',
+        ({ id, kind, from, text }: StrangerRequest) => `${id}  ${kind}  ${nameOf(from)}  ${oneLine(text)}`,
+      ),
+    ),
+})
+
+const settle = (method: 'requests.accept' | 'requests.decline' | 'reports.resolve', summary: string, done: string) => {
+  const name = method.replace('.', ' ')
+  return command({
+    name,
+    summary,
+    words: 'ID',
+    least: 1,
+    examples: [[`${name} ID`, 'by its id in the list']],
+    run: ({ words: [id = ''], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call(method, { id }, signal),
+        () => done,
+      ),
+  })
+}
+
+const reportLines = ({ id, from, about, comment, posts }: Report): string[] => [
+  `${id}  ${nameOf(from)} reported ${nameOf(about)}`,
+  ...[comment, ...posts].filter(Boolean).map((line) => `  ${oneLine(line)}`),
+]
+
+const report = command({
+  name: 'report',
+  summary: 'reports a person to this node’s operator',
+  words: 'WHO [POST…]',
+  least: 1,
+  most: 21,
+  options: {
+    comment: { type: 'string', value: 'TEXT', takes: textUpTo(2000), summary: 'the reason' },
+    forward: { type: 'boolean', summary: 'also tells the person’s server, which learns who you are' },
+  },
+  examples: [['report spam@example.org --comment Advertising --forward', 'reports to both operators']],
+  run: ({ values, words: [who = '', ...posts], context }) =>
+    printResult(context, (node, signal) => node.call('reports.create', { who, posts, ...values }, signal), reportLines),
+})
+
+const reports = command({
+  name: 'reports',
+  summary: 'lists open reports, for the node’s operator',
+  options: pageOptions,
+  examples: [['reports', 'newest first']],
+  run: ({ values, context }) =>
+    printResult(
+      context,
+      (node, signal) => readPages(values, (page) => node.call('reports.list', page, signal)),
+      pageLines('No open reports.', reportLines),
+    ),
+})
+
+export const peopleCommands = [
+  show,
+  set,
+  ...lists,
+  ...changes,
+  requests,
+  settle('requests.accept', 'accepts a request', 'Accepted.'),
+  settle('requests.decline', 'declines a request', 'Declined.'),
+  report,
+  reports,
+  settle('reports.resolve', 'closes a report', 'Closed.'),
+]

@@ -1,0 +1,59 @@
+/** `vivim delivery reconcile` and `delivery resume`, and the warnings that `delivery` and `doctor` share. */
+import { errorOf } from '../../../contract/errors.ts'
+import { command } from '../../cli/arguments.ts'
+import { number, oneLine } from '../../cli/format.ts'
+import type { NodeClient } from '../../client/client.ts'
+
+/** A wrong clock, held circles and groups, and contacts who sent something invalid. */
+export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): Promise<{ what: string; remedy: string }[]> {
+  const { clock } = await node.call('delivery.status', {}, signal)
+  const { held, problems } = await node.call('reconcile.status', {}, signal)
+  const warnings = [
+    ...held.map(({ id, name, silent }) => ({
+      what: `Since the restore, nothing is sent to “${oneLine(name)}”. Its members are not confirmed by: ${oneLine(silent.map((one) => one.name).join(', '))}.`,
+      remedy: `Wait until they are online, or check the members and run: vivim delivery resume ${id}`,
+    })),
+    ...problems.map(({ person, error }) => ({
+      what: `Comparing with ${oneLine(person.name)} failed: ${errorOf({ code: error, text: '' }).message}`,
+      remedy: 'Nothing invalid was stored. To try again: vivim delivery reconcile',
+    })),
+  ]
+  if (!clock) return warnings
+  const minutes = number(Math.round(Math.abs(clock.aheadMs) / 60_000))
+  const what = `This computer’s clock is ${minutes} minutes ${clock.aheadMs > 0 ? 'ahead of' : 'behind'} those of its contacts and relays.`
+  return [
+    { what, remedy: 'Check the date, time and time zone. Messages wait until the clocks agree within an hour.' },
+    ...warnings,
+  ]
+}
+
+const reconcile = command({
+  name: 'delivery reconcile',
+  summary: 'compares with your contacts now, and fetches what is missing',
+  examples: [['delivery reconcile', 'a running node also does this by itself']],
+  async run({ context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const result = await node.call('reconcile.run', {}, signal)
+    if (terminal.json) terminal.printJson(result)
+    else terminal.print(`${number(result.answered)} of ${number(result.asked)} contacts answered.`)
+    return 0
+  },
+})
+
+const resume = command({
+  name: 'delivery resume',
+  summary: 'after a restore, sends to a circle or group whose members have not answered',
+  words: 'ID',
+  least: 1,
+  examples: [['delivery resume ID', '“vivim delivery” lists the ids']],
+  more: 'Check the members first: anyone whom you removed after the backup is still listed, and would get new content.',
+  async run({ words: [group = ''], context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const result = await node.call('reconcile.resume', { group }, signal)
+    if (terminal.json) terminal.printJson(result)
+    else terminal.say('Sending resumes with the members that this node lists.')
+    return 0
+  },
+})
+
+export const reconcileCommands = [reconcile, resume]

@@ -1,0 +1,198 @@
+/** `vivim share` and `vivim consent`. */
+import type { Share, SharePreview, ShareSource } from '../../../contract/api/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { ConversationId } from '../../../contract/ids.ts'
+import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'
+import { textOf } from '../../../contract/social/post.ts'
+import { type Command, command } from '../../cli/arguments.ts'
+import type { Context } from '../../cli/context.ts'
+import { oneLine, truncate } from '../../cli/format.ts'
+import { parseTarget } from '../../cli/ids.ts'
+import { importLastSession } from '../../cli/last-session.ts'
+import { checkFileOptions, saveAsFile } from '../../cli/share-file.ts'
+import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/share-options.ts'
+import { previewLines } from '../../cli/share-preview.ts'
+import { indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import type { NodeClient } from '../../client/client.ts'
+
+const shareLines = ({ id, state, title, summary, link, url, stakeholders }: Share): string[] => [
+  `${id}  ${state}  ${truncate(oneLine(title || summary), 80)}`,
+  ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
+  ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
+]
+
+/** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
+function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
+  const { terminal, signal } = context
+  /** Lists add to those of an existing share, so that an edit never lifts a redaction, an exception or a veto. */
+  async function withEarlier(node: NodeClient): Promise<{ content: ShareSource; except: string[] | undefined }> {
+    const old = share ? await node.call('shares.get', { share }, signal) : undefined
+    const add = (earlier: readonly string[] = [], more: string[] | undefined) => more && [...new Set([...earlier, ...more])]
+    const lists = (['redact', 'keep', 'accept', 'stakeholders'] as const).map((name) => [
+      name,
+      add(old?.source[name], source[name]),
+    ])
+    return { content: { ...source, ...Object.fromEntries(lists) }, except: add(old?.policy.except, ifAny(values.except)) }
+  }
+  const preview = async (node: NodeClient): Promise<SharePreview> =>
+    node.call('shares.preview', { ...(await withEarlier(node)).content, share }, signal)
+  if (values.preview) return printResult(context, preview, previewLines)
+  checkFileOptions(values, share !== undefined)
+  // Saving a file sends nothing, so a script needs no --yes.
+  if (values.file !== undefined)
+    return saveAsFile(context, values, source, async (node) => (values.yes || !terminal.interactive ? undefined : confirm(node)))
+  if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to, --link or --file.')
+  if (!values.yes && !terminal.interactive)
+    throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
+
+  async function confirm(node: NodeClient): Promise<string> {
+    const shown = await preview(node)
+    for (const line of previewLines(shown)) terminal.say(line)
+    const answer = await terminal.ask('Recipients can keep what they read. Share this? [y/N] ', signal)
+    if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was shared.')
+    return shown.digest
+  }
+  async function save(node: NodeClient): Promise<Share> {
+    const { content, except } = await withEarlier(node)
+    const policy = { ...(await policyOf(node, values, signal)), except }
+    const digest = values.yes ? undefined : await confirm(node)
+    const input = { ...content, policy, digest, rule: consentRule.optional().parse(values.consent) }
+    if (!share) return node.call('shares.create', input, signal)
+    const edited = await node.call('shares.edit', { share, ...input }, signal)
+    return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited
+  }
+  return printResult(context, save, shareLines)
+}
+
+async function lastSession({ connect, config, signal, terminal }: Context, words: readonly string[]): Promise<ConversationId> {
+  if (words.length > 0) throw new VivimError('bad-request', 'Give either ids or --last.')
+  await using node = await connect()
+  const { id, program, title, warnings } = await importLastSession(node, config(), signal)
+  if (!terminal.json) terminal.say(`Imported the ${program} session “${truncate(oneLine(title ?? ''), 60)}” as ${id}.`)
+  if (!terminal.json) for (const warning of warnings) terminal.say(oneLine(warning))
+  return id
+}
+
+const answerCommand = (verb: string, answer: ConsentAnswer, summary: string): Command =>
+  command({
+    name: `consent ${verb}`,
+    summary,
+    words: 'ID',
+    least: 1,
+    options: {},
+    examples: [[`consent ${verb} ID`, 'with an id from “vivim consent list”']],
+    run: ({ words: [share = ''], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call('consents.answer', { share, answer }, signal),
+        () => 'Done.',
+      ),
+  })
+
+export const shareCommands: readonly Command[] = [
+  command({
+    name: 'share',
+    summary: 'shares conversations, messages or units',
+    words: '[ID…]',
+    most: 2000,
+    options: { last: { type: 'boolean', summary: 'shares the newest agent session of this folder' }, ...shareOptions },
+    examples: [
+      ['share --last --to bo@example.org', 'the session that you just had here'],
+      ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
+      ['share ID --link --expires 7d --yes', 'prints a secret link'],
+      ['share ID --file out.html', 'saves one page that opens anywhere'],
+    ],
+    async run({ words, values, context }) {
+      const items = values.last ? [await lastSession(context, words)] : ifAny(words.map(parseTarget))
+      return await send(context, values, { items, ...sourceOf(values) })
+    },
+  }),
+  command({
+    name: 'share list',
+    summary: 'lists your shares and drafts',
+    options: pageOptions,
+    examples: [['share list', 'newest first']],
+    run: ({ values, context }) =>
+      printResult(
+        context,
+        (node, signal) => readPages(values, (page) => node.call('shares.list', page, signal)),
+        pageLines('Nothing shared yet.', shareLines),
+      ),
+  }),
+  command({
+    name: 'share edit',
+    summary: 'changes a share, or sends a draft to an audience',
+    words: 'ID',
+    least: 1,
+    options: shareOptions,
+    examples: [['share edit ID --deny save --expires 1d', 'tightens its policy']],
+    run: async ({ words: [share], values, context }) => send(context, values, sourceOf(values), share),
+  }),
+  command({
+    name: 'share view-as',
+    summary: 'shows what a person may do with a share, and why not',
+    words: 'ID [WHO]',
+    least: 1,
+    most: 2,
+    options: {},
+    examples: [['share view-as ID bo@example.org', 'without WHO: an anonymous visitor']],
+    run: ({ words: [share = '', who], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call('shares.view-as', { share, who }, signal),
+        ({ decisions }) => Object.entries(decisions).map(([action, { reason }]) => `${action}: ${reason ?? 'allowed'}`),
+      ),
+  }),
+  command({
+    name: 'share revoke',
+    summary: 'stops access to a share and asks recipients’ nodes to delete it',
+    words: 'ID',
+    least: 1,
+    options: {},
+    examples: [['share revoke ID', 'readers can keep what they have seen']],
+    run: ({ words: [share = ''], context }) =>
+      printResult(
+        context,
+        (node, signal) => node.call('shares.revoke', { share }, signal),
+        () => 'Revoked.',
+      ),
+  }),
+  command({
+    name: 'share words',
+    summary: 'lists or changes the words that are always redacted',
+    options: {
+      add: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'adds a word or phrase' },
+      remove: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'removes one' },
+    },
+    examples: [['share words --add Acme', 'redacts it from every new share']],
+    run: ({ values: { add, remove }, context }) =>
+      printResult(
+        context,
+        async (node, signal) => {
+          const { words } = await node.call('shares.get-words', {}, signal)
+          if (add.length + remove.length === 0) return { words }
+          return node.call('shares.set-words', { words: [...words, ...add].filter((word) => !remove.includes(word)) }, signal)
+        },
+        ({ words }) => (words.length > 0 ? words.map(oneLine) : 'No words yet.'),
+      ),
+  }),
+  command({
+    name: 'consent list',
+    summary: 'lists shares that ask for your consent',
+    options: pageOptions,
+    examples: [['consent list', 'with their text']],
+    run: ({ values, context }) =>
+      printResult(
+        context,
+        (node, signal) => readPages(values, (page) => node.call('consents.list', page, signal)),
+        pageLines('No requests.', ({ id, author, answer, audience, content, truncated }) => [
+          `${id}  ${nameOf(author)}  ${audience.public ? 'public' : audience.link ? 'link' : 'private'}  ${answer ?? 'not answered'}`,
+          ...indented(textOf(content)),
+          ...(truncated ? ['This is an excerpt. Read all of it under Notifications in the app.'] : []),
+        ]),
+      ),
+  }),
+  answerCommand('give', 'granted', 'consents to a share'),
+  answerCommand('object', 'objected', 'objects to a share'),
+  answerCommand('withdraw', 'withdrawn', 'withdraws your consent'),
+]

@@ -1,0 +1,91 @@
+/** A post: shared content as its recipients get it. */
+import { z } from 'zod'
+import { unitKinds } from '../api/conversations.ts'
+import { blobId, count, role, time } from '../api/fields.ts'
+import { entityPattern } from '../ids.ts'
+import { actorId } from './person.ts'
+import { circleId, permissions } from './policy.ts'
+
+export const postLimits = { units: 5000, attachments: 50, text: 2_000_000, packageBytes: 32 * 1024 * 1024 } as const
+
+export const postId = z.string().regex(entityPattern).describe('A post or share. The id is the same on every node.')
+/** The author's own name for a post: random for VIVIM accounts, the object's URL for other Fediverse accounts. */
+export const postKey = z.string().min(1).max(2048)
+const webUrl = z.url({ protocol: /^https?$/ }).max(2048)
+const shortText = z.string().max(2000)
+
+export const postUnit = z
+  .object({
+    role: role.catch('assistant'),
+    kind: z.enum(unitKinds).catch('prose'),
+    text: z.string().max(postLimits.text).describe('Markdown, as in the library.'),
+    code: z.string().max(postLimits.text).optional().describe('For code blocks: the text between the fences.'),
+    language: shortText.optional(),
+    name: shortText.optional().describe('The name of the tool or artifact.'),
+    title: shortText.optional(),
+    call: z.string().max(64).optional().describe('Pairs a tool call with its result.'),
+    error: z.boolean().optional().describe('True if the tool reported an error.'),
+    step: z.boolean().optional().describe('True for a step of the sub-agent that the last tool call without `step` started.'),
+    first: z.boolean().optional().describe('True at the first shared unit of a message.'),
+    model: shortText.optional(),
+    attachment: count.optional().describe('For attachment units: an index into `attachments`.'),
+  })
+  .meta({ id: 'PostUnit' })
+export type PostUnit = z.output<typeof postUnit>
+
+export const postAttachment = z
+  .object({
+    kind: z.enum(['image', 'audio', 'video', 'file']).catch('file'),
+    name: shortText,
+    mime: z.string().max(200),
+    size: count.describe('Bytes; 0 if unknown.'),
+    alt: z.string().max(5000).optional(),
+    url: webUrl.optional().describe('Fediverse posts only. The node fetches it; clients use `posts.file`.'),
+  })
+  .meta({ id: 'PostAttachment' })
+export type PostAttachment = z.output<typeof postAttachment>
+
+export const postContent = z
+  .object({
+    title: shortText.optional(),
+    comment: z.string().max(100_000).optional().describe('The author’s own text.'),
+    warning: shortText.optional().describe('A content warning. The rest starts collapsed.'),
+    model: shortText.optional(),
+    units: z.array(postUnit).max(postLimits.units),
+    attachments: z.array(postAttachment).max(postLimits.attachments),
+    quote: z.object({ id: postId, author: actorId, text: shortText, url: webUrl.optional() }).optional(),
+  })
+  .meta({ id: 'PostContent' })
+export type PostContent = z.output<typeof postContent>
+
+export const post = z.object({
+  id: postId,
+  key: postKey,
+  author: actorId,
+  audience: z.enum(['public', 'circle', 'direct', 'link']),
+  circle: z.object({ id: circleId, name: z.string().max(200) }).optional(),
+  published: time,
+  updated: time.optional().describe('When the content was last edited.'),
+  expires: time.optional(),
+  permissions,
+  content: postContent,
+  truncated: z.boolean().optional().describe('True if `content` is an excerpt. `posts.open` returns all of it.'),
+  limited: z.boolean().optional().describe('True if views are limited: `content` is empty and `posts.open` uses up a view.'),
+  unlisted: z.boolean().optional().describe('True for a public Fediverse post that its author keeps off public timelines.'),
+  mentions: z.array(actorId).max(50).optional(),
+  url: webUrl.optional().describe('The post’s web page, for Fediverse posts.'),
+})
+
+/** A 256-bit key in base64url. */
+export const symmetricKey = z.string().regex(/^[\w-]{43}$/)
+/** The encrypted package that holds a post's whole content and its files. */
+export const packageRef = z.object({ blob: blobId, size: count.max(postLimits.packageBytes), key: symmetricKey })
+export type PackageRef = z.output<typeof packageRef>
+
+/** A post as nodes store it. The highest `revision` wins; it is a time in milliseconds. */
+export const storedPost = post.extend({ revision: count, package: packageRef.optional() })
+export type StoredPost = z.output<typeof storedPost>
+
+/** A post's title, comment and units as one text. */
+export const textOf = ({ title, comment, units }: PostContent): string =>
+  [title, comment, ...units.map(({ text }) => text.trim())].filter(Boolean).join('\n\n')

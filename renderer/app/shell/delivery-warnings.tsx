@@ -1,0 +1,39 @@
+import { useMutation } from '@tanstack/react-query'
+import { Link } from 'wouter'
+import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import { reconcile } from '../../../node-core/contract/api/reconcile.ts'
+import { Button } from '../../components/button.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { useRead } from '../../queries/social.ts'
+import { useClient } from '../client-context.tsx'
+import { useText } from '../language/language.tsx'
+import css from './new-devices.module.css'
+
+/** Says why nothing is being sent: a wrong clock, or a restored circle or group whose members have not answered. */
+export default function DeliveryWarnings() {
+  const text = useText()
+  const clock = useRead(delivery['delivery.status'], {}).data?.clock
+  const [group] = useRead(reconcile['reconcile.status'], {}).data?.held ?? []
+  const { call } = useClient()
+  const resume = useMutation({ mutationFn: (id: string) => call(reconcile['reconcile.resume'], { group: id }) })
+  if (!clock && !group) return null
+  const minutes = Math.round(Math.abs(clock?.aheadMs ?? 0) / 60_000)
+  return (
+    <div className={css.news} role="status">
+      <Notice kind="warning">
+        {clock && <p>{text(clock.aheadMs > 0 ? 'repair.clock.ahead' : 'repair.clock.behind', { minutes })}</p>}
+        {group && (
+          <>
+            <p>{text('repair.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>
+            <div className={css.actions}>
+              <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('repair.held.check')}</Link>
+              <Button kind="quiet" onClick={() => resume.mutate(group.id)}>
+                {text('repair.held.resume')}
+              </Button>
+            </div>
+          </>
+        )}
+      </Notice>
+    </div>
+  )
+}

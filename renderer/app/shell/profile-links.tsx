@@ -1,0 +1,22 @@
+import { CircleHelp, type LucideIcon, Search, Send, Settings, UserRound } from 'lucide-react'
+import { Link } from 'wouter'
+import type { MessageId } from '../../messages/shape.ts'
+import { useText } from '../language/language.tsx'
+
+const entries: readonly (readonly [path: string, name: MessageId, icon: LucideIcon])[] = [
+  ['/profile', 'places.profile', UserRound],
+  ['/shares', 'social.nav.shares', Send],
+  ['/search', 'app.search', Search],
+  ['/settings', 'app.settings', Settings],
+  ['/help', 'app.help', CircleHelp],
+]
+
+export default function ProfileLinks({ close }: { close: () => void }) {
+  const text = useText()
+  return entries.map(([path, name, Icon]) => (
+    <Link key={path} href={path} onClick={close}>
+      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      {text(name)}
+    </Link>
+  ))
+}

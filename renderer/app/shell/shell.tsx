@@ -1,0 +1,112 @@
+import { Bell, CircleDashed, LibraryBig, type LucideIcon, MessageCircle, Newspaper, Search, Users } from 'lucide-react'
+import { lazy, type ReactNode, Suspense, useState } from 'react'
+import { Link, useLocation } from 'wouter'
+import { ErrorBoundary } from '../../components/boundary.tsx'
+import { Loading } from '../../components/loading.tsx'
+import type { MessageId } from '../../messages/shape.ts'
+import { useCommands } from '../commands/command-registry.ts'
+import { useShortcuts } from '../commands/shortcuts.ts'
+import { useText } from '../language/language.tsx'
+import { usePreload } from '../preload.ts'
+import { ScreenBoundary } from './error-screens.tsx'
+import { ProfileMenu } from './profile-menu.tsx'
+import css from './shell.module.css'
+import { StatusButton } from './status-button.tsx'
+
+const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
+const UnreadChats = lazy(() => import('../../screens/chats/unread-chats.tsx'))
+const LiveSocial = lazy(() => import('../live-social.tsx'))
+const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
+const NewDevices = lazy(() => import('./new-devices.tsx'))
+const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
+
+interface NavItem {
+  readonly to: string
+  readonly name: MessageId
+  readonly icon: LucideIcon
+  /** Whether a path belongs to this navigation item. */
+  readonly holds: (path: string) => boolean
+}
+
+const navItems: readonly NavItem[] = [
+  { to: '/feed', name: 'social.nav.feed', icon: Newspaper, holds: (path) => path === '/feed' || path.startsWith('/post/') },
+  {
+    to: '/',
+    name: 'app.library',
+    icon: LibraryBig,
+    holds: (path) => path === '/' || path === '/notes' || path.startsWith('/c/') || path.startsWith('/import'),
+  },
+  { to: '/messages', name: 'chat.title', icon: MessageCircle, holds: (path) => path.startsWith('/messages') },
+  { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles') },
+  { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people') },
+]
+
+/** The layout around every screen: navigation, search and node status. */
+export function Shell({ children, openPalette }: { children: ReactNode; openPalette: () => void }) {
+  const text = useText()
+  const [path] = useLocation()
+  useShortcuts({ palette: openPalette })
+  useCommands({ palette: openPalette })
+  // Code that the first screen does not need loads after it has its data.
+  const [settled, setSettled] = useState(false)
+  usePreload(async () => setSettled(true), 0)
+  return (
+    <div className={css.shell}>
+      <a className={css.skip} href="#main">
+        {text('app.skip')}
+      </a>
+      <header className={css.bar}>
+        <Link href="/" className={css.brand} aria-label={text('app.home')}>
+          <img src="/icon.svg" alt="" width="24" height="24" />
+          <span>VIVIM</span>
+        </Link>
+        <button type="button" className={css.find} onClick={openPalette} aria-keyshortcuts="Control+K Meta+K">
+          <Search size={16} aria-hidden />
+          <span>{text('app.find')}</span>
+          <kbd>{isMac ? '⌘ K' : 'Ctrl K'}</kbd>
+        </button>
+        <Link href="/notifications" className={css.bell} title={text('social.nav.notifications')}>
+          <Bell size={20} strokeWidth={1.75} aria-hidden />
+          <span className="visually-hidden">{text('social.nav.notifications')}</span>
+          <ErrorBoundary fallback={null}>
+            <Suspense>{settled && <UnreadBadge />}</Suspense>
+          </ErrorBoundary>
+        </Link>
+        <StatusButton />
+        <ProfileMenu settled={settled} />
+      </header>
+      <ErrorBoundary fallback={null}>
+        <Suspense>{settled && <LiveSocial />}</Suspense>
+      </ErrorBoundary>
+      <nav className={css.rail} aria-label={text('app.places')}>
+        {navItems.map(({ to, name, icon: Icon, holds }) => (
+          <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
+            <Icon size={20} strokeWidth={1.75} aria-hidden />
+            <span>{text(name)}</span>
+            {to === '/messages' && settled && (
+              <ErrorBoundary fallback={null}>
+                <Suspense>
+                  <UnreadChats />
+                </Suspense>
+              </ErrorBoundary>
+            )}
+          </Link>
+        ))}
+      </nav>
+      <main id="main" className={css.main} tabIndex={-1}>
+        <ErrorBoundary fallback={null}>
+          <Suspense>
+            {settled && <NewDevices />}
+            {settled && <DeliveryWarnings />}
+            {settled && <UnsyncedWarning />}
+          </Suspense>
+        </ErrorBoundary>
+        <ScreenBoundary>
+          <Suspense fallback={<Loading />}>{children}</Suspense>
+        </ScreenBoundary>
+      </main>
+    </div>
+  )
+}
+
+export const isMac = /Mac|iPhone|iPad/.test(navigator.userAgent)

@@ -1,0 +1,81 @@
+import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { useLocation } from 'wouter'
+import type { ImportId } from '../../../node-core/contract/ids.ts'
+import { isWatchedSessionImport } from '../../../node-core/contract/library/import-notifications.ts'
+import { useToast } from '../../components/overlays/toasts.tsx'
+import { type ImportRun, isInProgress, useImports, useImportsChanged } from '../../queries/imports.ts'
+import { useClient } from '../client-context.tsx'
+import { useHost } from '../host-context.tsx'
+import { useText } from '../language/language.tsx'
+import { DropAnywhere } from './drop-anywhere.tsx'
+import { createUploads } from './uploads.ts'
+import { UploadsContext, useUploads } from './uploads-context.tsx'
+
+/** Runs uploads across screens, accepts dropped files and announces finished imports. */
+export function UploadsProvider({ children }: { children: ReactNode }) {
+  const client = useClient()
+  const changed = useRef(useImportsChanged()).current
+  const [expected] = useState(() => new Set<ImportId>())
+  const host = useHost()
+  const [uploads] = useState(() => {
+    const arrived = (run: Pick<ImportRun, 'id'>) => {
+      expected.add(run.id)
+      return changed()
+    }
+    return createUploads(client, arrived, (files) => host.openFiles(files))
+  })
+  return (
+    <UploadsContext value={uploads}>
+      <UnloadGuard />
+      <ImportAnnouncer expected={expected} />
+      {children}
+      <DropAnywhere />
+    </UploadsContext>
+  )
+}
+
+/** Prompts before closing the page during an upload. */
+function UnloadGuard() {
+  const [uploads] = useUploads()
+  const busy = uploads.some(({ state }) => state !== 'failed')
+  useEffect(() => {
+    if (!busy) return
+    const ask = (event: BeforeUnloadEvent) => event.preventDefault()
+    window.addEventListener('beforeunload', ask)
+    return () => window.removeEventListener('beforeunload', ask)
+  }, [busy])
+  return null
+}
+
+/** Whether the screen shows this import's result. A row in the import list does not count. */
+const showsImport = (path: string, id: ImportId): boolean => path === `/import/${id}` || path === '/welcome'
+
+/** Announces finished imports with a toast, or only to screen readers if the result is already visible. */
+function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
+  const text = useText()
+  const toast = useToast()
+  const { runs } = useImports()
+  const [path] = useLocation()
+  const where = useRef(path)
+  where.current = path
+  const [said, setSaid] = useState('')
+  useEffect(() => {
+    const say = (run: ImportRun) => {
+      const { id, name, state, conversations, unreadable = 0 } = run
+      if (state !== 'done' && state !== 'failed') return
+      if (state === 'done' && isWatchedSessionImport(run)) return
+      const words = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
+      if (showsImport(where.current, id)) setSaid(words)
+      else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
+    }
+    for (const run of runs ?? []) {
+      if (isInProgress(run)) expected.add(run.id)
+      else if (expected.delete(run.id)) say(run)
+    }
+  }, [runs, expected, text, toast])
+  return (
+    <p className="visually-hidden" role="status">
+      {said}
+    </p>
+  )
+}

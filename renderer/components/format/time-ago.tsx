@@ -1,0 +1,14 @@
+import { useIntl } from 'react-intl'
+import { useNow } from '../../app/clock.tsx'
+import { relativeTime } from './relative-time.ts'
+
+/** A relative time such as “3 hours ago”, with the exact time as a tooltip. */
+export function TimeAgo({ time }: { time: number }) {
+  const intl = useIntl()
+  const now = useNow(30_000)
+  return (
+    <time dateTime={new Date(time).toISOString()} title={intl.formatDate(time, { dateStyle: 'full', timeStyle: 'medium' })}>
+      {relativeTime(time, now, intl)}
+    </time>
+  )
+}

@@ -1,0 +1,64 @@
+import { useRef } from 'react'
+import { useHost } from '../../app/host-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { pickFiles, pickFolder } from '../../app/uploads/picking.ts'
+import { useUploads } from '../../app/uploads/uploads-context.tsx'
+import { useImportsChanged } from '../../queries/imports.ts'
+import { Button } from '../button.tsx'
+import { errorText } from '../notice.tsx'
+import { useToast } from '../overlays/toasts.tsx'
+import css from './drop-area.module.css'
+
+/** Supported by all browsers but missing from React's types. */
+const wholeFolders = { webkitdirectory: '' }
+
+/** File and folder pickers for imports. Drops are handled window-wide. */
+export function DropArea() {
+  const text = useText()
+  const [, uploads] = useUploads()
+  const files = useRef<HTMLInputElement>(null)
+  const folder = useRef<HTMLInputElement>(null)
+  const host = useHost()
+  const toast = useToast()
+  const changed = useImportsChanged()
+  /** Desktop imports by path through a native dialog. Browsers upload the files. */
+  const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
+    if (!host.offers('files.choose')) return field?.click()
+    host.call('files.choose', { kind }).then(changed, (error: unknown) => toast({ words: errorText(error, text) }))
+  }
+  return (
+    <div className={css.area}>
+      <p className={css.lead}>{text('imports.area')}</p>
+      <p className={css.what}>{text('imports.drop.what')}</p>
+      <div className={css.actions}>
+        <Button kind="primary" onClick={() => choose('files', files.current)}>
+          {text('imports.choose.files')}
+        </Button>
+        <Button onClick={() => choose('folder', folder.current)}>{text('imports.choose.folder')}</Button>
+      </div>
+      <input
+        ref={files}
+        type="file"
+        multiple
+        hidden
+        data-kind="files"
+        onChange={({ currentTarget }) => {
+          uploads.add(pickFiles([...(currentTarget.files ?? [])]))
+          // The same file can be chosen again.
+          currentTarget.value = ''
+        }}
+      />
+      <input
+        ref={folder}
+        type="file"
+        {...wholeFolders}
+        hidden
+        data-kind="folder"
+        onChange={({ currentTarget }) => {
+          uploads.add(pickFolder([...(currentTarget.files ?? [])]))
+          currentTarget.value = ''
+        }}
+      />
+    </div>
+  )
+}

@@ -1,0 +1,20 @@
+import { useEffect } from 'react'
+import { isTyping } from '../../app/commands/shortcuts.ts'
+
+/** Calls `act` on an unmodified key press, unless the user is typing or a dialog or menu is open. */
+export function useWindowKey(key: string, act: () => void): void {
+  useEffect(() => {
+    const press = (event: KeyboardEvent) => {
+      if (event.key !== key || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return
+      if (
+        isTyping(event.target) ||
+        document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"], [role="menu"]:not([hidden])')
+      )
+        return
+      event.preventDefault()
+      act()
+    }
+    window.addEventListener('keydown', press)
+    return () => window.removeEventListener('keydown', press)
+  }, [key, act])
+}

@@ -1,0 +1,79 @@
+/** Find in conversation, ignoring case, accents and whitespace differences. */
+import type { Unit } from '../../../queries/units.ts'
+
+/** A match: the unit's index and the zero-based occurrence within it. */
+export interface Match {
+  readonly index: number
+  readonly nth: number
+}
+
+/** Normalizes case, accents and whitespace. */
+export const folded = (text: string): string =>
+  text
+    .normalize('NFD')
+    .replace(/\p{Mn}/gu, '')
+    .toLowerCase()
+    .replace(/\s+/g, ' ')
+
+const kept = new WeakMap<Unit, string>()
+/** A unit's normalized text, without Markdown syntax or link URLs. */
+export function visibleText(unit: Unit): string {
+  const known = kept.get(unit)
+  if (known !== undefined) return known
+  const text = folded(unit.kind === 'code' ? (unit.code ?? unit.text) : plain(unit.text))
+  kept.set(unit, text)
+  return text
+}
+
+const plain = (text: string): string =>
+  text
+    .replace(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
+    .replace(/(\*\*|~~|`|\*)(?=\S)([^*~`]+)\1/g, '$2')
+    .replace(/^\s{0,3}(?:#{1,6}\s+|>\s?)/gm, '')
+
+/** Counts non-overlapping matches. Both arguments must be normalized. */
+export function countIn(text: string, query: string): number {
+  if (query === '') return 0
+  let count = 0
+  for (let at = text.indexOf(query); at !== -1; at = text.indexOf(query, at + query.length)) count++
+  return count
+}
+
+/** Finds all matches in `units`, which must start at index 0. Skips hidden messages unless shown. */
+export function matchesIn(units: readonly Unit[], query: string, showHidden: boolean): Match[] {
+  const wanted = folded(query)
+  const found: Match[] = []
+  let hidden = false
+  units.forEach((unit, index) => {
+    if (unit.first) hidden = unit.hidden === true && !showHidden
+    const count = hidden ? 0 : countIn(visibleText(unit), wanted)
+    for (let nth = 0; nth < count; nth++) found.push({ index, nth })
+  })
+  return found
+}
+
+/** Normalizes text and maps each character to its original offset. */
+export function foldWithOffsets(text: string): { text: string; places: number[] } {
+  let out = ''
+  const places: number[] = []
+  let at = 0
+  for (const character of text) {
+    const one = /\s/.test(character) ? (out.endsWith(' ') ? '' : ' ') : folded(character)
+    out += one
+    for (let n = 0; n < one.length; n++) places.push(at)
+    at += character.length
+  }
+  places.push(at)
+  return { text: out, places }
+}
+
+/** Match ranges [from, to) in UTF-16 code units of the original text. */
+export function matchRanges(text: string, query: string): [number, number][] {
+  const wanted = folded(query)
+  if (wanted === '') return []
+  const { text: within, places } = foldWithOffsets(text)
+  const found: [number, number][] = []
+  for (let at = within.indexOf(wanted); at !== -1; at = within.indexOf(wanted, at + wanted.length))
+    found.push([places[at] ?? 0, places[at + wanted.length] ?? text.length])
+  return found
+}

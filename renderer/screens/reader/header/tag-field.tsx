@@ -1,0 +1,73 @@
+import { Combobox, ComboboxItem, ComboboxPopover, ComboboxProvider } from '@ariakit/react'
+import { useDeferredValue, useState } from 'react'
+import { MAX_TAG_LENGTH } from '../../../../node-core/contract/content.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { errorText } from '../../../components/notice.tsx'
+import type { Target } from '../../../queries/notes.ts'
+import { useSetTag, useTagNames } from '../../../queries/tags.ts'
+import { useRowActions } from '../actions.ts'
+import { useAnnounce } from '../announce.tsx'
+import { useReaderConversation } from '../conversation-context.ts'
+import css from './tag-field.module.css'
+
+/** Maximum number of suggestions. */
+const offered = 8
+
+/** A tag input that suggests existing tags. */
+export function TagField({ targets, done }: { targets: readonly Target[]; done?: () => void }) {
+  const text = useText()
+  const announce = useAnnounce()
+  const { closeEditor } = useRowActions()
+  const close = done ?? closeEditor
+  const set = useSetTag(useReaderConversation())
+  const { data: names = [] } = useTagNames()
+  const [value, setValue] = useState('')
+  const wanted = useDeferredValue(value.trim().toLowerCase())
+  const matching = names.filter((name) => name.toLowerCase().includes(wanted)).slice(0, offered)
+  const add = (name: string) => {
+    const tag = name.trim()
+    if (!tag) return close()
+    // The field unmounts before the response, so use the promise instead of callbacks.
+    set.mutateAsync({ targets, tag, on: true }).then(
+      () => announce(text('reader.tagged', { count: targets.length })),
+      (error: unknown) => announce(errorText(error, text)),
+    )
+    close()
+  }
+  return (
+    <ComboboxProvider
+      value={value}
+      setValue={setValue}
+      setSelectedValue={(chosen) => typeof chosen === 'string' && chosen && add(chosen)}
+      focusLoop
+    >
+      <Combobox
+        className={css.field}
+        autoFocus
+        autoSelect={false}
+        showOnClick
+        dir="auto"
+        autoComplete="none"
+        maxLength={MAX_TAG_LENGTH}
+        aria-label={text('reader.tag')}
+        placeholder={text('reader.tag')}
+        onKeyDown={(event) => {
+          if (event.key === 'Escape') {
+            event.stopPropagation()
+            close()
+          } else if (event.key === 'Enter' && !event.currentTarget.getAttribute('aria-activedescendant')) {
+            event.preventDefault()
+            add(value)
+          }
+        }}
+      />
+      <ComboboxPopover className={css.list} gutter={4} sameWidth portal hidden={matching.length === 0} unmountOnHide>
+        {matching.map((name) => (
+          <ComboboxItem key={name} value={name} className={css.item} setValueOnClick={false}>
+            <bdi>{name}</bdi>
+          </ComboboxItem>
+        ))}
+      </ComboboxPopover>
+    </ComboboxProvider>
+  )
+}

@@ -1,0 +1,65 @@
+import { Archive, ListTree, Search, Star } from 'lucide-react'
+import type { ReactNode } from 'react'
+import type { MessageId } from '../../../../node-core/contract/ids.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { IconButton } from '../../../components/button.tsx'
+import { ContinueButton } from '../../../components/continue-button.tsx'
+import { ShareButton } from '../../../components/social/share-button.tsx'
+import { type Conversation, useEditConversation } from '../../../queries/conversation.ts'
+import { useTitle } from '../../../queries/first-words.ts'
+import type { Target } from '../../../queries/notes.ts'
+import css from './toolbar.module.css'
+
+/** The reader's fixed toolbar. */
+export function Toolbar(props: {
+  conversation: Conversation
+  /** Whether the main title has scrolled out of view. */
+  titled: boolean
+  /** The branch that is shown. */
+  leaf: MessageId | undefined
+  /** The selected units. Without any, the branch is shared. */
+  selected: readonly Target[]
+  panel: boolean
+  togglePanel: () => void
+  find: () => void
+  leading: ReactNode
+  menu: ReactNode
+}) {
+  const { conversation, selected, leaf, titled, panel, togglePanel, find, leading, menu } = props
+  const text = useText()
+  const edit = useEditConversation(conversation.id)
+  const { starred, archived } = conversation
+  return (
+    <div className={css.toolbar} role="toolbar" aria-label={text('reader.toolbar')}>
+      {leading}
+      <span className={css.title} dir="auto" aria-hidden data-shown={titled}>
+        {useTitle(conversation.id, conversation.title)}
+      </span>
+      <IconButton
+        label={text(starred ? 'reader.unstar' : 'reader.star')}
+        aria-pressed={starred}
+        onClick={() => edit.mutate({ starred: !starred })}
+      >
+        <Star size={18} strokeWidth={1.75} aria-hidden fill={starred ? 'currentColor' : 'none'} />
+      </IconButton>
+      {archived && (
+        <IconButton label={text('reader.unarchive')} aria-pressed onClick={() => edit.mutate({ archived: false })}>
+          <Archive size={18} strokeWidth={1.75} aria-hidden />
+        </IconButton>
+      )}
+      <IconButton label={text('reader.find')} onClick={find} aria-keyshortcuts="Control+F Meta+F">
+        <Search size={18} strokeWidth={1.75} aria-hidden />
+      </IconButton>
+      <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
+        <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
+      </IconButton>
+      <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} />
+      <ShareButton
+        kind="icon"
+        label={text('social.share')}
+        source={{ items: selected.length > 0 ? [...selected] : [conversation.id], leaf }}
+      />
+      {menu}
+    </div>
+  )
+}

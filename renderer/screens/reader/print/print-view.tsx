@@ -1,0 +1,110 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect, useRef, useState } from 'react'
+import { createPortal } from 'react-dom'
+import { useClient } from '../../../app/client-context.tsx'
+import { useHost } from '../../../app/host-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { errorText } from '../../../components/notice.tsx'
+import type { Conversation } from '../../../queries/conversation.ts'
+import { useTitle } from '../../../queries/first-words.ts'
+import { loadUnits, type Unit, type UnitPath } from '../../../queries/units.ts'
+import { useAnnounce } from '../announce.tsx'
+import type { Annotations } from '../use-annotations.ts'
+import { PrintLayout } from './print-layout.tsx'
+import css from './print-view.module.css'
+
+/** Maximum units to print, roughly a thousand pages. */
+const most = 5000
+/** Units rendered per frame, so Cancel stays responsive. */
+const atOnce = 100
+
+/** Loads and renders the whole path, prints or saves it, then calls `done`. */
+export function PrintView(props: {
+  conversation: Conversation
+  path: UnitPath
+  total: number
+  said: Annotations
+  showHidden: boolean
+  /** The browser's print dialog, or PDF export by the host. */
+  how: 'print' | 'pdf'
+  done: () => void
+}) {
+  const { conversation, path, total, said, showHidden, how, done } = props
+  const host = useHost()
+  const text = useText()
+  const title = useTitle(conversation.id, conversation.title)
+  const client = useClient()
+  const queries = useQueryClient()
+  const announce = useAnnounce()
+  const [units, setUnits] = useState<readonly Unit[]>()
+  const [shown, setShown] = useState(0)
+  const wanted = Math.min(total, most)
+  const failed = (error: unknown) => announce(errorText(error, text))
+  const save = () => host.call('page.pdf', { name: title })
+  const saved = (ended: { saved: boolean }) => ended.saved && announce(text('reader.pdf.saved'))
+  const ending = useRef({ done, failed, save, saved })
+  ending.current = { done, failed, save, saved }
+
+  useEffect(() => {
+    const abort = new AbortController()
+    loadUnits(queries, client, path, 0, wanted, { signal: abort.signal }).then(setUnits, (error: unknown) => {
+      if (abort.signal.aborted) return
+      ending.current.failed(error)
+      ending.current.done()
+    })
+    return () => abort.abort()
+  }, [queries, client, path, wanted])
+
+  // Wait for the user's edits to load.
+  const ready = units !== undefined && shown >= units.length && !said.pending
+  useEffect(() => {
+    if (!units) return
+    if (shown < units.length) {
+      const frame = requestAnimationFrame(() => setShown(shown + atOnce))
+      return () => cancelAnimationFrame(frame)
+    }
+    if (!ready) return
+    const end = () => ending.current.done()
+    const drawn = (work: () => void) => {
+      let frame = requestAnimationFrame(() => {
+        frame = requestAnimationFrame(work)
+      })
+      return () => cancelAnimationFrame(frame)
+    }
+    if (how === 'pdf') {
+      const { current } = ending
+      return drawn(() => void current.save().then(current.saved, current.failed).finally(end))
+    }
+    window.addEventListener('afterprint', end, { once: true })
+    const stop = drawn(() => window.print())
+    return () => {
+      stop()
+      window.removeEventListener('afterprint', end)
+    }
+  }, [units, ready, shown, how])
+
+  return createPortal(
+    <>
+      <div className={css.notice} role="status">
+        <span>
+          {text(how === 'pdf' ? 'reader.pdf.making' : 'reader.printing', {
+            share: units ? shown / Math.max(units.length, 1) : 0,
+          })}
+        </span>
+        <Button kind="quiet" onClick={done}>
+          {text('app.cancel')}
+        </Button>
+      </div>
+      <PrintLayout
+        conversation={conversation}
+        units={units}
+        said={said}
+        shown={shown}
+        showHidden={showHidden}
+        left={total > most ? { count: most, total } : undefined}
+      />
+    </>,
+    document.body,
+  )
+}

@@ -1,0 +1,65 @@
+import { Copy, FileDown, MessageSquarePlus, Pencil, Tag, X } from 'lucide-react'
+import { useRef, useState } from 'react'
+import { useText } from '../../../app/language/language.tsx'
+import { Button, IconButton } from '../../../components/button.tsx'
+import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
+import { ShareButton } from '../../../components/social/share-button.tsx'
+import type { Target } from '../../../queries/notes.ts'
+import { TagField } from '../header/tag-field.tsx'
+import css from './selection-bar.module.css'
+
+/** Actions for the selected units. */
+export function SelectionBar(props: {
+  units: readonly Target[]
+  copy: () => void
+  note: () => void
+  /** Undefined if the selection is not editable. */
+  edit: (() => void) | undefined
+  save: () => void
+  clear: () => void
+}) {
+  const { units, copy, note, edit, save, clear } = props
+  const text = useText()
+  const [tagging, setTagging] = useState(false)
+  const last = useRef<HTMLButtonElement>(null)
+  const kept = useFocusFallback(last)
+  return (
+    <div className={css.bar} role="toolbar" aria-label={text('reader.chosen.bar')} {...kept}>
+      {tagging ? (
+        <TagField targets={units} done={() => setTagging(false)} />
+      ) : (
+        <>
+          <span className={css.count} role="status">
+            {text('reader.chosen', { count: units.length })}
+          </span>
+          <Button kind="quiet" onClick={copy}>
+            <Copy size={16} strokeWidth={1.75} aria-hidden />
+            <span>{text('reader.chosen.copy')}</span>
+          </Button>
+          <Button kind="quiet" onClick={note}>
+            <MessageSquarePlus size={16} strokeWidth={1.75} aria-hidden />
+            <span>{text('reader.chosen.note')}</span>
+          </Button>
+          {edit && (
+            <Button kind="quiet" onClick={edit}>
+              <Pencil size={16} strokeWidth={1.75} aria-hidden />
+              <span>{text('reader.chosen.edit')}</span>
+            </Button>
+          )}
+          <Button kind="quiet" ref={last} onClick={() => setTagging(true)}>
+            <Tag size={16} strokeWidth={1.75} aria-hidden />
+            <span>{text('reader.chosen.tag')}</span>
+          </Button>
+          <ShareButton label={text('social.share')} source={{ items: [...units] }} />
+          <Button kind="quiet" onClick={save}>
+            <FileDown size={16} strokeWidth={1.75} aria-hidden />
+            <span>{text('reader.chosen.save')}</span>
+          </Button>
+        </>
+      )}
+      <IconButton label={text('reader.chosen.clear')} onClick={clear}>
+        <X size={18} strokeWidth={1.75} aria-hidden />
+      </IconButton>
+    </div>
+  )
+}

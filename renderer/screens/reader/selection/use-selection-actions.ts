@@ -1,0 +1,60 @@
+import type { ClipboardEvent } from 'react'
+import { isTyping } from '../../../app/commands/shortcuts.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { downloadBlob } from '../../../components/save-file.ts'
+import type { Conversation } from '../../../queries/conversation.ts'
+import { useTitle } from '../../../queries/first-words.ts'
+import type { Unit } from '../../../queries/units.ts'
+import type { RowActions } from '../actions.ts'
+import { useAnnounce } from '../announce.tsx'
+import { fileName } from '../file-name.ts'
+import { documentOf, markdownOf, type SelectedUnit } from '../markdown-text.ts'
+import { isEditable } from '../transcript/edits.ts'
+import { useSpeaker } from '../transcript/speaker.ts'
+import { targetOf } from './selection.ts'
+import type { SelectionState } from './use-selection.ts'
+
+/** Actions on the selection. `here` is the unit with the keyboard cursor. */
+export function useSelectionActions(options: {
+  conversation: Conversation
+  choosing: SelectionState
+  actions: RowActions
+  here: { unit: Unit; index: number } | undefined
+  copy: (words: string, said: string) => Promise<void>
+  /** Applies the user's edits. */
+  shown: (one: SelectedUnit) => SelectedUnit
+}) {
+  const { conversation, choosing, actions, here, copy, shown } = options
+  const text = useText()
+  const title = useTitle(conversation.id, conversation.title)
+  const announce = useAnnounce()
+  const speaker = useSpeaker(conversation.source)
+  const chosen = [...choosing.chosen.values()]
+  const only = chosen.length === 1 ? chosen[0] : undefined
+  return {
+    copyChosen: () => void copy(markdownOf(chosen.map(shown)), text('reader.copied')),
+    noteChosen: () => {
+      const target = targetOf(choosing.chosen)
+      if (target) actions.write(target)
+    },
+    editChosen:
+      only && isEditable(only.unit)
+        ? () => {
+            choosing.clear()
+            actions.edit(only.unit)
+          }
+        : undefined,
+    saveChosen: () => {
+      downloadBlob(new Blob([documentOf(title, chosen.map(shown), speaker)], { type: 'text/markdown' }), fileName(title, 'md'))
+    },
+    /** With no text selected, copies the selected units or the focused one. */
+    copied: (event: ClipboardEvent) => {
+      if (isTyping(event.target) || document.getSelection()?.isCollapsed === false) return
+      const some = chosen.length > 0 ? chosen : here ? [here] : []
+      if (some.length === 0) return
+      event.preventDefault()
+      event.clipboardData.setData('text/plain', markdownOf(some.map(shown)))
+      announce(text('reader.copied'))
+    },
+  }
+}

@@ -1,0 +1,29 @@
+import { describe, expect, it } from 'vitest'
+import type { Note } from '../../../queries/notes.ts'
+import type { Unit } from '../../../queries/units.ts'
+import { isEditable, unitForExport, versionOf } from './edits.ts'
+
+const unit = (text: string, kind: Unit['kind'] = 'prose') =>
+  ({ id: 'u', message: 'm', role: 'user', kind, text, part: 0 }) as Unit
+const edit = (original: string, text: string, updated = 1) => ({ id: `${updated}`, text, updated, edits: { original } }) as Note
+
+describe('the user’s edit of a text', () => {
+  it('is the one for the current text, or else the newest one that can be carried over', () => {
+    expect(versionOf(unit('now'), [edit('before', 'x', 9), edit('now', 'mine')])?.text).toBe('mine')
+    expect(versionOf(unit('one two, three'), [edit('one two', 'one 2')])?.text).toBe('one 2, three')
+    expect(versionOf(unit('now'), [edit('now', 'now')])).toBeUndefined()
+    expect(versionOf(unit('now'), [])).toBeUndefined()
+  })
+
+  it('is copied with the blank lines that separate it from the following text', () => {
+    expect(unitForExport(unit('one\n\n'), [edit('one\n\n', 'two')]).text).toBe('two\n\n')
+    const plain = unit('one\n\n')
+    expect(unitForExport(plain, [])).toBe(plain)
+  })
+
+  it('is offered only for text', () => {
+    expect(isEditable(unit('a'))).toBe(true)
+    expect(isEditable(unit(''))).toBe(false)
+    for (const kind of ['code', 'tool-call', 'attachment'] as const) expect(isEditable(unit('a', kind))).toBe(false)
+  })
+})

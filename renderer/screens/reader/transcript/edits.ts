@@ -1,0 +1,39 @@
+/** Applies user edits to units. */
+import { versionOf as versionOfText, withTrailingSpaceOf } from '../../../../node-core/contract/library/unit-version.ts'
+import type { Note } from '../../../queries/notes.ts'
+import type { Unit } from '../../../queries/units.ts'
+
+/** Kinds that are not rendered as prose and cannot be edited. */
+const fixed: ReadonlySet<Unit['kind']> = new Set([
+  'code',
+  'math',
+  'html',
+  'image',
+  'quote',
+  'reasoning',
+  'tool-call',
+  'tool-result',
+  'artifact',
+  'attachment',
+  'unknown',
+])
+export const isEditable = ({ kind, text }: Unit): boolean => !fixed.has(kind) && text !== ''
+
+/** The user's edit of a unit, if any. */
+export const versionOf = ({ text }: Unit, edits: readonly Note[]): { note: Note; text: string } | undefined =>
+  versionOfText(text, edits)
+
+/** The unit for display. If edited, it has the new text and no citations. */
+export function unitForDisplay(unit: Unit, edits: readonly Note[]): Unit {
+  const version = versionOf(unit, edits)
+  if (!version) return unit
+  // Citation offsets apply only to the original text.
+  const { citations: _, ...rest } = unit
+  return { ...rest, text: version.text }
+}
+
+/** The unit for copying or saving: edited text with the original trailing blank lines. */
+export function unitForExport(unit: Unit, edits: readonly Note[]): Unit {
+  const version = versionOf(unit, edits)
+  return version ? { ...unit, text: withTrailingSpaceOf(unit.text, version.text) } : unit
+}

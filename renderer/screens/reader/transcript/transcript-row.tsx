@@ -1,0 +1,56 @@
+import type { Source } from '../../../../node-core/contract/content.ts'
+import type { Editor } from '../actions.ts'
+import { useRowActions } from '../actions.ts'
+import type { SelectionState } from '../selection/use-selection.ts'
+import type { Annotations } from '../use-annotations.ts'
+import { FoldLine } from './fold-line.tsx'
+import type { Row } from './rows.ts'
+import { useSpeaker } from './speaker.ts'
+import { MissingRow, UnitRow } from './unit-row.tsx'
+
+const nothing: readonly never[] = []
+
+/** Renders the row at one index. */
+export function TranscriptRow(props: {
+  index: number
+  row: Row
+  total: number
+  source: Source
+  choosing: SelectionState
+  current: boolean
+  marked: boolean
+  said: Annotations
+  editor: Editor | undefined
+  failed: boolean
+}) {
+  const { index, row, total, source, choosing, current, marked, said, editor, failed } = props
+  const speaker = useSpeaker(source)
+  const { again } = useRowActions()
+  if (row.kind === 'none') return null
+  if (row.kind === 'missing') return <MissingRow index={index} error={failed} again={again} />
+  // Keep the same tree position so the toggle retains focus when expanded.
+  const line = row.fold && <FoldLine fold={row.fold} index={index} total={total} />
+  if (row.kind === 'fold') return <>{line}</>
+  const { unit } = row
+  return (
+    <>
+      {line}
+      <UnitRow
+        row={row}
+        index={index}
+        total={total}
+        name={speaker(row.head)}
+        chosen={choosing.has(unit.id)}
+        choosing={choosing.chosen.size > 0}
+        current={current}
+        marked={marked}
+        notes={said.notesOn(unit.id)}
+        edits={said.editsOf(unit.id)}
+        messageNotes={unit.first ? said.notesOn(unit.message) : nothing}
+        tags={said.tagsOn(unit.id)}
+        messageTags={unit.first ? said.tagsOn(unit.message) : nothing}
+        editor={editor}
+      />
+    </>
+  )
+}

@@ -1,0 +1,235 @@
+import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import type { VirtualizerHandle } from 'virtua'
+import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
+import { useCommands } from '../../../app/commands/command-registry.ts'
+import { useEntryState } from '../../../app/entry-state.ts'
+import { useHost } from '../../../app/host-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import type { Conversation } from '../../../queries/conversation.ts'
+import { useUnits } from '../../../queries/units.ts'
+import { RowActionsProvider } from '../actions.ts'
+import { Feed } from '../feed.tsx'
+import { FindBar } from '../find/find-bar.tsx'
+import { useFindBar } from '../find/use-find-bar.ts'
+import { ConversationMenu } from '../header/conversation-menu.tsx'
+import { Toolbar } from '../header/toolbar.tsx'
+import type { SelectedUnit } from '../markdown-text.ts'
+import { Panel, usePanel } from '../panel.tsx'
+import { BrowserPrint } from '../print/browser-print.tsx'
+import { PrintView } from '../print/print-view.tsx'
+import css from '../reader.module.css'
+import { SelectionBar } from '../selection/selection-bar.tsx'
+import { useSelection } from '../selection/use-selection.ts'
+import { useSelectionActions } from '../selection/use-selection-actions.ts'
+import { useAnnotations } from '../use-annotations.ts'
+import { onTranscriptKey, useReaderKeys } from '../use-keys.ts'
+import { unitForExport } from './edits.ts'
+import type { Position } from './positions.ts'
+import { rowsOf } from './rows.ts'
+import { createTopIndex, useTopIndex } from './top-index.ts'
+import { TranscriptHead } from './transcript-head.tsx'
+import { transcriptKeys } from './transcript-keys.ts'
+import { TranscriptRow } from './transcript-row.tsx'
+import { useJump } from './use-jump.ts'
+import { useRowActionsOf } from './use-row-actions.ts'
+import { useScrollPosition } from './use-scroll-position.ts'
+import type { Start } from './use-start.ts'
+
+const noMessages: ReadonlySet<MessageId> = new Set()
+
+/** A loaded conversation. `position` is the saved scroll position, and `goal` a unit to jump to. */
+export function Transcript(props: {
+  conversation: Conversation
+  leaf: MessageId | undefined
+  position: Position | undefined
+  goal: Start | undefined
+  setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
+  leading: ReactNode
+}) {
+  const { conversation, leaf, goal, setLeaf, leading } = props
+  const text = useText()
+  const path = useMemo(() => ({ conversation: conversation.id, leaf }), [conversation.id, leaf])
+  const virtual = useRef<VirtualizerHandle>(null)
+  const scroller = useRef<HTMLDivElement>(null)
+  const frame = useRef<HTMLElement>(null)
+  const [top] = useState(createTopIndex)
+  const topNow = useCallback(() => top.index, [top])
+  const [position] = useState(props.position)
+  const [known, setKnown] = useState<number>()
+  const place = useScrollPosition({ path, total: known, virtual, scroller, top, position, start: goal?.index ?? 0 })
+  const units = useUnits(path, place.pages)
+  if (units.total !== undefined && units.total !== known) setKnown(units.total)
+  const total = units.total ?? known ?? 0
+
+  const [opened, setOpened] = useState(noMessages)
+  const [showHidden, setShowHidden] = useEntryState(`hidden ${conversation.id}`, false)
+  const rows = useMemo(() => rowsOf(units, { opened, showHidden }), [units, opened, showHidden])
+  const reveal = useCallback((message: MessageId) => setOpened((before) => new Set(before).add(message)), [])
+  const jump = useJump({ path, total: known, virtual, scroller })
+  const choosing = useSelection(path, (index) => rows.at(index).kind === 'unit')
+  const said = useAnnotations(conversation.id)
+  const finding = useFindBar({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
+  const scrollTop = () => scroller.current?.scrollTo({ top: 0 })
+  const shown = ({ unit, index }: SelectedUnit): SelectedUnit => ({ unit: unitForExport(unit, said.editsOf(unit.id)), index })
+  const { actions, editor, goTo, goOn, copy } = useRowActionsOf({
+    conversation,
+    shown,
+    path,
+    units,
+    total,
+    pages: place.pages,
+    choosing,
+    jump,
+    scrollTop,
+    setLeaf,
+    setOpened,
+  })
+  const { current } = jump
+  const hereUnit = current === undefined ? undefined : units.at(current)
+  const here = hereUnit && current !== undefined ? { unit: hereUnit, index: current } : undefined
+  const chosen = useSelectionActions({ conversation, choosing, actions, here, copy, shown })
+  const keys = transcriptKeys({ units, rows, total, choosing, jump, actions, top: topNow })
+
+  const [editing, setEditing] = useState(false)
+  const [printing, setPrinting] = useState<'print' | 'pdf'>()
+  const host = useHost()
+  const panel = usePanel(frame)
+  const titled = useTopIndex(top, (index) => index > 0)
+  const print = () => setPrinting('print')
+  const pdf = host.offers('page.pdf') ? () => setPrinting('pdf') : undefined
+  const rename = () => {
+    scrollTop()
+    setEditing(true)
+  }
+  useReaderKeys({ find: finding.show, print, rename })
+  useCommands({ find: finding.show, print, rename, ...(pdf && { pdf }) })
+
+  const ready = known !== undefined
+  const { go } = jump
+  const goalUnit = goal?.unit
+  const goalIndex = goal?.index
+  useEffect(() => {
+    if (goalUnit === undefined || goalIndex === undefined || !ready) return
+    reveal(splitUnitId(goalUnit).message)
+    void go(goalIndex, { focus: true, mark: true })
+  }, [goalUnit, goalIndex, ready, go, reveal])
+
+  const returned = useRef(false)
+  useEffect(() => {
+    if (!ready || returned.current) return
+    returned.current = true
+    // Do not reopen a draft when following a link to a unit.
+    if (goalUnit === undefined) goOn()
+  })
+
+  return (
+    <RowActionsProvider value={actions}>
+      <section
+        ref={frame}
+        className={css.reader}
+        aria-label={text('reader')}
+        data-panel={panel.open && panel.beside}
+        data-choosing={choosing.chosen.size > 0}
+        onCopy={chosen.copied}
+      >
+        <Toolbar
+          conversation={conversation}
+          titled={titled}
+          leaf={leaf}
+          selected={[...choosing.chosen.keys()]}
+          panel={panel.open}
+          togglePanel={panel.toggle}
+          find={finding.show}
+          leading={leading}
+          menu={
+            <ConversationMenu
+              conversation={conversation}
+              leaf={units.leaf}
+              showHidden={showHidden}
+              setShowHidden={setShowHidden}
+              setLeaf={setLeaf}
+              rename={rename}
+              print={print}
+              pdf={pdf}
+            />
+          }
+        />
+        {finding.open && <FindBar finding={finding.find} close={finding.close} />}
+        <Feed
+          virtual={virtual}
+          scroller={scroller}
+          total={total}
+          busy={units.total === undefined}
+          cache={position && position.total === total ? position.cache : undefined}
+          keep={[current, editor?.index].filter((index) => index !== undefined)}
+          opensAt={goalIndex ?? position?.index ?? -1}
+          onScroll={place.onScroll}
+          onKeyDown={(event) => onTranscriptKey(event, keys)}
+          head={
+            <TranscriptHead
+              conversation={conversation}
+              units={units}
+              total={units.total ?? known}
+              said={said}
+              editor={editor?.editor}
+              editing={editing}
+              edit={setEditing}
+              goneUnit={goal !== undefined && goal.index === undefined}
+            />
+          }
+        >
+          {(index) => (
+            <TranscriptRow
+              index={index}
+              row={rows.at(index)}
+              total={total}
+              source={conversation.source}
+              choosing={choosing}
+              current={current === index}
+              marked={jump.marked === index}
+              said={said}
+              editor={editor?.index === index ? editor.editor : undefined}
+              failed={units.error !== null}
+            />
+          )}
+        </Feed>
+        {choosing.chosen.size > 0 && (
+          <SelectionBar
+            units={[...choosing.chosen.keys()]}
+            copy={chosen.copyChosen}
+            note={chosen.noteChosen}
+            edit={chosen.editChosen}
+            save={chosen.saveChosen}
+            clear={() => {
+              choosing.clear()
+              // The bar unmounts, so return focus to the current unit.
+              jump.focus(current ?? topNow())
+            }}
+          />
+        )}
+        {panel.open && (
+          <Panel
+            panel={panel}
+            path={path}
+            top={top}
+            notes={said.notes}
+            go={({ index }) => void go(index, { focus: true, mark: true })}
+            goTo={goTo}
+          />
+        )}
+        <BrowserPrint conversation={conversation} units={units} said={said} showHidden={showHidden} />
+        {printing && (
+          <PrintView
+            conversation={conversation}
+            path={path}
+            total={total}
+            said={said}
+            showHidden={showHidden}
+            how={printing}
+            done={() => setPrinting(undefined)}
+          />
+        )}
+      </section>
+    </RowActionsProvider>
+  )
+}

@@ -1,0 +1,113 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import type { VirtualizerHandle } from 'virtua'
+import { useClient } from '../../../app/client-context.tsx'
+import { isTyping } from '../../../app/commands/shortcuts.ts'
+import { loadPages, type UnitPath } from '../../../queries/units.ts'
+import { pagesAround } from './use-scroll-position.ts'
+
+export interface JumpOptions {
+  /** Moves focus to the unit. */
+  readonly focus?: boolean
+  /** Highlights the unit briefly. */
+  readonly mark?: boolean
+  /** `start` scrolls it to the top. `nearest` scrolls only if needed. */
+  readonly align?: 'start' | 'nearest'
+}
+
+/** Highlight duration in milliseconds, matching the animation. */
+const marked = 2400
+/** Frames to wait for a row to become focusable. */
+const maxFrames = 30
+/** Space above the target, in pixels. */
+const margin = 16
+
+/** Jumps to units and tracks the keyboard cursor and highlight. */
+export function useJump(options: {
+  path: UnitPath
+  total: number | undefined
+  virtual: RefObject<VirtualizerHandle | null>
+  scroller: RefObject<HTMLElement | null>
+}) {
+  const client = useClient()
+  const queries = useQueryClient()
+  const latest = useRef(options)
+  latest.current = options
+  const [current, setCurrent] = useState<number>()
+  const [mark, setMark] = useState<{ index: number }>()
+  useEffect(() => {
+    if (!mark) return
+    const timer = setTimeout(() => setMark(undefined), marked)
+    return () => clearTimeout(timer)
+  }, [mark])
+
+  // The pending focus target. The latest request wins.
+  const goal = useRef<{ readonly index: number }>(undefined)
+  const aim = useCallback((index: number) => {
+    const mine = { index }
+    goal.current = mine
+    setCurrent(index)
+    return mine
+  }, [])
+  // The old row may unmount before the new one renders. Focus the scroller in between.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the focus target changes.
+  useLayoutEffect(() => {
+    if (goal.current && isFocusLost()) latest.current.scroller.current?.focus({ preventScroll: true })
+  }, [current])
+  const focusRow = useCallback((mine: { readonly index: number }, from: Element | null) => {
+    let frames = 0
+    const attempt = () => {
+      if (goal.current !== mine) return
+      if (isElsewhere(from)) {
+        goal.current = undefined
+        return
+      }
+      const box = latest.current.scroller.current
+      const row = box?.querySelector<HTMLElement>(`article[data-index="${mine.index}"], [data-fold="${mine.index}"]`)
+      row?.focus({ preventScroll: true })
+      if (row && document.activeElement === row) goal.current = undefined
+      else {
+        box?.focus({ preventScroll: true })
+        if (frames++ < maxFrames) requestAnimationFrame(attempt)
+      }
+    }
+    attempt()
+  }, [])
+
+  const go = useCallback(
+    async (index: number, { focus = false, mark = false, align = 'start' }: JumpOptions = {}) => {
+      const { path, total } = latest.current
+      const from = document.activeElement
+      const mine = focus ? aim(index) : undefined
+      // Rows show their own load errors.
+      await loadPages(queries, client, path, pagesAround(index, index, total)).catch(() => {})
+      // Superseded by a later jump.
+      if (mine && goal.current !== mine) return
+      if (mark) setMark({ index })
+      const { virtual } = latest.current
+      const tall = (virtual.current?.getItemSize(index) ?? 0) > (virtual.current?.viewportSize ?? 0)
+      const side = align === 'nearest' && !tall ? 'nearest' : 'start'
+      virtual.current?.scrollToIndex(index, { align: side, offset: side === 'start' ? -margin : 0 })
+      if (mine) focusRow(mine, from)
+    },
+    [queries, client, aim, focusRow],
+  )
+  /** Focuses a unit without scrolling, unless focus has since left `from` for a field or dialog. */
+  const focus = useCallback((index: number, from = document.activeElement) => focusRow(aim(index), from), [aim, focusRow])
+  /** Moves the keyboard cursor to an already focused unit. */
+  const focused = useCallback((index: number) => {
+    goal.current = undefined
+    setCurrent(index)
+  }, [])
+  /** Whether the scroller has focus while the target row renders. */
+  const underWay = () => goal.current !== undefined && document.activeElement === latest.current.scroller.current
+  return { go, focus, focused, underWay, current, marked: mark?.index }
+}
+
+const isFocusLost = () => document.activeElement === document.body || document.activeElement === null
+
+/** Whether focus has moved to a field, dialog or menu. */
+function isElsewhere(from: Element | null): boolean {
+  const at = document.activeElement
+  return at !== from && (isTyping(at) || at?.closest('[role="dialog"], [role="alertdialog"], [role="menu"]') != null)
+}

@@ -1,0 +1,172 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { type Dispatch, type SetStateAction, useLayoutEffect, useRef, useState } from 'react'
+import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
+import { useClient } from '../../../app/client-context.tsx'
+import { useDrafts } from '../../../app/drafts-context.tsx'
+import { useHost } from '../../../app/host-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { copyText } from '../../../components/copy-text.ts'
+import { noteDraft } from '../../../components/forms/note-editor.tsx'
+import { errorText } from '../../../components/notice.tsx'
+import type { Conversation } from '../../../queries/conversation.ts'
+import { type Target, useBeginEdit } from '../../../queries/notes.ts'
+import { useSetTag } from '../../../queries/tags.ts'
+import { fetchUnitIndex, type LoadedUnits, loadPages, loadUnits, pageSize, type UnitPath } from '../../../queries/units.ts'
+import type { Editor, RowActions } from '../actions.ts'
+import { useAnnounce } from '../announce.tsx'
+import { markdownOf, type SelectedUnit } from '../markdown-text.ts'
+import type { SelectionState } from '../selection/use-selection.ts'
+import { isUnit, readerUrl } from '../use-reader-url.ts'
+import { isEditable } from './edits.ts'
+import { numberOf } from './rows.ts'
+import type { useJump } from './use-jump.ts'
+
+export interface RowActionDeps {
+  conversation: Conversation
+  /** Applies the user's edits. */
+  shown: (one: SelectedUnit) => SelectedUnit
+  path: UnitPath
+  units: LoadedUnits
+  total: number
+  /** Pages that are on the screen. */
+  pages: readonly number[]
+  choosing: SelectionState
+  jump: ReturnType<typeof useJump>
+  scrollTop: () => void
+  setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
+  setOpened: Dispatch<SetStateAction<ReadonlySet<MessageId>>>
+}
+
+/** Implements row actions and tracks the open editor. */
+export function useRowActionsOf(parts: RowActionDeps) {
+  const { conversation, shown, path, units, total, pages, choosing, jump, scrollTop, setLeaf, setOpened } = parts
+  const text = useText()
+  const client = useClient()
+  const host = useHost()
+  const queries = useQueryClient()
+  const announce = useAnnounce()
+  const setTag = useSetTag(conversation.id)
+  const begin = useBeginEdit(conversation.id)
+  const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined }>()
+  /** The last leaf viewed under each message, restored on switching back. */
+  const left = useRef(new Map<MessageId, MessageId>())
+  const refused = (error: unknown) => announce(errorText(error, text))
+  const copy = async (words: string, said: string) => announce((await copyText(words)) ? said : text('app.copy.refused'))
+
+  /** Loads all units of the message at `index`. */
+  const messageAt = async (index: number): Promise<SelectedUnit[]> => {
+    const unit = units.at(index)
+    const all: SelectedUnit[] = []
+    if (!unit) return all
+    for (let from = index - numberOf(unit); from < total; from += pageSize) {
+      const some = await loadUnits(queries, client, path, from, Math.min(from + pageSize, total))
+      const end = some.findIndex(({ message }) => message !== unit.message)
+      all.push(...some.slice(0, end === -1 ? some.length : end).map((one, n) => ({ unit: one, index: from + n })))
+      if (end !== -1) break
+    }
+    return all
+  }
+  const edit = (next: Editor, failed = refused) => {
+    const { target } = next
+    if (target === conversation.id) {
+      scrollTop()
+      return setEditor({ editor: next, index: undefined })
+    }
+    fetchUnitIndex(client, path, unitOf(target)).then((index) => {
+      setEditor({ editor: next, index })
+      void jump.go(index, { align: 'nearest' })
+    }, failed)
+  }
+  const drafts = useDrafts()
+  /** Reopens an unsaved note draft if its target is on this branch. */
+  const goOn = () => {
+    const target = drafts.find(noteDraft(conversation.id))
+    if (target) edit({ kind: 'note', target: target as Target }, () => undefined)
+  }
+  /** Jumps to a note's target, switching branch if needed. */
+  const goTo = (target: Target) => {
+    if (target === conversation.id) return scrollTop()
+    const unit = unitOf(target)
+    fetchUnitIndex(client, path, unit).then(
+      (index) => jump.go(index, { focus: true, mark: true }),
+      () => setLeaf(splitUnitId(unit).message, unit),
+    )
+  }
+
+  const actions: RowActions = {
+    toggleFold: ({ messages, open }) =>
+      setOpened((before) => {
+        const next = new Set(before)
+        for (const message of messages) {
+          if (open) next.delete(message)
+          else next.add(message)
+        }
+        return next
+      }),
+    choose: (index, range) => {
+      const unit = units.at(index)
+      if (unit) choosing.choose({ unit, index }, range)
+    },
+    chooseMessage: (index) => void messageAt(index).then(choosing.chooseAll, refused),
+    focused: jump.focused,
+    // Load the visible pages before switching, so the content above does not move.
+    switchTo: (index, message) => {
+      const from = document.activeElement
+      const before = units.at(index)?.message
+      if (before && units.leaf) left.current.set(before, units.leaf)
+      const leaf = left.current.get(message) ?? message
+      loadPages(queries, client, { conversation: conversation.id, leaf }, pages).then(() => {
+        setLeaf(leaf)
+        jump.focus(index, from)
+      }, refused)
+    },
+    write: (target, note) => edit({ kind: 'note', target, ...(note ? { note } : {}) }),
+    edit: (unit) => {
+      if (!isEditable(unit)) return
+      begin(unit.id).then((note) => edit({ kind: 'edit', target: unit.id, note }), refused)
+    },
+    tag: (target) => edit({ kind: 'tag', target }),
+    untag: (target, tag) =>
+      setTag.mutate(
+        { targets: [target], tag, on: false },
+        { onSuccess: () => announce(text('reader.untagged')), onError: refused },
+      ),
+    closeEditor: (returns = true) => {
+      const index = editor?.index
+      setEditor(undefined)
+      if (index !== undefined && returns) jump.focus(index)
+    },
+    copyMessage: (index) => void messageAt(index).then((all) => copy(markdownOf(all.map(shown)), text('reader.copied')), refused),
+    copyLink: (unit) => {
+      const place = { ...(isUnit(unit) ? { unit } : {}), ...(path.leaf ? { leaf: path.leaf } : {}) }
+      void copy(host.linkTo(readerUrl(conversation.id, place)), text('reader.link.copied'))
+    },
+    again: units.again,
+  }
+  const latest = useRef(actions)
+  useLayoutEffect(() => {
+    latest.current = actions
+  })
+  const [stable] = useState(() => stableActions(latest))
+  return { actions: stable, editor, goTo, goOn, copy }
+}
+
+/** The target unit, or a target message's first unit. */
+const unitOf = (target: Target): UnitId => (isUnit(target) ? target : (`${target}-0` as UnitId))
+
+/** A stable object that delegates to the latest actions. */
+const stableActions = (latest: { readonly current: RowActions }): RowActions => ({
+  toggleFold: (fold) => latest.current.toggleFold(fold),
+  choose: (index, range) => latest.current.choose(index, range),
+  chooseMessage: (index) => latest.current.chooseMessage(index),
+  focused: (index) => latest.current.focused(index),
+  switchTo: (index, message) => latest.current.switchTo(index, message),
+  write: (target, note) => latest.current.write(target, note),
+  edit: (unit) => latest.current.edit(unit),
+  tag: (target) => latest.current.tag(target),
+  untag: (target, tag) => latest.current.untag(target, tag),
+  closeEditor: (returns) => latest.current.closeEditor(returns),
+  copyMessage: (index) => latest.current.copyMessage(index),
+  copyLink: (unit) => latest.current.copyLink(unit),
+  again: () => latest.current.again(),
+})

@@ -1,0 +1,100 @@
+import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import type { VirtualizerHandle } from 'virtua'
+import { pageSize, type UnitPath } from '../../../queries/units.ts'
+import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
+import type { TopIndex } from './top-index.ts'
+
+/** Units to prefetch on each side of the viewport. */
+const prefetchUnits = 16
+/** Debounce loading after jumps of more than this many screens, as when dragging the scrollbar. */
+const jumpScreens = 1.5
+const debounceMs = 80
+/** Pixel offset used to determine the top unit. */
+const edge = 72
+
+/** Pages covering `first` to `last` inclusive, plus the prefetch margin. */
+export function pagesAround(first: number, last: number, total = Number.POSITIVE_INFINITY): number[] {
+  const from = Math.floor(Math.max(0, first - prefetchUnits) / pageSize)
+  const to = Math.floor(Math.max(0, Math.min(total - 1, last + prefetchUnits)) / pageSize)
+  return Array.from({ length: Math.max(to - from, 0) + 1 }, (_, n) => from + n)
+}
+
+/** Tracks scrolling to load pages, update the top unit and save the position. */
+export function useScrollPosition(options: {
+  path: UnitPath
+  total: number | undefined
+  virtual: RefObject<VirtualizerHandle | null>
+  scroller: RefObject<HTMLElement | null>
+  top: TopIndex
+  /** The saved position to restore. */
+  position: Position | undefined
+  start: number
+}) {
+  const { path, total, virtual, scroller, top, position, start } = options
+  const [pages, setPages] = useState<readonly number[]>(() => pagesAround(position?.index ?? start, position?.index ?? start))
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
+  const last = useRef(0)
+
+  const look = useCallback(() => {
+    const at = virtual.current
+    if (!at || total === undefined) return
+    const { scrollOffset, viewportSize } = at
+    top.set(at.findItemIndex(scrollOffset + edge))
+    const wanted = pagesAround(at.findItemIndex(scrollOffset), at.findItemIndex(scrollOffset + viewportSize), total)
+    setPages((before) => (before.join() === wanted.join() ? before : wanted))
+  }, [virtual, top, total])
+
+  const onScroll = useCallback(
+    (offset: number) => {
+      clearTimeout(timer.current)
+      const far = Math.abs(offset - last.current) > jumpScreens * (virtual.current?.viewportSize ?? 0)
+      last.current = offset
+      if (far) timer.current = setTimeout(look, debounceMs)
+      else look()
+    },
+    [look, virtual],
+  )
+  useEffect(() => () => clearTimeout(timer.current), [])
+
+  const ready = total !== undefined && total > 0
+  const restored = useRef(false)
+  useLayoutEffect(() => {
+    if (!ready || restored.current) return
+    restored.current = true
+    if (position && position.index >= 0)
+      virtual.current?.scrollToIndex(position.index, { align: 'start', offset: position.above })
+    else if (position) scroller.current?.scrollTo({ top: position.above })
+  }, [ready, position, virtual, scroller])
+
+  // Real heights differ from estimates, so the viewport may need another page.
+  useEffect(look)
+
+  const { conversation, leaf } = path
+  useLayoutEffect(() => {
+    if (!ready) return
+    const entry = currentEntryKey({ conversation, leaf })
+    const handle = virtual.current
+    const box = scroller.current
+    const keep = () => {
+      if (!handle || !box) return
+      const place = scrollAnchor(handle, box, marginOf(box), total ?? 0)
+      savePosition({ conversation, leaf }, entry, { ...place, cache: handle.cache, total: total ?? 0 })
+    }
+    // Effect cleanup does not run on reload or when a background tab is killed.
+    const hidden = () => {
+      if (document.visibilityState === 'hidden') keep()
+    }
+    window.addEventListener('pagehide', keep)
+    document.addEventListener('visibilitychange', hidden)
+    return () => {
+      window.removeEventListener('pagehide', keep)
+      document.removeEventListener('visibilitychange', hidden)
+      keep()
+    }
+  }, [ready, total, conversation, leaf, virtual, scroller])
+
+  return { pages, setPages, onScroll, look }
+}
+
+/** The header's height. */
+const marginOf = (box: HTMLElement): number => box.querySelector<HTMLElement>('[data-head]')?.offsetHeight ?? 0

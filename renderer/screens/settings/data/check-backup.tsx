@@ -1,0 +1,46 @@
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { useHost } from '../../../app/host-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { Actions } from '../../../components/parts.tsx'
+import { PhraseForm } from '../../locked/phrase-form.tsx'
+import css from '../saving.module.css'
+
+/** Verifies a backup by reading all of it. Requires the recovery phrase. */
+export function CheckBackup() {
+  const text = useText()
+  const intl = useIntl()
+  const host = useHost()
+  const [typing, setTyping] = useState(false)
+  const [said, setSaid] = useState('')
+  const give = async (phrase: string) => {
+    setSaid(text('settings.backup.check.reading'))
+    try {
+      const { created } = await host.call('backups.check', { phrase })
+      const when = intl.formatDate(created, { dateStyle: 'long', timeStyle: 'short' })
+      setSaid(text('settings.backup.check.good', { when }))
+      setTyping(false)
+    } catch (error) {
+      setSaid('')
+      // Cancelling is not an error.
+      if (!isVivimError(error, 'cancelled')) throw error
+    }
+  }
+  return (
+    <>
+      <p>{text('settings.backup.check.app')}</p>
+      {typing ? (
+        <PhraseForm action={text('restore.file')} give={give} close={() => setTyping(false)} />
+      ) : (
+        <Actions>
+          <Button onClick={() => setTyping(true)}>{text('settings.backup.check.button')}</Button>
+        </Actions>
+      )}
+      <p role="status" className={css.said}>
+        {said}
+      </p>
+    </>
+  )
+}

@@ -1,0 +1,34 @@
+import { useState } from 'react'
+import { useClock } from '../../../app/clock.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { HelpText, PageSection } from '../../../components/parts.tsx'
+import { type ExportChoice, useExport } from '../../../queries/export.ts'
+import { Saving } from '../saving.tsx'
+import { ExportChoices } from './export-choices.tsx'
+
+/** Exports all or part of the library as an unencrypted file. */
+export function ExportPart() {
+  const text = useText()
+  const now = useClock()
+  const { currentState, start } = useExport()
+  const [choice, setChoice] = useState<ExportChoice>()
+  const begin = () => start(choice ?? {}, `vivim-export-${new Date(now()).toISOString().slice(0, 10)}.zip`)
+  return (
+    <PageSection title={text('settings.export')}>
+      <p>{text('settings.export.what')}</p>
+      <HelpText>{text('settings.export.open')}</HelpText>
+      {choice && <ExportChoices choice={choice} change={setChoice} />}
+      <Saving currentState={currentState}>
+        <Button kind="primary" onClick={begin}>
+          {text(choice ? 'settings.export.chosen' : 'settings.export.all')}
+        </Button>
+        {choice ? (
+          <Button onClick={() => setChoice(undefined)}>{text('app.cancel')}</Button>
+        ) : (
+          <Button onClick={() => setChoice({})}>{text('settings.export.choose')}</Button>
+        )}
+      </Saving>
+    </PageSection>
+  )
+}

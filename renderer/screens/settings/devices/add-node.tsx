@@ -1,0 +1,172 @@
+import { Dialog, DialogHeading } from '@ariakit/react'
+import { type ComponentProps, type FormEvent, useId, useRef, useState } from 'react'
+import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { readCode } from '../../../../node-core/contract/pairing.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import fields from '../../../components/forms/fields.module.css'
+import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
+import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import dialog from '../../../components/overlays/dialog.module.css'
+import { type AddNodeState, type NodeRequest, useAddNode } from '../../../queries/nodes.ts'
+import css from './pair-device.module.css'
+import type { PendingNode } from './pending-node.ts'
+
+const titles = {
+  form: 'nodes.add.title',
+  asking: 'nodes.add.title',
+  compare: 'nodes.add.compare.title',
+  confirm: 'nodes.add.confirm.title',
+  revoked: 'nodes.add.revoked.title',
+  done: 'nodes.add.done.title',
+} as const satisfies Record<AddNodeState['step'], string>
+
+/** Adds another of the user's nodes: address, certificate check, then confirmation on that node. */
+export function AddNode({ begin, close }: { begin: PendingNode; close: () => void }) {
+  const text = useText()
+  const { adding, ask } = useAddNode()
+  const [url, setUrl] = useState(begin.url)
+  const [code, setCode] = useState(begin.code)
+  const heading = useRef<HTMLHeadingElement>(null)
+  const kept = useFocusFallback(heading)
+  return (
+    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />} {...kept}>
+      <DialogHeading ref={heading} tabIndex={-1} className={dialog.heading}>
+        {text(titles[adding.step])}
+      </DialogHeading>
+      {adding.step === 'form' ? (
+        <Fields {...{ url, setUrl, code, setCode }} error={adding.error} send={ask} close={close} />
+      ) : (
+        <>
+          {/* All steps share one live region, so each is announced. */}
+          <div role="status" className={css.claim}>
+            {adding.step === 'asking' && <p>{text('nodes.add.asking')}</p>}
+            {adding.step === 'compare' && (
+              <>
+                <p>{text('nodes.add.compare')}</p>
+                <p className={css.address} dir="ltr">
+                  {adding.fingerprint}
+                </p>
+              </>
+            )}
+            {adding.step === 'confirm' && (
+              <>
+                <p>{text('nodes.add.confirm')}</p>
+                <p className={css.number} dir="ltr">
+                  {adding.number}
+                </p>
+              </>
+            )}
+            {adding.step === 'revoked' && <p>{text('nodes.add.revoked', { count: adding.changes })}</p>}
+            {adding.step === 'done' && <p>{text('nodes.add.done', { url: adding.node.url })}</p>}
+          </div>
+          <div className={dialog.actions}>
+            <Button onClick={close}>{text(adding.step === 'done' ? 'app.done' : 'app.cancel')}</Button>
+            {adding.step === 'compare' && (
+              <Button kind="primary" onClick={() => ask({ ...adding.request, authority: adding.fingerprint })}>
+                {text('nodes.add.compare.agree')}
+              </Button>
+            )}
+            {/* Neither button is primary, because only the user knows the answer. */}
+            {adding.step === 'revoked' && (
+              <>
+                <Button onClick={() => ask({ ...adding.request, changes: 'leave' })}>{text('nodes.add.revoked.leave')}</Button>
+                <Button onClick={() => ask({ ...adding.request, changes: 'bring' })}>{text('nodes.add.revoked.bring')}</Button>
+              </>
+            )}
+          </div>
+        </>
+      )}
+    </Dialog>
+  )
+}
+
+interface FieldsProps {
+  readonly url: string
+  readonly setUrl: (url: string) => void
+  readonly code: string
+  readonly setCode: (code: string) => void
+  readonly error: unknown
+  readonly send: (request: NodeRequest) => void
+  readonly close: () => void
+}
+function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps) {
+  const text = useText()
+  const wrong = code.trim() !== '' && readCode(code) === undefined
+  const linked = url.includes('#pair=')
+  const whole = url.trim() !== '' && !wrong && (linked || code.trim() !== '')
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    if (whole) send({ url: url.trim(), code: linked ? undefined : code })
+  }
+  return (
+    <form className={fields.form} onSubmit={submit}>
+      <p>{text('nodes.add.how')}</p>
+      <ExactField label={text('nodes.add.address')} value={url} change={setUrl} most={2000} inputMode="url" />
+      {!linked && (
+        <ExactField
+          label={text('nodes.add.code')}
+          value={code}
+          change={setCode}
+          most={40}
+          autoCapitalize="characters"
+          aria-invalid={wrong}
+        />
+      )}
+      {error !== undefined && <Refused error={error} />}
+      <div className={dialog.actions}>
+        <Button onClick={close}>{text('app.cancel')}</Button>
+        <Button type="submit" kind="primary" disabled={!whole}>
+          {text('nodes.add.start')}
+        </Button>
+      </div>
+    </form>
+  )
+}
+
+interface ExactProps extends Pick<ComponentProps<'input'>, 'inputMode' | 'autoCapitalize' | 'aria-invalid'> {
+  readonly label: string
+  readonly value: string
+  readonly change: (value: string) => void
+  readonly most: number
+}
+/** An input for literal values, without autocorrection. */
+function ExactField({ label, change, most, ...rest }: ExactProps) {
+  const id = useId()
+  return (
+    <>
+      <label htmlFor={id}>{label}</label>
+      <input
+        id={id}
+        className={fields.field}
+        data-exact
+        maxLength={most}
+        dir="ltr"
+        autoComplete="off"
+        autoCapitalize="off"
+        spellCheck={false}
+        onChange={({ target }) => change(target.value)}
+        {...rest}
+      />
+    </>
+  )
+}
+
+/** Messages for errors that refer to the remote node here. */
+const words = {
+  'unavailable': 'nodes.add.unavailable',
+  'forbidden': 'nodes.add.refused',
+  'already-there': 'nodes.add.already',
+  'bad-request': 'nodes.add.malformed',
+} as const
+
+function Refused({ error }: { error: unknown }) {
+  const text = useText()
+  const code = isVivimError(error) ? error.code : 'internal'
+  if (!Object.hasOwn(words, code)) return <ErrorNotice error={error} />
+  return (
+    <Notice kind="danger">
+      <p>{text(words[code as keyof typeof words])}</p>
+    </Notice>
+  )
+}

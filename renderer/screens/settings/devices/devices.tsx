@@ -1,0 +1,185 @@
+import { Dialog, DialogHeading } from '@ariakit/react'
+import { type FormEvent, useState } from 'react'
+import { useIntl } from 'react-intl'
+import { useText } from '../../../app/language/language.tsx'
+import { usePreference } from '../../../app/preferences-context.tsx'
+import { useCapability, useSession } from '../../../app/session/session-context.tsx'
+import { withKnown } from '../../../app/shell/known-devices.ts'
+import { Button } from '../../../components/button.tsx'
+import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import fields from '../../../components/forms/fields.module.css'
+import { NameField } from '../../../components/forms/name-field.tsx'
+import { Loading } from '../../../components/loading.tsx'
+import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import { Confirm } from '../../../components/overlays/confirm.tsx'
+import dialog from '../../../components/overlays/dialog.module.css'
+import { Actions, Entries, Entry, EntryFact, HelpText, Page, PageSection } from '../../../components/parts.tsx'
+import { type Device, type Pairing, useChangeDevice, useDevices, usePairings } from '../../../queries/devices.ts'
+import { ConnectionSettings } from '../../pair/connection-settings.tsx'
+import { CannotPair } from './cannot-pair.tsx'
+import { LanAccess } from './lan-access.tsx'
+import { OtherNodesPart } from './other-nodes.tsx'
+import { PairDevice } from './pair-device.tsx'
+
+/** Pairing, renaming and revoking devices. */
+export function DevicesSection() {
+  const text = useText()
+  const session = useSession()
+  const { data, error, refetch } = useDevices(true)
+  const may = useCapability('admin')
+  return (
+    <Page title={text('settings.devices')} lead={text('settings.devices.lead')}>
+      {may &&
+        (data?.some(({ current, capabilities }) => current && !capabilities.includes('grant')) ? <CannotPair /> : <AddDevice />)}
+      <PageSection title={text('devices.list')}>
+        <HelpText>{text('devices.list.text')}</HelpText>
+        {data ? (
+          <Entries>
+            {data.map((device) => (
+              <DeviceEntry key={device.did} device={device} own={device.current || device.did === session?.device} may={may} />
+            ))}
+          </Entries>
+        ) : error ? (
+          <ErrorNotice error={error} again={() => void refetch()} />
+        ) : (
+          <Loading />
+        )}
+        {!may && (
+          <Notice>
+            <p>{text('devices.forbidden')}</p>
+          </Notice>
+        )}
+      </PageSection>
+      <ConnectionSettings />
+      {may && <LanAccess />}
+      <OtherNodesPart may={may} />
+    </Page>
+  )
+}
+
+/** Starts a pairing, or resumes one that a device has claimed. */
+function AddDevice() {
+  const text = useText()
+  const { data } = usePairings()
+  const { data: devices } = useDevices()
+  const [{ devicesKnown }, change] = usePreference()
+  const [shown, setShown] = useState<'new' | Pairing>()
+  const waiting = data?.items.filter(({ device }) => device !== null) ?? []
+  // Reuse an open pairing, since its code may be displayed elsewhere.
+  const open = data?.items.find(({ link }) => link !== null)
+  return (
+    <>
+      {shown === undefined &&
+        waiting.map((pairing) => (
+          <Notice key={pairing.pairing} kind="warning">
+            <p>{text('devices.waiting', { name: pairing.device?.name ?? '' })}</p>
+            <Button kind="quiet" onClick={() => setShown(pairing)}>
+              {text('devices.waiting.look')}
+            </Button>
+          </Notice>
+        ))}
+      <Actions>
+        <Button kind="primary" onClick={() => setShown(open ?? 'new')}>
+          {text('devices.add')}
+        </Button>
+      </Actions>
+      {shown !== undefined && (
+        <PairDevice
+          begun={shown === 'new' ? undefined : shown}
+          paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
+          close={() => setShown(undefined)}
+        />
+      )}
+    </>
+  )
+}
+
+function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: boolean }) {
+  const text = useText()
+  const intl = useIntl()
+  const [asking, setAsking] = useState<'rename' | 'revoke'>()
+  const { revoke } = useChangeDevice()
+  const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
+  const close = () => setAsking(undefined)
+  return (
+    <Entry
+      name={name}
+      own={own && text('devices.own')}
+      state={state !== 'active' && text(`devices.state.${state}`)}
+      actions={
+        may &&
+        state !== 'revoked' && (
+          <>
+            {state !== 'forked' && (
+              <Button onClick={() => setAsking('rename')} aria-label={text('devices.rename.name', { name })}>
+                {text('devices.rename')}
+              </Button>
+            )}
+            {!current && (
+              <Button kind="danger" onClick={() => setAsking('revoke')} aria-label={text('devices.revoke.name', { name })}>
+                {text('devices.revoke')}
+              </Button>
+            )}
+          </>
+        )
+      }
+    >
+      <EntryFact>
+        {text(`devices.kind.${kind}`)}
+        {capabilities.includes('grant') && ` · ${text('devices.full')}`}
+        {' · '}
+        {text('devices.since', { day: intl.formatDate(granted, { dateStyle: 'medium' }) })}
+        {lastSeen !== null && (
+          <>
+            {' · '}
+            {text('devices.seen')} <TimeAgo time={lastSeen} />
+          </>
+        )}
+      </EntryFact>
+      {device.needsUpdate && <EntryFact>{text('nodes.trouble.update-there')}</EntryFact>}
+      <EntryFact>
+        {text('devices.number')} <bdi dir="ltr">{fingerprint}</bdi>
+      </EntryFact>
+      {state === 'forked' && <EntryFact>{text('devices.forked.text')}</EntryFact>}
+      {revoke.error && <ErrorNotice error={revoke.error} />}
+      {asking === 'rename' && <Rename device={device} close={close} />}
+      {asking === 'revoke' && (
+        <Confirm
+          title={text('devices.revoke.title', { name })}
+          action={text('devices.revoke')}
+          danger
+          busy={revoke.isPending}
+          confirm={() => revoke.mutate(did, { onSettled: close })}
+          close={close}
+        >
+          <p>{text('devices.revoke.text')}</p>
+        </Confirm>
+      )}
+    </Entry>
+  )
+}
+
+function Rename({ device, close }: { device: Device; close: () => void }) {
+  const text = useText()
+  const { rename } = useChangeDevice()
+  const [name, setName] = useState(device.name)
+  const save = (event: FormEvent) => {
+    event.preventDefault()
+    rename.mutate({ device: device.did, name: name.trim() }, { onSuccess: close })
+  }
+  return (
+    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
+      <DialogHeading className={dialog.heading}>{text('devices.rename.title')}</DialogHeading>
+      <form className={fields.form} onSubmit={save}>
+        <NameField label={text('devices.rename.field')} value={name} change={setName} />
+        {rename.error && <ErrorNotice error={rename.error} />}
+        <div className={dialog.actions}>
+          <Button onClick={close}>{text('app.cancel')}</Button>
+          <Button type="submit" kind="primary" disabled={rename.isPending || name.trim() === ''}>
+            {text('devices.rename')}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  )
+}

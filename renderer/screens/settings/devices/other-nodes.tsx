@@ -1,0 +1,141 @@
+import { useEffect, useState } from 'react'
+import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors.ts'
+import { type Text, useText } from '../../../app/language/language.tsx'
+import { useSession } from '../../../app/session/session-context.tsx'
+import { Button } from '../../../components/button.tsx'
+import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { Loading } from '../../../components/loading.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import { Confirm } from '../../../components/overlays/confirm.tsx'
+import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
+import { type OtherNode, useChangeNode, useOtherNodes } from '../../../queries/nodes.ts'
+import { AddNode } from './add-node.tsx'
+import { onPendingNode, type PendingNode, takePendingNode } from './pending-node.ts'
+
+/** Lists, adds and removes the nodes that this one syncs with. */
+export function OtherNodesPart({ may }: { may: boolean }) {
+  const text = useText()
+  const { data, error, refetch } = useOtherNodes()
+  const [adding, setAdding] = useState<PendingNode>()
+  useEffect(() => {
+    const take = () => {
+      const handed = takePendingNode()
+      if (handed && may) setAdding(handed)
+    }
+    take()
+    return onPendingNode(take)
+  }, [may])
+  return (
+    <PageSection title={text('nodes.title')}>
+      <HelpText>{text('nodes.text')}</HelpText>
+      {data ? (
+        data.length > 0 ? (
+          <Entries>
+            {data.map((node) => (
+              <NodeEntry key={node.id} node={node} may={may} />
+            ))}
+          </Entries>
+        ) : (
+          <p>{text('nodes.none')}</p>
+        )
+      ) : error ? (
+        <ErrorNotice error={error} again={() => void refetch()} />
+      ) : (
+        <Loading />
+      )}
+      {may && (
+        <Actions>
+          <Button onClick={() => setAdding({ url: '', code: '' })}>{text('nodes.add')}</Button>
+        </Actions>
+      )}
+      {adding && <AddNode key={`${adding.url} ${adding.code}`} begin={adding} close={() => setAdding(undefined)} />}
+    </PageSection>
+  )
+}
+
+function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
+  const text = useText()
+  const session = useSession()
+  const [asking, setAsking] = useState(false)
+  const { sync, remove } = useChangeNode()
+  const { id, url, state, behind, lastSynced, trouble, authority } = node
+  const inStep = behind === null || behind.here + behind.there === 0
+  return (
+    <Entry
+      name={url}
+      actions={
+        <>
+          {(session === undefined || session.may.includes('write')) && (
+            <Button
+              disabled={sync.isPending}
+              onClick={() => sync.mutate(id)}
+              aria-label={sync.isPending ? undefined : text('nodes.sync.name', { url })}
+            >
+              {text(sync.isPending ? 'nodes.syncing' : 'nodes.sync')}
+            </Button>
+          )}
+          {may && (
+            <Button kind="danger" onClick={() => setAsking(true)} aria-label={text('nodes.remove.name', { url })}>
+              {text('nodes.remove')}
+            </Button>
+          )}
+        </>
+      }
+    >
+      {state === 'paused' ? (
+        <span>{text('nodes.state.paused')}</span>
+      ) : trouble ? (
+        <>
+          <span>{troubleText(trouble.code, text)}</span>
+          <EntryFact>
+            {text('nodes.since')} <TimeAgo time={trouble.since} />
+          </EntryFact>
+        </>
+      ) : (
+        inStep && state !== 'trouble' && <span>{text(`nodes.state.${state}`)}</span>
+      )}
+      {behind !== null && behind.here > 0 && <span>{text('nodes.behind.here', { count: behind.here })}</span>}
+      {behind !== null && behind.there > 0 && <span>{text('nodes.behind.there', { count: behind.there })}</span>}
+      <EntryFact>
+        {lastSynced === null ? (
+          text('nodes.synced.never')
+        ) : (
+          <>
+            {text('nodes.synced')} <TimeAgo time={lastSynced} />
+          </>
+        )}
+      </EntryFact>
+      {authority !== null && (
+        <EntryFact>
+          {text('nodes.authority')} <bdi dir="ltr">{authority}</bdi>
+        </EntryFact>
+      )}
+      {sync.error && <ErrorNotice error={sync.error} />}
+      {remove.error && <ErrorNotice error={remove.error} />}
+      {asking && (
+        <Confirm
+          title={text('nodes.remove.title', { url })}
+          action={text('nodes.remove')}
+          danger
+          busy={remove.isPending}
+          confirm={() => remove.mutate(id, { onSettled: () => setAsking(false) })}
+          close={() => setAsking(false)}
+        >
+          <p>{text('nodes.remove.text')}</p>
+        </Confirm>
+      )}
+    </Entry>
+  )
+}
+
+const isCode = (code: string): code is ErrorCode => Object.hasOwn(catalogue, code)
+
+/** Explains a sync error. The generic messages would wrongly refer to the local node. */
+function troubleText(code: string, text: Text): string {
+  if (code === 'unavailable') return text('nodes.trouble.unavailable')
+  if (code === 'peer-needs-update') return text('nodes.trouble.update-there')
+  if (code === 'event-schema') return text('nodes.trouble.update-here')
+  if (code === 'forbidden') return text('nodes.trouble.elsewhere')
+  if (code === 'device-revoked' || code === 'event-revoked' || code === 'unauthenticated') return text('nodes.trouble.out')
+  return text(isCode(code) ? `error.${code}` : 'error.internal')
+}

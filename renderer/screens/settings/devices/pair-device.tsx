@@ -1,0 +1,133 @@
+import { Dialog, DialogHeading } from '@ariakit/react'
+import { useEffect, useState } from 'react'
+import { canHaveFullAccess } from '../../../../node-core/contract/pairing.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { Loading } from '../../../components/loading.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import dialog from '../../../components/overlays/dialog.module.css'
+import { type Device, type Pairing, useChangePairing, usePairings } from '../../../queries/devices.ts'
+import { useChangeNetwork } from '../../../queries/network.ts'
+import { Choice } from '../choice.tsx'
+import css from './pair-device.module.css'
+import { PairingOptions } from './pairing-options.tsx'
+
+/**
+ * The pairing dialog: shows the link and code, then asks to confirm the device. `begun` resumes an open pairing. `paired`
+ * receives the new device.
+ */
+export function PairDevice(props: { begun: Pairing | undefined; paired: (device: Device) => void; close: () => void }) {
+  const text = useText()
+  const { create, confirm, cancel } = useChangePairing()
+  const [id, setId] = useState(props.begun?.pairing)
+  const { data, error } = usePairings(id !== undefined)
+  const [first] = useState(() => create.mutate)
+  useEffect(() => {
+    if (id === undefined) first(undefined, { onSuccess: ({ pairing }) => setId(pairing) })
+  }, [id, first])
+
+  const network = useChangeNetwork()
+  const openNetwork = () =>
+    network.mutate(true, {
+      // The restart discarded the pairing, so create another.
+      onSuccess(done) {
+        if (!done) return
+        setSeen(false)
+        setId(undefined)
+      },
+    })
+
+  const pairing = data?.items.find(({ pairing }) => pairing === id)
+  // The list may predate the pairing. It has ended only if it appeared and then vanished.
+  const [seen, setSeen] = useState(props.begun !== undefined)
+  if (pairing && !seen) setSeen(true)
+  const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
+  const close = () => {
+    // Cancel only unclaimed pairings, so closing never rejects a waiting device.
+    if (pairing && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
+    props.close()
+  }
+  const refuse = () => {
+    if (pairing) cancel.mutate(pairing.pairing, { onSuccess: props.close })
+  }
+  const [full, setFull] = useState<Full>('no')
+  const agree = () => {
+    if (pairing) confirm.mutate({ pairing, full: full === 'yes' }, { onSuccess: props.paired })
+  }
+  const fault = create.error ?? confirm.error ?? cancel.error ?? network.error ?? error
+  const waits = pairing?.device && !confirm.isSuccess
+  return (
+    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
+      <DialogHeading className={dialog.heading}>
+        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? 'devices.paired.title' : 'devices.add.title')}
+      </DialogHeading>
+      {confirm.data ? (
+        <p>{text('devices.paired.text', { name: confirm.data.name })}</p>
+      ) : pairing?.device ? (
+        <Claim device={pairing.device} full={full} setFull={setFull} />
+      ) : pairing?.link ? (
+        <PairingOptions
+          pairing={pairing}
+          link={pairing.link}
+          addresses={data?.addresses ?? []}
+          certificate={data?.certificate ?? null}
+          openNetwork={openNetwork}
+          opening={network.isPending}
+        />
+      ) : over ? (
+        <p>{text('devices.add.over')}</p>
+      ) : create.error ? null : (
+        <Loading />
+      )}
+      {fault && <ErrorNotice error={fault} />}
+      <div className={dialog.actions}>
+        {waits ? (
+          <>
+            <Button kind="danger" disabled={cancel.isPending || confirm.isPending} onClick={refuse}>
+              {text('devices.confirm.refuse')}
+            </Button>
+            <Button kind="primary" disabled={cancel.isPending || confirm.isPending} onClick={agree}>
+              {text('devices.confirm.agree')}
+            </Button>
+          </>
+        ) : (
+          <Button onClick={close}>{text(confirm.isSuccess ? 'app.done' : over ? 'app.close' : 'app.cancel')}</Button>
+        )}
+      </div>
+    </Dialog>
+  )
+}
+
+/** Whether the new node may authorize other devices. */
+type Full = 'no' | 'yes'
+
+/** The claiming device's self-reported name and its fingerprint. */
+function Claim(props: { device: NonNullable<Pairing['device']>; full: Full; setFull: (full: Full) => void }) {
+  const { device, full, setFull } = props
+  const text = useText()
+  return (
+    <div className={css.claim}>
+      <p>
+        {text('devices.confirm.who')} <bdi>{device.name}</bdi>
+      </p>
+      <p>{text('devices.confirm.compare')}</p>
+      <output className={css.number} dir="ltr">
+        {device.fingerprint}
+      </output>
+      {canHaveFullAccess(device.kind) ? (
+        <Choice
+          name={text('devices.confirm.full')}
+          value={full}
+          change={setFull}
+          options={(['no', 'yes'] as const).map((value) => ({
+            value,
+            label: text(`devices.confirm.full.${value}`),
+            more: text(`devices.confirm.full.${value}.more`),
+          }))}
+        />
+      ) : (
+        <p className={css.soft}>{text('devices.confirm.may')}</p>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,115 @@
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { Loading } from '../../../components/loading.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import { Confirm } from '../../../components/overlays/confirm.tsx'
+import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
+import { useAssistantActivity, useChangeTokens, useTokens } from '../../../queries/tokens.ts'
+import { AgentSetups } from '../agent-setups.tsx'
+import { NewToken } from './new-token.tsx'
+
+/** API tokens, and the log of MCP tool calls. */
+export function TokensSection() {
+  const text = useText()
+  const { data, error } = useTokens()
+  const [creating, setCreating] = useState(false)
+  return (
+    <Page title={text('tokens.title')} lead={text('tokens.lead')}>
+      {data ? (
+        <>
+          <AgentSetups />
+          <PageSection title={text('tokens.list')}>
+            {data.items.length === 0 ? (
+              <p>{text('tokens.empty')}</p>
+            ) : (
+              <Entries>
+                {data.items.map((token) => (
+                  <TokenEntry key={token.id} token={token} />
+                ))}
+              </Entries>
+            )}
+            <Actions>
+              <Button kind="primary" onClick={() => setCreating(true)}>
+                {text('tokens.new')}
+              </Button>
+            </Actions>
+          </PageSection>
+          <Activity />
+        </>
+      ) : error ? (
+        <ErrorNotice error={error} />
+      ) : (
+        <Loading />
+      )}
+      {creating && <NewToken close={() => setCreating(false)} />}
+    </Page>
+  )
+}
+
+function TokenEntry({ token: { id, name, scopes, tags, projects, expires, lastUsed } }: { token: ApiToken }) {
+  const text = useText()
+  const intl = useIntl()
+  const { revoke } = useChangeTokens()
+  const [asking, setAsking] = useState(false)
+  const limits = [...tags, ...projects]
+  return (
+    <Entry name={name} actions={<Button onClick={() => setAsking(true)}>{text('tokens.revoke')}</Button>}>
+      <EntryFact>
+        {intl.formatList(
+          scopes.map((scope) => text(`tokens.scope.${scope}`)),
+          { type: 'unit' },
+        )}
+        {limits.length > 0 && ` · ${text('tokens.limited', { names: intl.formatList(limits) })}`}
+      </EntryFact>
+      <EntryFact>
+        {lastUsed === null ? (
+          text('tokens.unused')
+        ) : (
+          <>
+            {text('settings.sessions.used')} <TimeAgo time={lastUsed} />
+          </>
+        )}
+        {expires !== null && ` · ${text('tokens.until', { day: intl.formatDate(expires, { dateStyle: 'medium' }) })}`}
+      </EntryFact>
+      {asking && (
+        <Confirm
+          title={name}
+          action={text('tokens.revoke')}
+          danger
+          busy={revoke.isPending}
+          confirm={() => revoke.mutate(id)}
+          close={() => setAsking(false)}
+        >
+          <p>{text('tokens.revoke.text')}</p>
+          {revoke.error && <ErrorNotice error={revoke.error} />}
+        </Confirm>
+      )}
+    </Entry>
+  )
+}
+
+function Activity() {
+  const text = useText()
+  const items = useAssistantActivity().data?.items ?? []
+  return (
+    <PageSection title={text('tokens.activity')}>
+      {items.length === 0 ? (
+        <p>{text('tokens.activity.empty')}</p>
+      ) : (
+        <Entries>
+          {items.map(({ id, client, tool, subject, time, error }) => (
+            <Entry key={id} name={client} state={error !== null && text('tokens.failed')}>
+              <EntryFact>
+                <code>{tool}</code> <bdi>{subject}</bdi> · <TimeAgo time={time} />
+              </EntryFact>
+            </Entry>
+          ))}
+        </Entries>
+      )}
+    </PageSection>
+  )
+}

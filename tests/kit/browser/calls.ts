@@ -1,0 +1,92 @@
+/** People with a node and a Chromium that has a fake camera and microphone. All traffic stays inside a test network. */
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import type { Browser, Page } from 'playwright-core'
+import { expect } from 'vitest'
+import type { NodeClient } from '../../../node-core/bin/client/client.ts'
+import type { Did } from '../../../node-core/contract/ids.ts'
+import { addresses, type Network, newNetwork, type Place } from '../network/network.ts'
+import { findProgram } from '../programs.ts'
+import { launchChromiumAt } from './chromium.ts'
+
+export const fakeDevices = ['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream']
+export const patient = { timeout: 60_000 }
+
+/** Chromium offers host candidates only for the interface of the default route. This route leads no further than the cable. */
+export function newCallNetwork(): Network {
+  const network = newNetwork()
+  for (const place of ['node', 'phone'] as const) {
+    const [program = '', ...args] = network.at(place, ['ip', 'route', 'add', 'default', 'dev', 'home'])
+    execFileSync(program, args)
+  }
+  return network
+}
+
+export const launchWithDevices = (network: Network, place: Place, folder: string, more: string[] = []): Promise<Browser> =>
+  launchChromiumAt(folder, (line) => [...network.at(place, line), ...fakeDevices, ...more])
+
+/** Runs coturn on the network's first machine until it is disposed of. */
+export async function startCoturn(network: Network, secret: string): Promise<AsyncDisposable & { url: string }> {
+  const [program = '', ...args] = network.at('node', [
+    ...[findProgram('turnserver') ?? 'turnserver', '-n', '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout', '--pidfile='],
+    ...['--db=:memory:', '--realm=vivim.test', '--use-auth-secret', `--static-auth-secret=${secret}`],
+    ...[`--listening-ip=${addresses.node}`, `--relay-ip=${addresses.node}`],
+  ])
+  const child = spawn(program, args, { stdio: 'ignore' })
+  const exited = once(child, 'exit')
+  await once(child, 'spawn')
+  return {
+    url: `turn:${addresses.node}:3478`,
+    async [Symbol.asyncDispose]() {
+      child.kill('SIGKILL')
+      await exited
+    },
+  }
+}
+
+/** Creates the profiles Ada and Bo, and a circle named Friends with both. Returns their DIDs. */
+export async function befriend(ada: NodeClient['call'], bo: NodeClient['call']): Promise<[ada: Did, bo: Did]> {
+  await ada('profile.set', { handle: 'ada', name: 'Ada' })
+  await bo('profile.set', { handle: 'bo', name: 'Bo' })
+  for (const call of [ada, bo]) await expect.poll(async () => (await call('delivery.invite', {})).reach, patient).not.toBe('none')
+  const { id: circle } = await ada('circles.create', { name: 'Friends' })
+  await ada('circles.invite', { circle, who: (await bo('delivery.invite', {})).link })
+  await expect.poll(async () => (await bo('circles.list', {})).items, patient).toHaveLength(1)
+  await bo('circles.accept', { circle })
+  await expect.poll(async () => (await bo('circles.list', {})).items[0]?.state, patient).toBe('active')
+  return [(await ada('account.get', {})).did, (await bo('account.get', {})).did]
+}
+
+/** Records the page's peer connections, so that a test can read their statistics. Pass it to `addInitScript`. */
+export function recordConnections(): void {
+  const connections: RTCPeerConnection[] = []
+  const recording = new Proxy(RTCPeerConnection, {
+    construct: (Original, [configuration]) => connections[connections.push(new Original(configuration)) - 1] as object,
+  })
+  Object.assign(globalThis, { connections, RTCPeerConnection: recording })
+}
+
+/** The statistics of the newest connection. */
+export const statsOf = (page: Page) =>
+  page.evaluate(async () => {
+    const connection: RTCPeerConnection = Reflect.get(globalThis, 'connections').at(-1)
+    const all: Record<string, unknown>[] = []
+    ;(await connection.getStats()).forEach((entry) => void all.push(entry))
+    const inbound = (kind: string) => all.find((entry) => entry.type === 'inbound-rtp' && entry.kind === kind)
+    return {
+      frames: Number(inbound('video')?.framesDecoded ?? 0),
+      sound: Number(inbound('audio')?.totalAudioEnergy ?? 0),
+      candidates: [...new Set(all.flatMap(({ type, candidateType }) => (type === 'local-candidate' ? [candidateType] : [])))],
+      sending: connection
+        .getSenders()
+        .flatMap(({ track }) => (track?.enabled && track.readyState === 'live' ? [track.kind] : [])),
+    }
+  })
+
+/** Waits until the page decodes the other person's picture, shows it, and plays their sound. */
+export async function seesAndHears(page: Page): Promise<void> {
+  const picture = page.getByLabel('The other person’s camera')
+  await expect.poll(() => picture.evaluate((video: HTMLVideoElement) => video.videoWidth), patient).toBeGreaterThan(0)
+  await expect.poll(async () => (await statsOf(page)).frames, patient).toBeGreaterThan(3)
+  await expect.poll(async () => (await statsOf(page)).sound, patient).toBeGreaterThan(0)
+}

@@ -1,0 +1,37 @@
+/** A person with a node process and a signed-in page. Traffic from other nodes passes through a recording proxy. */
+
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
+import type { Browser, Locator, Page } from 'playwright-core'
+import { socketClient } from '../../../node-core/bin/client/socket.ts'
+import { newMachine } from '../nodes/machine.ts'
+import { socketOf } from '../nodes/socket-path.ts'
+import { goTo } from './navigate.ts'
+
+export async function socialUser(cleanup: AsyncDisposableStack, browser: Browser, handle: string) {
+  const captured: Buffer[] = []
+  const proxy = createServer((client) => {
+    const upstream = connect(Number(new URL(node.origin).port), '127.0.0.1')
+    for (const side of [client, upstream]) side.on('data', (bytes) => captured.push(bytes))
+    pipeline(client, upstream, client, () => {})
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  cleanup.defer(() => void proxy.close())
+  const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+  const machine = cleanup.use(await newMachine())
+  const node = await machine.serve(['--allow-loopback-peers', '--public-url', `http://${host}`])
+  const page = await (await browser.newContext()).newPage()
+  await page.goto(node.link)
+  await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
+  return {
+    ...{ machine, node, page },
+    call: socketClient(socketOf(machine), undefined).call,
+    address: `${handle}@${host}`,
+    traffic: () => Buffer.concat(captured).toString('latin1'),
+    go: (name: string) => goTo(page, name),
+  }
+}
+export type SocialUser = Awaited<ReturnType<typeof socialUser>>
+
+export const press = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).first().click()

@@ -1,0 +1,25 @@
+/** Secrets of the desktop app in places where they must not be. */
+import { globSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { LaunchedApp } from '../../electron/launched.ts'
+
+/** Every form in which bytes could have been written down. */
+const forms = (secret: Uint8Array): Buffer[] => {
+  const bytes = Buffer.from(secret)
+  return [bytes, ...(['hex', 'base64', 'base64url'] as const).map((form) => Buffer.from(bytes.toString(form)))]
+}
+/** Where secrets must not be: in what processes were started with, in what they said, in files. */
+export async function whereFound(app: LaunchedApp, secrets: readonly Uint8Array[]): Promise<string[]> {
+  const places = new Map<string, Buffer>([['output', Buffer.from(app.output())]])
+  for (const name of globSync('**/*', { cwd: app.folder })) {
+    const path = join(app.folder, name)
+    if (statSync(path, { throwIfNoEntry: false })?.isFile()) places.set(name, readFileSync(path))
+  }
+  const pid = await app.nodePid()
+  for (const one of pid && process.platform === 'linux' ? [pid, parentOf(pid)] : [])
+    for (const what of ['cmdline', 'environ']) places.set(`${one} ${what}`, readFileSync(`/proc/${one}/${what}`))
+  return [...places]
+    .filter(([, text]) => secrets.some((one) => forms(one).some((form) => text.includes(form))))
+    .map(([name]) => name)
+}
+const parentOf = (pid: number): number => Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])

@@ -1,0 +1,58 @@
+/** The last release as a peer: built once from git history, with the installed dependencies, and run as a real process. */
+import { execFile, spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { copyFile, mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { type Machine, type MachineOptions, newMachine } from './machine.ts'
+import { type ProcessNode, processNode } from './process-node.ts'
+
+const COMMIT = '3a448a35'
+const root = join(import.meta.dirname, '../../..')
+/** Inside `node_modules`, so that the bundle finds the installed native modules. */
+const cached = join(root, 'node_modules/.cache/vivim', `release-${COMMIT}`)
+const program = join(cached, 'out/node/vivim.js')
+const run = promisify(execFile)
+
+/** Why the release cannot be built here, or undefined if it can. */
+export function releaseMissing(): string | undefined {
+  if (existsSync(program) || spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: root }).status === 0) return
+  return `this clone lacks the release commit ${COMMIT} (try git fetch --unshallow)`
+}
+
+async function build(): Promise<void> {
+  await mkdir(join(cached, '..'), { recursive: true })
+  // Vite treats sources under `node_modules` as dependencies, so they are unpacked elsewhere.
+  const source = await mkdtemp(join(tmpdir(), 'vivim-release-'))
+  const fresh = await mkdtemp(`${cached}-`)
+  try {
+    await run('git', ['archive', '--output', join(source, 'source.tar'), COMMIT], { cwd: root })
+    await run('tar', ['-xf', 'source.tar'], { cwd: source })
+    await symlink(join(root, 'node_modules'), join(source, 'node_modules'), 'junction')
+    // A peer needs neither the desktop shell nor the UI, which take most of the build time.
+    const script = join(source, 'resources/scripts/bundle.mjs')
+    await writeFile(script, (await readFile(script, 'utf8')).replace(/^await (buildApp|bundleWorker)\(.*$/gm, ''))
+    await run(process.execPath, [script, join(fresh, 'out')], { cwd: source })
+    await copyFile(join(source, 'package.json'), join(fresh, 'package.json'))
+    await rename(fresh, cached).catch((error: unknown) => {
+      // Another test process may have finished the same build first.
+      if (!existsSync(program)) throw error
+    })
+  } finally {
+    await Promise.all([source, fresh].map((folder) => rm(folder, { recursive: true, force: true })))
+  }
+}
+
+let building: Promise<void> | undefined
+
+/** A machine whose `vivim` command is the release. It has no UI. Call `requires(context, 'release')` first. */
+export async function releasedMachine(options: MachineOptions = {}): Promise<Machine> {
+  building ??= existsSync(program) ? Promise.resolve() : build()
+  await building
+  return newMachine({ ...options, program })
+}
+
+/** A running node of the release, with a profile. `flags` replace the default options of `vivim serve`. */
+export const releasedNode = async (handle: string, flags?: readonly string[]): Promise<ProcessNode> =>
+  processNode(await releasedMachine(), handle, flags)

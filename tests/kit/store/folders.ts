@@ -1,0 +1,129 @@
+/** Watched folders over a test store, in a time that a test owns. */
+import { setImmediate } from 'node:timers/promises'
+import { VivimError } from '../../../node-core/contract/errors.ts'
+import { createWorkPolicy } from '../../../node-core/features/admin/work-policy.ts'
+import type { StartImport } from '../../../node-core/features/imports/job.ts'
+import type { ImportJobs } from '../../../node-core/features/imports/jobs.ts'
+import { listImports } from '../../../node-core/features/imports/records.ts'
+import { recogniseFile } from '../../../node-core/features/imports/watching/recognise.ts'
+import { createWatching } from '../../../node-core/features/imports/watching/watching.ts'
+import { createScheduler } from '../../../node-core/features/scheduler.ts'
+import type { FakeClock } from '../clock.ts'
+import type { TestStore } from './store.ts'
+
+export interface FolderKitOptions {
+  free?(): Promise<number>
+  /** Before an import of these paths begins; true: it fails, by a name that leads out of the folder. */
+  start?(paths: readonly string[]): boolean
+  gate?(run: StartImport): Promise<void>
+  /** True while `gate` holds an import back, so that time may pass although it has not finished. */
+  held?(): boolean
+}
+
+/** A session of Claude Code with one question, which is its title, and the answer. */
+export const session = (id: string, question: string): string =>
+  `${turn(id, 0, question)}${JSON.stringify({ type: 'custom-title', customTitle: question, sessionId: id })}\n`
+/** The `n`th line of a session, a question, and its answer. */
+export function turn(id: string, n: number, question: string, more: { uuid?: string } & Record<string, unknown> = {}): string {
+  const name = more.uuid ?? id
+  const line = (at: number, role: 'user' | 'assistant', content: unknown) =>
+    JSON.stringify({
+      ...more,
+      type: role,
+      uuid: `${name}-${at}`,
+      parentUuid: at === 0 || (more.uuid && at % 10 === 0) ? null : `${name}-${at - 1}`,
+      sessionId: id,
+      cwd: '/home/ada/loom',
+      version: '2.0.1',
+      timestamp: new Date(Date.UTC(2026, 9, 1) + at * 1000).toISOString(),
+      message: { role, content },
+    })
+  return `${line(n, 'user', question)}\n${line(n + 1, 'assistant', [{ type: 'text', text: 'Yes.' }])}\n`
+}
+
+export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, options: FolderKitOptions = {}) {
+  const timers = new Set<{ at: number; run(): void }>()
+  const errors: unknown[] = []
+  const workPolicy = createWorkPolicy()
+  const watching = createWatching({
+    reader: store.reader,
+    keysOf: store.keyring.keysOf,
+    write: (queries) => store.writer.write(queries),
+    jobs: {
+      ...jobs,
+      openPaths(account, name, paths, watched) {
+        const spoilt = options.start?.(paths) === true
+        return jobs.openPaths(account, name, spoilt ? ['../x.jsonl'] : paths, watched)
+      },
+    },
+    recognise: (folder, paths) => Promise.all(paths.map((path) => recogniseFile(folder, path))),
+    free: options.free ?? (async () => 2 ** 40),
+    importing: () => {
+      const { running, waiting } = jobs.counts(store.account)
+      return running + waiting > 0
+    },
+    clock,
+    workPolicy,
+    scheduler: createScheduler({
+      clock,
+      after(milliseconds, run) {
+        const timer = { at: clock.monotonic() + milliseconds, run }
+        timers.add(timer)
+        return () => void timers.delete(timer)
+      },
+      failed: () => (error) => void errors.push(error),
+    }),
+    listen: () => ({ cover: () => false, close: () => {} }),
+    onError: (error) => void errors.push(error),
+  })
+
+  function busy(): boolean {
+    const { running, waiting } = jobs.counts(store.account)
+    const onDisk = process.getActiveResourcesInfo().some((name) => /^(FSReq|CloseReq|FileHandleCloseReq)/.test(name))
+    return onDisk || (running + waiting > 0 && !options.held?.())
+  }
+  /** Waits until scans, format detection and imports have finished, so that fake time never overtakes the real disk. */
+  async function settle(): Promise<void> {
+    // Between two requests, the code may yield to the event loop once.
+    for (let quiet = 0; quiet < 3; quiet = busy() ? 0 : quiet + 1) await setImmediate()
+  }
+  /** Moves time on to the next timer. */
+  async function step(): Promise<void> {
+    const next = [...timers].sort((a, b) => a.at - b.at)[0]
+    if (!next) clock.advance(1000)
+    else {
+      timers.delete(next)
+      clock.advance(Math.max(0, next.at - clock.monotonic()))
+      next.run()
+    }
+    await settle()
+  }
+  async function until(met: () => boolean): Promise<void> {
+    for (let n = 0; n < 1000 && !met(); n++) await step()
+    if (!met()) throw new VivimError('internal', 'It never came to that.')
+  }
+  return {
+    watching,
+    workPolicy,
+    jobs,
+    errors,
+    until,
+    /** Lets so many milliseconds pass. */
+    async run(milliseconds: number) {
+      const end = clock.monotonic() + milliseconds
+      await settle()
+      while ([...timers].some(({ at }) => at <= end)) await step()
+      clock.advance(Math.max(0, end - clock.monotonic()))
+    },
+    /** Lets time pass until everything was looked at again and nothing waits. */
+    async idle() {
+      const end = clock.monotonic() + 700_000
+      await until(() => {
+        const { running, waiting } = jobs.counts(store.account)
+        const calm = watching.list(store.account).every(({ pending, state }) => pending === 0 && state !== 'importing')
+        return running + waiting === 0 && calm && clock.monotonic() >= end
+      })
+    },
+    imports: () => listImports(store.reader, store.account.id, store.keys, 100, 0),
+  }
+}

@@ -1,0 +1,51 @@
+/** A store behind a door on a real socket, with its live channel. */
+import type { Capability } from '../../../node-core/contract/method.ts'
+import { syncChannel } from '../../../node-core/features/sync/live.ts'
+import { streamHandlers } from '../../../node-core/features/sync/stream.ts'
+import { createWakeups } from '../../../node-core/log/tail.ts'
+import type { LiveChannel } from '../../../node-core/ports/live.ts'
+import { openDoor } from '../nodes/http-server.ts'
+import { openLive } from '../nodes/live.ts'
+import type { TestStore } from '../store/store.ts'
+import { fillerOf, handlersOf, scopesOf } from './synced-stores.ts'
+
+/** `tell` says that the store has new events, as the writer does after each commit. */
+export async function liveDoor(store: TestStore, scopes = scopesOf(store), channels: readonly LiveChannel[] = []) {
+  const handlers = handlersOf(store, undefined, scopes)
+  const wakeups = createWakeups()
+  const faults: unknown[] = []
+  const { did, id } = store.account
+  let pages = 0
+  const news = {
+    reader: store.reader,
+    keysOf: store.keyring.keysOf,
+    accountOf: store.accountOf,
+    changed: wakeups.next,
+    scopes,
+    lacking(account: number) {
+      pages++
+      return fillerOf(store).count(account)
+    },
+  }
+  const channel = syncChannel({
+    ...news,
+    exchange: (request, { caller, signal }) => handlers['sync.exchange'](request, { caller: 'session', ...caller, signal }),
+    onError: (error) => faults.push(error),
+  })
+  const door = await openDoor({
+    handlers: { ...handlers, ...streamHandlers(news) },
+    accounts: [did],
+    live: [channel, ...channels],
+  })
+  const token = async (granted: Capability[] = ['read', 'write']) => (await door.signIn(did, granted)).accessToken
+  return {
+    ...door,
+    origin: `http://127.0.0.1:${door.port}`,
+    faults,
+    /** How many messages of new events were made. */
+    pages: () => pages,
+    tell: () => wakeups.wake(id),
+    token,
+    connect: async (granted?: Capability[]) => openLive(door.port, { token: await token(granted) }),
+  }
+}

@@ -1,0 +1,131 @@
+/** Stores of one account that sync with each other, in this process or over a door of the test's making. */
+
+import { decode, encode } from '@ipld/dag-cbor'
+import { sync } from '../../../node-core/contract/api/sync.ts'
+import { toProblem } from '../../../node-core/contract/errors.ts'
+import type { Did } from '../../../node-core/contract/ids.ts'
+import { capabilities } from '../../../node-core/contract/method.ts'
+import { createDispatch } from '../../../node-core/dispatch.ts'
+import { repeatRevocations } from '../../../node-core/features/devices/repeat-revocations.ts'
+import { rootKeyOf } from '../../../node-core/features/identity/accounts.ts'
+import { awaitedFiles } from '../../../node-core/features/library/files/awaited-files.ts'
+import { createScopes } from '../../../node-core/features/library/scopes.ts'
+import type { Acknowledged } from '../../../node-core/features/sync/acknowledged.ts'
+import { type Clocks, createClocks } from '../../../node-core/features/sync/clocks.ts'
+import { type Backfiller, createBackfiller } from '../../../node-core/features/sync/fill.ts'
+import type { FillPeerDeps } from '../../../node-core/features/sync/fill-peer.ts'
+import { syncHandlers } from '../../../node-core/features/sync/handlers.ts'
+import { merkleRoot } from '../../../node-core/features/sync/merkle.ts'
+import type { OutboundDeps } from '../../../node-core/features/sync/outbound.ts'
+import { syncPeer } from '../../../node-core/features/sync/peer.ts'
+import { readLogSnapshot } from '../../../node-core/features/sync/read.ts'
+import type { PeerTransport } from '../../../node-core/ports/peer-transport.ts'
+import type { TestStore } from '../store/store.ts'
+
+export const handlersOf = (store: TestStore, acknowledged?: Acknowledged, scopes = scopesOf(store)) =>
+  syncHandlers({
+    reader: store.reader,
+    keysOf: store.keyring.keysOf,
+    accountOf: store.accountOf,
+    accept: (...call) => store.writer.accept(...call),
+    filler: fillerOf(store),
+    scopes,
+    clocks: clocksOf(store),
+    ...(acknowledged ? { acknowledged } : {}),
+  })
+
+const clocks = new WeakMap<TestStore['writer'], Clocks>()
+/** What a store makes of the clocks of others. */
+export function clocksOf(store: TestStore): Clocks {
+  const { reader, clock, writer, account, keyring } = store
+  const known = clocks.get(writer)
+  if (known) return known
+  const made = createClocks({
+    ...{ reader, clock },
+    async redate(id, latest) {
+      const count = await writer.redate(id, latest)
+      if (count > 0) await store.rebuild()
+      return count
+    },
+    async onAhead(_, now) {
+      const root = await rootKeyOf(store, account)
+      const append: typeof writer.append = (...call) => writer.append(...call)
+      if (root) await repeatRevocations({ reader, keysOf: keyring.keysOf, append }, account, root, now)
+    },
+  })
+  clocks.set(writer, made)
+  return made
+}
+
+/** What lies in a scope of a store’s conversations. */
+export const scopesOf = ({ reader, keyring }: TestStore) => createScopes({ reader, keysOf: keyring.keysOf })
+
+const fillers = new WeakMap<TestStore['writer'], Backfiller>()
+/** What a store fetches and gives of parts and files. */
+export function fillerOf(store: TestStore): Backfiller {
+  const { reader, keyring, blobs, random, writer } = store
+  const known = fillers.get(writer)
+  const files = awaitedFiles({ reader, keysOf: keyring.keysOf, writer })
+  const filler = known ?? createBackfiller({ reader, keysOf: keyring.keysOf, blobs, files, random, writer })
+  fillers.set(writer, filler)
+  return filler
+}
+/** What a store needs to fill itself and the one behind a door. */
+export const fillOf = (store: TestStore, door: PeerTransport): FillPeerDeps => ({
+  account: { id: store.account.id, did: store.account.did },
+  filler: fillerOf(store),
+  peer: syncPeer(door),
+})
+
+/** A store's sync methods as its HTTP door would answer, without the sockets. */
+export function doorOf(
+  store: TestStore,
+  granted: readonly (typeof capabilities)[number][] = capabilities,
+  device?: Did,
+): PeerTransport {
+  const dispatch = createDispatch(sync, handlersOf(store), { checkOutputs: true })
+  const caller = {
+    kind: 'session' as const,
+    account: store.account.did,
+    session: 'a'.repeat(26) as never,
+    capabilities: granted,
+    ...(device ? { device } : {}),
+  }
+  return {
+    async ask(path, body, signal) {
+      try {
+        const input = body ? decode(body) : Object.fromEntries(new URL(path, 'http://node').searchParams)
+        if (input && typeof input === 'object' && 'seq' in input) Object.assign(input, { seq: Number(input.seq) })
+        const name = !body
+          ? 'sync.heads'
+          : path.endsWith('/fill')
+            ? 'sync.fill'
+            : path.endsWith('/parts')
+              ? 'sync.parts'
+              : 'sync.exchange'
+        const answer = await dispatch.call(name, input, caller, { signal })
+        return { status: 200, body: body ? encode(answer) : Buffer.from(JSON.stringify(answer, bytesAsText)) }
+      } catch (error) {
+        const problem = toProblem(error)
+        return { status: problem.status, body: Buffer.from(JSON.stringify(problem)) }
+      }
+    },
+  }
+}
+const bytesAsText = (_: string, value: unknown) =>
+  value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64url') : value
+
+/** What a store needs to sync with the one behind a door. */
+export const outboundOf = (store: TestStore, door: PeerTransport): OutboundDeps => ({
+  reader: store.reader,
+  account: { id: store.account.id, sealer: store.keys.sealer },
+  accept: (...call) => store.writer.accept(...call),
+  peer: syncPeer(door),
+  clocks: {
+    times: () => clocksOf(store).times(store.account.id),
+    heard: (theirs) => clocksOf(store).heard(store.account.id, 'the other', theirs),
+  },
+})
+
+export const rootOf = async (store: TestStore): Promise<string> =>
+  Buffer.from(merkleRoot((await readLogSnapshot(store.reader, store.account.id)).heads)).toString('hex')

@@ -1,9 +1,0 @@
-/** An app whose person has been through the first run, and lands in the library: for `prepare` of `launchApp`. */
-import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import type { Place } from '../electron/launched.ts'
-
-export async function welcomed({ userData }: Place): Promise<void> {
-  await mkdir(userData, { recursive: true })
-  await writeFile(join(userData, 'preferences.json'), '{"welcomed":true}')
-}
