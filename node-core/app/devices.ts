@@ -45,8 +45,8 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
     onError: store.failed('devices'),
   })
   closing.push(() => authorization.close())
-  store.onCommit((account, contentOnly) => {
-    if (!contentOnly && store.keyring.has(account)) authorization.touched(store.accountAt(account))
+  store.onCommit((account, _, records) => {
+    if (!records && store.keyring.has(account)) authorization.touched(store.accountAt(account))
   })
   store.onClose(({ did }) => authorization.forget(did))
   const owner = store.first.device

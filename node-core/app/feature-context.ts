@@ -1,6 +1,5 @@
 /** Builds the context that every feature receives. */
 import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
-import type { Did } from '../contract/ids.ts'
 import type { FeatureContext } from '../features/feature.ts'
 import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
 import { createRecords, type Records } from '../features/records/records.ts'
@@ -19,8 +18,10 @@ export function createFeatureContext(
   { pubsub, presence }: SharedState,
 ): FeatureContext {
   const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
-  const recordStores = new Map<Did, Records>()
-  store.onClose(({ did }) => recordStores.delete(did))
+  const recordStores = new Map<number, Records>()
+  store.onClose(({ id }) => recordStores.delete(id))
+  // This listener precedes those of the features, which may read at once.
+  onCommit((id, _, changed) => recordStores.get(id)?.invalidate(changed))
   return {
     host,
     ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
@@ -33,8 +34,8 @@ export function createFeatureContext(
     accounts: () => store.keyring.accounts,
     records(did) {
       const { id } = accountOf(did)
-      const records = recordStores.get(did) ?? createRecords({ reader, append, account: id, keys: () => keysOf(id) })
-      recordStores.set(did, records)
+      const records = recordStores.get(id) ?? createRecords({ reader, append, account: id, keys: () => keysOf(id) })
+      recordStores.set(id, records)
       return records
     },
   }

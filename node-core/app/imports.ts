@@ -78,7 +78,7 @@ export function createImports(
     listen: changeWatcherFactory(config.platform === 'darwin' || config.platform === 'win32'),
     onError: store.failed('watching a folder'),
   })
-  store.onCommit((account, contentOnly) => maintenance.touched(account, contentOnly))
+  store.onCommit((account, _, records) => maintenance.touched(account, records !== undefined))
 
   return {
     jobs,

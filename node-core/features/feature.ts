@@ -9,6 +9,7 @@ import type { Config } from '../config.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Handlers, Method } from '../contract/method.ts'
 import type { Logger } from '../http/problems.ts'
+import type { ChangedRecord } from '../log/append.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { LiveChannel } from '../ports/live.ts'
@@ -23,8 +24,11 @@ import type { Records } from './records/index.ts'
 import type { Scheduler } from './scheduler.ts'
 import type { Writer } from './writer.ts'
 
-/** `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted. */
-export type CommitListener = (account: number, contentOnly: boolean) => void
+/**
+ * `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted.
+ * `records`: apart from adding library content, this node only changed these records. Undefined if anything may have changed.
+ */
+export type CommitListener = (account: number, contentOnly: boolean, records?: readonly ChangedRecord[]) => void
 
 export interface FeatureContext {
   readonly config: Config

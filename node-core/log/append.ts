@@ -26,6 +26,14 @@ import { hasCapability, indexAuthorityEvent, isAuthority, updateCutoffs } from '
 export type Change = { [T in EventType]: { type: T; parts: PartOf<T>[]; prepared?: unknown } }[EventType] & {
   /** The fraction of the quota that the account may fill with this change. Infinity marks a protective one. */
   allowance?: number
+  /** Set on changes that only write or erase records. Together, an append's changes list all of those records. */
+  records?: readonly ChangedRecord[]
+}
+export interface ChangedRecord {
+  collection: string
+  key: string
+  /** The group of the new value. */
+  group?: string | undefined
 }
 /** An event to append whose chunks were already encoded and encrypted. */
 export interface PreparedChange {
@@ -46,8 +54,11 @@ export interface LogDeps {
   projections: readonly Projection[]
   clock: Clock
   random: RandomBytes
-  /** Called after each commit, and must not throw. `contentOnly`: it only added library content, such as notes and tags. */
-  onCommit?(account: number, contentOnly?: boolean): void
+  /**
+   * Called after each commit, and must not throw. `contentOnly`: it only added library content, such as notes and tags.
+   * `records` is set if the commit did nothing else but change these records.
+   */
+  onCommit?(account: number, contentOnly?: boolean, records?: readonly ChangedRecord[]): void
 }
 export interface Log {
   /**
@@ -145,7 +156,10 @@ export function createLog(parts: LogDeps): Log {
       return { error }
     }
     // Notify before resolving, so that callers never read a stale cache.
-    for (const [account, own] of byAccount) parts.onCommit?.(account, !reported.delete(account) && own.every(isContentOnly))
+    for (const [account, own] of byAccount) {
+      const hasReports = reported.delete(account)
+      parts.onCommit?.(account, !hasReports && own.every(isContentOnly), hasReports ? undefined : recordsChangedBy(own))
+    }
     for (const one of group) one.resolve(one.result ?? [])
     return undefined
   }
@@ -256,6 +270,12 @@ export function createLog(parts: LogDeps): Log {
 const INITIAL_SEGMENT = new Uint8Array()
 
 const isContentOnly = ({ changes }: PendingAppend): boolean => changes.every(({ type }) => isLibraryContent(type))
+
+function recordsChangedBy(appends: readonly PendingAppend[]): ChangedRecord[] | undefined {
+  const others = appends.flatMap(({ changes }) => changes).filter(({ type }) => !isLibraryContent(type))
+  const lists = others.map((change) => ('records' in change ? change.records : undefined))
+  return lists.every((list) => list !== undefined) ? lists.flat() : undefined
+}
 
 /** Dequeues the appends for one transaction. */
 function nextGroup(waiting: PendingAppend[]): PendingAppend[] {

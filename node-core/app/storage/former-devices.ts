@@ -28,7 +28,9 @@ export async function watchFormerDevices(store: OpenedStore, closing: CleanupSta
     closed = true
     return exclusive.idle()
   })
-  store.onCommit(check)
+  store.onCommit((account, _, records) => {
+    if (!records?.length) check(account)
+  })
   for (const { id } of store.opened) check(id)
   await exclusive(() => {})
 }

@@ -9,7 +9,7 @@ import { documentIndex } from '../../features/search/document-index.ts'
 import { mergeOnce } from '../../features/search/merge/merge.ts'
 import type { Writer } from '../../features/writer.ts'
 import { createAccept } from '../../log/accept.ts'
-import { type Change, createLog, type PreparedChange } from '../../log/append.ts'
+import { type Change, type ChangedRecord, createLog, type PreparedChange } from '../../log/append.ts'
 import { chunkOf, sealChunk } from '../../log/chunk.ts'
 import type { Projection } from '../../log/projection.ts'
 import { markCurrent, outdated, rebuild } from '../../log/rebuild.ts'
@@ -25,7 +25,7 @@ export interface WriterDeps {
   clock: Clock
   random: RandomBytes
   readBlob(owner: Did, id: string): Promise<Uint8Array>
-  onCommit(account: number, contentOnly?: boolean): void
+  onCommit(account: number, contentOnly?: boolean, records?: readonly ChangedRecord[]): void
   /** Called when any device's chain forks, including this node's. */
   onFork?(account: number): void
   onRebuild?(projection: string, position: number): void

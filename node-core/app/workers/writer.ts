@@ -5,6 +5,7 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Writer } from '../../features/writer.ts'
+import type { ChangedRecord } from '../../log/append.ts'
 import type { Projection } from '../../log/projection.ts'
 import type { Migration, Storage } from '../../ports/storage.ts'
 import type { SharedStore } from '../storage/database.ts'
@@ -23,7 +24,7 @@ export interface WriterData {
 }
 /** Notifications sent to the main thread. */
 export type WriterNotification =
-  | { news: 'commit'; account: number; contentOnly: boolean }
+  | { news: 'commit'; account: number; contentOnly: boolean; records: readonly ChangedRecord[] | undefined }
   | { news: 'fork'; account: number }
   | { news: 'uncertain' }
   | { news: 'rebuild'; projection: string; position: number }
@@ -65,8 +66,8 @@ const opened = (async (): Promise<Writer> => {
     clock: systemClock,
     random: systemRandom,
     readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
-    onCommit: (account, contentOnly = false) => {
-      notify({ news: 'commit', account, contentOnly })
+    onCommit: (account, contentOnly = false, records) => {
+      notify({ news: 'commit', account, contentOnly, records })
     },
     onFork: (account) => {
       notify({ news: 'fork', account })

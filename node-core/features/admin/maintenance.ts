@@ -39,8 +39,8 @@ export interface Maintenance {
   unwatch(account: number): Promise<void>
   /** Runs work that was deferred until an import ended. */
   imported(account: { id: number; did: Did }): void
-  /** Schedules an index merge shortly after a commit. Unless the commit was `contentOnly`, finishes its deletions at once. */
-  touched(account: number, contentOnly: boolean): void
+  /** Schedules an index merge shortly after a commit. Unless it `keepsLibrary`, finishes its deletions at once. */
+  touched(account: number, keepsLibrary: boolean): void
   close(): Promise<void>
 }
 
@@ -189,9 +189,9 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
       await state?.tasks.stop()
     },
     imported: (account) => watched.get(account.id)?.removeFiles(),
-    touched(account, contentOnly) {
+    touched(account, keepsLibrary) {
       const state = watched.get(account)
-      if (!contentOnly) state?.eraseDeleted()
+      if (!keepsLibrary) state?.eraseDeleted()
       state?.tasks.soon('merging the search index', parts.importing() ? IMPORT_MERGE_DELAY_MS : MERGE_DELAY_MS, () => {
         state.eraseDeleted()
         return merge(account, false)

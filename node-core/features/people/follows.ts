@@ -39,7 +39,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     time: () => clock.now(),
     limits: () => ({ items: 10_000, bytes: Infinity }),
   })
-  const introduction = async (batch: RecordBatch) => publicProfile(await requireProfile(batch), delivery.publicUrl())
+  const introduction = async (account: Did) => publicProfile(await requireProfile(records(account)), delivery.publicUrl())
 
   async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
     await records(account).update(async (batch) => {
@@ -47,7 +47,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       batch.put(followers, from, { follow })
       await directory.keep(batch, account, from)
       keepStatement(batch, 'following', from, theirs)
-      const profile = await introduction(batch)
+      const profile = await introduction(account)
       const proof = await signRelation(deps, account, { relation: 'follower', who: from, profile })
       delivery.send(batch, account, acceptMessage, { follow, profile, proof }, [from])
     })
@@ -66,7 +66,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     if (id === account) throw new VivimError('bad-request', 'You cannot follow yourself.')
     if (await batch.get(blocked, id)) throw new VivimError('forbidden', 'Unblock this person first.')
     if ((await batch.get(following, id))?.state === 'accepted') return
-    const profile = await introduction(batch)
+    const profile = await introduction(account)
     const proof = await signRelation(deps, account, { relation: 'following', who: id, profile })
     const sent = delivery.send(batch, account, followMessage, { profile, proof }, [id])
     batch.put(following, id, { state: 'pending', follow: sent })

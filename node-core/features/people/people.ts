@@ -36,11 +36,15 @@ export function createPeople(
   const relations = relationHandlers(deps, directory, follows, requests)
   recoverRelations(deps, directory)
 
+  async function keysOf(account: Did, collection: Collection<unknown>, group?: string): Promise<ReadonlySet<string>> {
+    const { cached, all } = records(account)
+    return await cached([collection], `keys ${group}`, async () => new Set((await all(collection, group)).map(({ key }) => key)))
+  }
   const isBlocked = (account: Did, id: string) => has(account, blocked, id)
   /** A block made on one node wins over a follow that another node stored concurrently. */
   async function unblocked(account: Did, collection: Collection<unknown>, group?: string): Promise<string[]> {
-    const excluded = new Set((await records(account).all(blocked)).map(({ key }) => key))
-    return (await records(account).all(collection, group)).map(({ key }) => key).filter((id) => !excluded.has(id))
+    const excluded = await keysOf(account, blocked)
+    return [...(await keysOf(account, collection, group))].filter((id) => !excluded.has(id))
   }
 
   delivery.addFilter(async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)))
@@ -49,7 +53,7 @@ export function createPeople(
     ...profile,
     ...directory,
     isBlocked,
-    blocked: async (account) => (await records(account).all(blocked)).map(({ key }) => key),
+    blocked: async (account) => [...(await keysOf(account, blocked))],
     isHidden,
     requireProfile: (account) => requireProfile(records(account)),
     followers: (account) => unblocked(account, followers),

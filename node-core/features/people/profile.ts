@@ -9,7 +9,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { readImage } from '../files/index.ts'
-import type { RecordReader } from '../records/index.ts'
+import type { Records } from '../records/index.ts'
 import { followers, following, ownProfile, SELF } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { createHandles } from './handles.ts'
@@ -20,8 +20,11 @@ import type { OwnProfile } from './types.ts'
 
 const PROFILE_STATEMENTS_PER_HOUR = 10
 
-export async function requireProfile(records: RecordReader): Promise<OwnProfile> {
-  const profile = await records.get(ownProfile, SELF)
+const ownProfileIn = (records: Records): Promise<OwnProfile | undefined> =>
+  records.cached([ownProfile], SELF, () => records.get(ownProfile, SELF))
+
+export async function requireProfile(records: Records): Promise<OwnProfile> {
+  const profile = await ownProfileIn(records)
   if (!profile) throw new VivimError('profile-needed')
   return profile
 }
@@ -31,7 +34,7 @@ export function createProfile(deps: PeopleDeps) {
   const { delivery } = deps
   const accountByHandle = createHandles(deps)
   const exclusive = createLocks()
-  const profileOf = (account: Did) => records(account).get(ownProfile, SELF)
+  const profileOf = (account: Did) => ownProfileIn(records(account))
   const counts = async (account: Did) => ({
     followers: await records(account).count(followers),
     following: await records(account).count(following, 'accepted'),

@@ -64,6 +64,78 @@ it('serializes updates, and writes nothing of one that throws', async () => {
   expect(await records.get(limits, 'k')).toEqual({ n: 3 })
 })
 
+/** Records whose appends are listed in `appends`, each as the number of parts in its events. */
+function counted({ reader, account, keys, writer }: TestStore) {
+  const appends: number[][] = []
+  const records = createRecords({
+    reader,
+    account: account.id,
+    keys: () => keys,
+    append(id, changes, ...rest) {
+      appends.push(changes.map(({ parts }) => parts.length))
+      return writer.append(id, changes, ...rest)
+    },
+  })
+  return { records, appends }
+}
+
+it('commits updates about different subjects together, and splits none of them across events', async () => {
+  await using store = await testStore()
+  const { records, appends } = counted(store)
+  const write = (subject: string) =>
+    records.update(
+      (batch) => {
+        for (let n = 0; n < 5; n++) batch.put(limits, `${subject} ${n}`, { n })
+      },
+      { subject },
+    )
+  await Promise.all([...'abcd'].map(write))
+  expect(appends).toEqual([[15, 5]])
+  expect(await records.count(limits)).toBe(20)
+})
+
+it('loses no increment, whichever updates name a subject', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.tuple(fc.constantFrom('x', 'y'), fc.boolean()), { minLength: 8 }), async (steps) => {
+      const total = async () => (await records.all(limits)).reduce((sum, { value }) => sum + value.n, 0)
+      const before = await total()
+      const increments = steps.map(([key, isNamed]) =>
+        records.update(
+          async (batch) => batch.put(limits, key, { n: ((await batch.get(limits, key))?.n ?? 0) + 1 }),
+          isNamed ? { subject: key } : {},
+        ),
+      )
+      await Promise.all(increments)
+      expect(await total()).toBe(before + steps.length)
+    }),
+    { seed: 1, numRuns: 10 },
+  )
+})
+
+it('stores the other updates of a shared commit if one of them is refused', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  const write = (key: string) => records.update((batch) => batch.put(limits, key, { n: 1 }), { subject: key })
+  const results = await Promise.allSettled(['a', 'too long'.repeat(1000), 'b'].map(write))
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled'])
+  expect(await records.count(limits)).toBe(2)
+})
+
+it('keeps a cached result until its collection, or anything unnamed, changes', async () => {
+  await using store = await testStore()
+  const records = recordsOf(store)
+  let loads = 0
+  const read = () => records.cached([limits], 'loads', async () => ++loads)
+  const results = [await read()]
+  for (const changed of [[{ collection: 'other', key: 'k' }], [{ collection: limits.name, key: 'k' }], [], undefined]) {
+    records.invalidate(changed)
+    results.push(await read())
+  }
+  expect(results).toEqual([1, 1, 2, 2, 3])
+})
+
 it('commits operational rows together with the records, or neither', async () => {
   await using store = await testStore()
   const records = recordsOf(store)

@@ -2,12 +2,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
-import type { Change } from '../../log/append.ts'
+import type { Change, ChangedRecord } from '../../log/append.ts'
 import type { Query } from '../../ports/storage.ts'
-import { createLock } from '../../util/lock.ts'
 import { currentAllowance } from '../allowance.ts'
 import { type Collection, recordName } from './collection.ts'
+import { createCommits } from './commit.ts'
+import { createMemo, type Memo } from './memo.ts'
 import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
+import { createUpdateLock } from './update-lock.ts'
 
 /** `get` sees this batch's own writes; `list`, `all` and `count` see committed records only. */
 export interface RecordBatch extends RecordReader {
@@ -18,7 +20,14 @@ export interface RecordBatch extends RecordReader {
   /** Runs `callback` once the batch is durable. It must not throw. */
   afterCommit(callback: () => void): void
 }
-export interface Records extends RecordReader {
+interface UpdateOptions {
+  /**
+   * Updates about different subjects run together and share a commit. Such an update must not depend on anything that one about
+   * another subject writes. It still never overlaps an update without a subject.
+   */
+  subject?: string
+}
+export interface Records extends RecordReader, Memo {
   /** Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild. */
   assertIndexed(): Promise<void>
   /**
@@ -26,28 +35,32 @@ export interface Records extends RecordReader {
    * one at a time, so `work` must not wait for the network. Calling `update` inside it fails: pass the batch on instead.
    * Errors: `forbidden` if this node's device may not share, `too-many-requests`, `unavailable`, those of an append.
    */
-  update<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result>
+  update<Result>(work: (batch: RecordBatch) => Result | Promise<Result>, options?: UpdateOptions): Promise<Result>
 }
 export interface RecordsDeps extends RecordSource {
   append(account: number, changes: readonly Change[], root: undefined, queries: readonly Query[]): Promise<unknown>
 }
 
+interface Write {
+  part: PartOf<'social.recorded'> | undefined
+  change: ChangedRecord
+  replaces(): Promise<Uint8Array[]>
+}
+
 const MAX_QUEUED_UPDATES = 2000
-/** Keeps an event of maximum-size parts within one sync page. */
-const PARTS_PER_EVENT = 16
-const DIGESTS_PER_TOMBSTONE = 5000
 
 /** The update that the running code belongs to. Code that outlives its update finds it inactive. */
 const currentUpdate = new AsyncLocalStorage<{ account: number; active: boolean }>()
 
 export function createRecords(deps: RecordsDeps): Records {
   const committed = recordReader(deps)
-  const exclusive = createLock()
+  const inTurn = createUpdateLock()
+  const commits = createCommits((changes, queries) => deps.append(deps.account, changes, undefined, queries))
   let queued = 0
 
-  async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>): Promise<Result> {
+  async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>, isShared: boolean): Promise<Result> {
     await assertIndexed(deps)
-    const writes = new Map<string, { part: PartOf<'social.recorded'> | undefined; replaces(): Promise<Uint8Array[]> }>()
+    const writes = new Map<string, Write>()
     // Only versions that `work` has read are replaced. One that sync brings in meanwhile stays, as a concurrent version.
     const seen = new Map<string, Uint8Array[]>()
     const queries: Query[] = []
@@ -57,7 +70,8 @@ export function createRecords(deps: RecordsDeps): Records {
       loadRecord(deps, collection, recordName(deps.keys(), collection.name, key))
     const write = <T>(collection: Collection<T>, key: string, part: PartOf<'social.recorded'> | undefined): void => {
       const id = idOf(collection, key)
-      writes.set(id, { part, replaces: async () => seen.get(id) ?? (await load(collection, key)).digests })
+      const change = { collection: collection.name, key, group: part?.group }
+      writes.set(id, { part, change, replaces: async () => seen.get(id) ?? (await load(collection, key)).digests })
     }
     const result = await work({
       ...committed,
@@ -76,12 +90,9 @@ export function createRecords(deps: RecordsDeps): Records {
     const replaced: Uint8Array[] = []
     for (const { replaces } of writes.values()) replaced.push(...(await replaces()))
     const recorded = [...writes.values()].flatMap(({ part }) => part ?? [])
-    const allowance = currentAllowance()
-    const changes: Change[] = [
-      ...slices(recorded, PARTS_PER_EVENT).map((parts) => ({ type: 'social.recorded' as const, parts, allowance })),
-      ...slices(replaced, DIGESTS_PER_TOMBSTONE).map((chunks) => ({ type: 'social.erased' as const, parts: [{ chunks }] })),
-    ]
-    if (changes.length + queries.length > 0) await deps.append(deps.account, changes, undefined, queries)
+    const changed = [...writes.values()].map(({ change }) => change)
+    if (recorded.length + replaced.length + queries.length > 0)
+      await commits[isShared ? 'shared' : 'alone']({ recorded, replaced, changed, queries, allowance: currentAllowance() })
     for (const callback of callbacks) callback()
     return result
   }
@@ -98,13 +109,14 @@ export function createRecords(deps: RecordsDeps): Records {
   return {
     ...committed,
     assertIndexed: () => assertIndexed(deps),
-    update(work) {
+    ...createMemo(),
+    update(work, { subject } = {}) {
       const outer = currentUpdate.getStore()
       if (outer?.active && outer.account === deps.account)
         return Promise.reject(new VivimError('internal', 'An update of records cannot start another. Pass the batch on.'))
       if (queued >= MAX_QUEUED_UPDATES) return Promise.reject(new VivimError('too-many-requests'))
       queued++
-      return exclusive(() => run((batch) => marked(() => work(batch)))).finally(() => queued--)
+      return inTurn(subject, () => run((batch) => marked(() => work(batch)), subject !== undefined)).finally(() => queued--)
     },
   }
 }
@@ -138,6 +150,3 @@ export function encodable(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, encodable(item)]])))
 }
-
-const slices = <T>(items: readonly T[], size: number): T[][] =>
-  Array.from({ length: Math.ceil(items.length / size) }, (_, n) => items.slice(n * size, (n + 1) * size))

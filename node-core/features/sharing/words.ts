@@ -10,8 +10,10 @@ const redactedWords = defineCollection<string[]>({
   merge: (older, newer) => [...new Set([...older, ...newer])],
 })
 
-export const wordsOf = async ({ context }: SharingDeps, account: Did): Promise<string[]> =>
-  (await context.records(account).get(redactedWords, 'self')) ?? []
+export async function wordsOf({ context }: SharingDeps, account: Did): Promise<string[]> {
+  const { cached, get } = context.records(account)
+  return [...((await cached([redactedWords], 'self', () => get(redactedWords, 'self'))) ?? [])]
+}
 
 export const setWords = ({ context }: SharingDeps, account: Did, words: readonly string[]): Promise<void> =>
   context.records(account).update((batch) => batch.put(redactedWords, 'self', [...new Set(words)]))

@@ -29,6 +29,8 @@ const HOME = 'home'
 /** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
 const keyPairs = defineCollection({ name: 'delivery.key', schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }) })
 
+export const identityCollections = [homes, keyPairs]
+
 interface Identity {
   readonly home: Home
   readonly here: boolean

@@ -2,12 +2,14 @@
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import { changes } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
 import { HOUR } from './encoding.ts'
-import type { Identities } from './identities.ts'
+import { type Identities, identityCollections } from './identities.ts'
 import { defineMessage } from './message.ts'
 import type { Outbox } from './outbox.ts'
+import { outboxMessages } from './outbox-records.ts'
 import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
 
@@ -81,12 +83,12 @@ export function createMaintenance(
     review(account)
   }
 
-  context.onCommit((id, contentOnly) => {
-    if (contentOnly) return
+  context.onCommit((id, _, records) => {
+    if (changes(records, [outboxMessages])) outbox.invalidate()
+    if (!changes(records, identityCollections)) return
     const account = context.accounts().find((open) => open.id === id)?.did
     if (!account) return
     identities.invalidate(account)
-    outbox.invalidate()
     review(account)
   })
 
