@@ -129,3 +129,8 @@ export interface Conversation {
   messages: Message[]
   extra?: JsonObject
 }
+
+const documentKinds = ['project', 'memory', 'document', 'task', 'media']
+
+/** Importers mark a document with `extra.kind`. A provider's own field of that name, such as Grok's, marks nothing. */
+export const documentKindOf = ({ extra }: Conversation): string | undefined => documentKinds.find((kind) => kind === extra?.kind)

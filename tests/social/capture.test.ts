@@ -103,7 +103,7 @@ describe('a capture', () => {
   it('of DeepSeek keeps uploaded files and the opened pages that an answer cites', async () => {
     const opened = (id: number) => ({ id, type: 'TOOL_OPEN', result: { url: `https://example.org/${id}`, title: `Page ${id}` } })
     const references = [{ id: 3, type: 'TOOL_OPEN' }]
-    const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.', references }]
+    const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.[reference:0]', references }]
     const upload = { id: 0, type: 'FILE', files: [{ id: 'file-1', file_name: 'orchard.pdf' }] }
     const chat_messages = [
       { message_id: 1, parent_id: null, role: 'USER', fragments: [upload, { id: 1, type: 'REQUEST', content: 'When?' }] },
@@ -112,7 +112,27 @@ describe('a capture', () => {
     const reply = JSON.stringify({ data: { biz_data: { chat_session: { id: 'sources' }, chat_messages } } })
     const { id } = await capture({ site: 'deepseek', replies: [reply] })
     expect((await units(id))[0]?.file?.mime).toBe('application/pdf')
-    expect((await units(id)).at(-1)).toMatchObject({ citations: [{ url: 'https://example.org/3', title: 'Page 3' }] })
+    expect((await units(id)).at(-1)).toMatchObject({
+      text: 'In October.',
+      citations: [{ url: 'https://example.org/3', title: 'Page 3' }],
+    })
+  })
+
+  it('of Grok is a conversation although the site gives it a kind', async () => {
+    const head = JSON.stringify({ conversation: { conversationId: 'with-kind', kind: 'CONVERSATION_KIND_CHAT' } })
+    const { id } = await capture({ site: 'grok', replies: [head, JSON.stringify(siteReplies.grok(2))] })
+    expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({ kind: null })
+  })
+
+  it('of Grok keeps the reasoning steps without their tool markup', async () => {
+    const steps = [{ text: ['Comparing dates'] }, { text: ['<xai:tool_usage_card>search</xai:tool_usage_card>'] }]
+    const [prompt, answer] = siteReplies.grok(2).responses
+    const { id } = await capture({
+      site: 'grok',
+      id: 'steps',
+      replies: [JSON.stringify({ responses: [prompt, { ...answer, steps }] })],
+    })
+    expect(await texts(id)).toEqual(['grok message 0', 'Comparing dates', 'grok message 1'])
   })
 
   it('of Grok joins an answer with an unlisted parent to its prompt', async () => {
@@ -152,6 +172,7 @@ describe('pasting', () => {
     ['gemini', 'https://g.co/gemini/share/short01'],
     ['deepseek', 'https://chat.deepseek.com/share/share01\n'],
     ['grok', 'https://grok.com/share/share01?from=app'],
+    ['claude', 'claude.ai/share/share01'],
   ])('a share link of %s saves its conversation', async (site, link) => {
     const { id, incomplete } = await paste(link)
     expect([await texts(id), incomplete]).toEqual([expected(site, 6), false])

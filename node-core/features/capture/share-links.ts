@@ -26,6 +26,8 @@ function parseLink(text: string): { site: ChatSite; id: string; url: string } | 
 /** The link in pasted text, if that is all it holds. Phones put a title or a short sentence beside a share link. */
 export function linkIn(text: string): string | undefined {
   if (text.length > 500 || text.trimStart().startsWith('<')) return undefined
+  // An address bar leaves out the scheme.
+  if (!/\s/.test(text.trim()) && parseLink(`https://${text.trim()}`)) return `https://${text.trim()}`
   const [link, other] = text.match(/https?:\/\/\S+/g) ?? []
   return link && !other && (link === text.trim() || parseLink(link)) ? link : undefined
 }

@@ -1,6 +1,6 @@
 /** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
 import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
-import type { Conversation } from '../../contract/content.ts'
+import { type Conversation, documentKindOf } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ImportReason } from '../../contract/library/import-reasons.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -135,8 +135,7 @@ async function rejectionReason(adding: Promise<void>): Promise<ImportReason | un
   }
 }
 
-/** Projects, memories and other documents are stored as conversations with `extra.kind`. */
-export const isDocument = (conversation: Conversation): boolean => typeof conversation.extra?.kind === 'string'
+export const isDocument = (conversation: Conversation): boolean => documentKindOf(conversation) !== undefined
 
 const emptyTally = () => ({
   unreadable: [] as ImportFinding[],

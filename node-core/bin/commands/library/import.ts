@@ -1,8 +1,10 @@
 /** `vivim import`: imports files or a folder as one export, or a share link. `-` reads standard input. */
+import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { VivimError } from '../../../contract/errors.ts'
+import { linkIn } from '../../../features/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/import-input.ts'
 import { trackImport } from '../../cli/import-progress.ts'
@@ -34,7 +36,7 @@ export const importCommand = command({
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
-    const isLink = words.length === 1 && /^https?:\/\//.test(words[0] ?? '')
+    const isLink = words.length === 1 && isAddress(words[0] ?? '')
     const paths = words.map((path) => resolve(path))
     if (!piped && !isLink) await Promise.all(paths.map(assertExists))
     const input = isLink
@@ -51,6 +53,9 @@ export const importCommand = command({
     return await trackImport(context, node, run.id)
   },
 })
+
+/** A share link may lack its scheme, unless a file has that name. */
+const isAddress = (word: string): boolean => /^https?:\/\//.test(word) || (linkIn(word) !== undefined && !existsSync(word))
 
 async function assertExists(path: string): Promise<void> {
   try {

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
-import type { Conversation, JsonObject, Message } from '../../../contract/content.ts'
+import { type Conversation, documentKindOf, type JsonObject, type Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { messageKeyFor } from '../ids.ts'
@@ -198,7 +198,7 @@ function withoutBlobs(message: Message, blobs: Record<string, string>): Message 
 
 /** Conversation fields other than messages and `extra`, normalized to their stored form. */
 function fieldsOf(conversation: Conversation): Partial<Fields> {
-  const { title, created, updated, model, project, archived, starred, tags, current, inferred, extra } = conversation
+  const { title, created, updated, model, project, archived, starred, tags, current, inferred } = conversation
   const fields: { [F in keyof Fields]?: Fields[F] | undefined } = {
     title,
     created: millis(created),
@@ -210,7 +210,7 @@ function fieldsOf(conversation: Conversation): Partial<Fields> {
     tags,
     inferred,
     current: current === undefined ? undefined : messageKeyFor(current),
-    kind: typeof extra?.kind === 'string' ? extra.kind : undefined,
+    kind: documentKindOf(conversation),
   }
   const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
   // Round-trip so that comparisons see stored values: a lone surrogate decodes as U+FFFD.

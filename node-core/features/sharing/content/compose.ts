@@ -1,8 +1,10 @@
 /** Builds a share's content. The preview and the package both come from here, so they cannot differ. */
+
 import { createHash } from 'node:crypto'
 import type { SharePreview, ShareSource } from '../../../contract/api/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
+import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
 import { prepareFile, stripEmbeddedImages } from './attachments.ts'
 import { isJson } from './is-json.ts'
@@ -23,8 +25,6 @@ interface Material {
   readBlob(id: BlobId): Promise<Buffer | undefined>
 }
 
-/** ChatGPT's citation markers mean nothing without the provider's data. */
-const citationMarker = /\ue200(?:file)?cite[^\ue200\ue201]*\ue201/g
 /** Names are cut after redaction, because half a secret would not be detected. */
 const SHORT_TEXT = 2000
 
@@ -56,7 +56,7 @@ function postUnitOf({ role, kind, text, code, language, name, title, data, call,
   return {
     role,
     kind,
-    text: stripEmbeddedImages(shown.replaceAll(citationMarker, '')),
+    text: stripEmbeddedImages(withoutCitationMarkers(shown)),
     code: code && stripEmbeddedImages(code),
     language,
     name,

@@ -85,6 +85,13 @@ const snakeCased = (value: unknown): object =>
     ]),
   )
 
+/** The page has an answer's reasoning as steps. Those that start with an element describe a tool call. */
+const thinkingOf = (response: unknown): string =>
+  listAt(response, 'steps')
+    .flatMap((step) => listAt(step, 'text'))
+    .filter((line) => typeof line === 'string' && line.trim() !== '' && !line.startsWith('<xai:'))
+    .join('\n\n')
+
 /** A share is one reply. The page gets the title and the messages separately. */
 export const readGrok: Reader = async ({ replies, id, shared }, context) => {
   const [first, last] = [parseOrUndefined(replies[0]), parseOrUndefined(replies.at(-1))]
@@ -100,7 +107,7 @@ export const readGrok: Reader = async ({ replies, id, shared }, context) => {
     const parent = follows ? { parentResponseId: textAt(listed, at - 1, 'responseId') } : {}
     const described = listAt(one, 'fileAttachmentsMetadata').map(snakeCased)
     const files = described.length > 0 ? { fileAttachments: described, fileAttachmentsMetadata: undefined } : {}
-    return { response: snakeCased({ ...objectOf(one), ...parent, ...files }) }
+    return { response: snakeCased({ thinkingTrace: thinkingOf(one), ...objectOf(one), ...parent, ...files }) }
   })
   const conversation = { ...snakeCased(head), id: shared ? shareKey(id) : (textAt(head, 'conversationId') ?? id) }
   const parsed = await importEntry(grok, { conversation, responses }, undefined, context)

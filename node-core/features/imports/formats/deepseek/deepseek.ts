@@ -188,7 +188,10 @@ function fragmentParts(fragment: JsonObject, fragments: readonly JsonObject[]): 
     case 'RESPONSE':
     case 'TEMPLATE_RESPONSE': {
       const citations = citedPages(fragment, fragments)
-      return content === '' ? [] : [{ type: 'text', text: content, ...(citations.length > 0 && { citations }) }]
+      // `[reference:N]` points into the fragment's own list, which readers never see.
+      const count = objects(fragment['references']).length
+      const shown = content.replace(/\[reference:(\d+)\]/g, (marker, index) => (Number(index) < count ? '' : marker))
+      return content === '' ? [] : [{ type: 'text', text: shown, ...(citations.length > 0 && { citations }) }]
     }
     case 'FILE':
       return objects(fragment['files']).map(attachment)

@@ -128,7 +128,7 @@ function documentOf(raw: JsonObject, kind: string, index: number): Conversation 
     source: 'grok',
     key: `${kind}:${id}`,
     messages: [message],
-    extra: { kind, ...unmappedFields(raw, documentFields) },
+    extra: { ...unmappedFields(raw, documentFields), kind },
   }
   put(conversation, 'title', text(raw['name']) ?? text(raw['title']))
   put(conversation, 'created', message.time)
