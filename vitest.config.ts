@@ -16,7 +16,7 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
-    setupFiles: ['./tests/kit/seed-properties.ts'],
+    setupFiles: ['./tests/kit/seed-properties.ts', './tests/kit/built-workers.ts'],
     reporters: ['default', './tests/kit/counts-reporter.ts'],
     projects: [
       // Importing the code takes longer than most unit tests, so these files share processes.

@@ -7,7 +7,7 @@ import { cache, root, runNode } from './runtime.mjs'
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
 /** Tests with browsers or running servers, which can fail because the machine is busy. */
-const retryable = /^tests\/(e2e|desktop|social|network|cluster|system)\//
+const retryable = /^tests\/(e2e|desktop|network|cluster|system)\//
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
 const maxListedFailures = 20
@@ -20,7 +20,7 @@ const maxListedFailures = 20
 export async function test(args, { suite, projects = ['unit', 'node'], environment } = {}) {
   mkdirSync(cache, { recursive: true })
   const chosen = projects.flatMap((project) => ['--project', project])
-  const variables = { ...environment, VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '' }
+  const variables = { ...environment, VIVIM_BUILT: '1', VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '' }
   const first = await run([...chosen, ...args], variables)
   const ci = process.env['CI'] === 'true'
   const again = ci ? filesToRetry(first.counts) : []
