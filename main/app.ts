@@ -91,7 +91,7 @@ export function createApp(
       superviseNode({
         fork: () => forkNode(join(out, 'node/child.js')),
         options: async () => ({ ...options, ...(await keys.gather()) }),
-        hear: keys.hear,
+        onMessage: keys.onMessage,
         later,
         now,
         onCrash: (crash) => reports.write({ what: 'node', ...crash }),
@@ -135,7 +135,10 @@ export function createApp(
   }
   windows.onOpened(care)
   const menus = createMenus({
-    ...{ windows, words, mac: process.platform === 'darwin', locks: keyring.locks },
+    windows,
+    words,
+    mac: process.platform === 'darwin',
+    locks: keyring.locks,
     lookForUpdates() {
       updates.look()
       windows.show('/settings/status')
@@ -150,7 +153,10 @@ export function createApp(
   const trayHost = async () => process.platform !== 'linux' || (await hasTrayHost(environment['DBUS_SESSION_BUS_ADDRESS']))
   const notices = createNoticeSettings(kept('notifications.json'))
   const lifetime = createLifetime({
-    ...{ node, choices, words, handover },
+    node,
+    choices,
+    words,
+    handover,
     restart(late) {
       if (!updates.startLate(late)) restart(late)
     },
@@ -165,7 +171,13 @@ export function createApp(
     stayed,
   })
   const tray = createTray({
-    ...{ node, pacing, words, later, send: fetch, pictures: join(out, 'main/tray'), quit: () => app.quit() },
+    node,
+    pacing,
+    words,
+    later,
+    send: fetch,
+    pictures: join(out, 'main/tray'),
+    quit: () => app.quit(),
     titles: () => choices.now.trayTitles,
     show: (path) => void windows.show(path),
     approached: windows.prepare,
@@ -181,7 +193,11 @@ export function createApp(
   })
   notifyOnNodeStop({ node, words, quiet: () => notices.current.quiet, show: () => windows.show() })
   const computer = createComputerHandlers({
-    ...{ choices, reports, node, tray: trayHost, quit: () => app.quit() },
+    choices,
+    reports,
+    node,
+    tray: trayHost,
+    quit: () => app.quit(),
     login:
       process.platform === 'linux'
         ? linuxLogin(environment, argumentsOf(options))

@@ -57,7 +57,7 @@ else if (app.requestSingleInstanceLock(started)) {
     event.preventDefault()
     handover.give(parseLaunchRequest(['--', url], '/'))
   })
-  app.on('second-instance', (_, _args, _folder, said) => handover.give(parseSecondInstance(said)))
+  app.on('second-instance', (_, _args, _folder, data) => handover.give(parseSecondInstance(data)))
   void run()
 } else app.quit()
 

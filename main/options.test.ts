@@ -84,8 +84,8 @@ it('does not treat options, other URLs or overlong lists as files', () => {
 it('reads the data that a second instance sends, and ignores an instance that sends none', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
   expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
-  for (const said of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
-    expect(parseSecondInstance(said)).toEqual({ files: [], links: [], show: 'library' })
+  for (const data of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
+    expect(parseSecondInstance(data)).toEqual({ files: [], links: [], show: 'library' })
 })
 
 it('relaunches with the same options and with late arguments, but not earlier ones', () => {

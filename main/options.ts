@@ -78,8 +78,8 @@ const started = z.object({ args: z.array(z.string()), folder: z.string() })
 export type SecondInstanceData = z.output<typeof started>
 
 /** Parses a second instance's data. Invalid data counts as a launch without arguments. */
-export function parseSecondInstance(said: unknown): LaunchRequest {
-  const { success, data } = started.safeParse(said)
+export function parseSecondInstance(payload: unknown): LaunchRequest {
+  const { success, data } = started.safeParse(payload)
   return success ? parseLaunchRequest(data.args, data.folder) : parseLaunchRequest([], '/')
 }
 

@@ -38,18 +38,18 @@ it('continues when window state and preferences cannot be saved', () => {
   writeWindows(nowhere, { zoom: 1, windows: [defaultWindowState] })
   expect(readWindows(nowhere).zoom).toBe(0)
   const choices = createComputerSettings(nowhere)
-  let told = 0
-  choices.on(() => told++)
+  let reported = 0
+  choices.on(() => reported++)
   expect(choices.change({ toldOfTray: true })).toBe(false)
-  expect([choices.now.toldOfTray, told]).toEqual([true, 1])
+  expect([choices.now.toldOfTray, reported]).toEqual([true, 1])
 })
 
 it('does not report a failure for a stored key when the list of names cannot be saved', async () => {
   const keychain = new MemoryKeychain()
-  const door = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
-  expect(await door.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})
-  expect(await door.answer({ do: 'get', entry: 'device:a' })).toMatchObject({ secret: Uint8Array.of(1) })
-  expect(await door.answer({ do: 'delete', entry: 'device:a' })).toEqual({})
+  const server = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
+  expect(await server.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})
+  expect(await server.answer({ do: 'get', entry: 'device:a' })).toMatchObject({ secret: Uint8Array.of(1) })
+  expect(await server.answer({ do: 'delete', entry: 'device:a' })).toEqual({})
 })
 
 it('retries a rename while Windows reports the file as open', () => {

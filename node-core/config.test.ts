@@ -33,10 +33,10 @@ describe('settings', () => {
   ])('accept valid values and reject invalid ones for %s', (key, good, bad) => {
     for (const value of good) expect(validateSetting(key, value), JSON.stringify(value)).toBeUndefined()
     for (const value of bad) {
-      const said = validateSetting(key, value)
-      expect(said, JSON.stringify(value)).toMatch(new RegExp(`^${key} takes .*\\.$`))
-      if (key === 'metricsToken') expect(said).not.toContain('short')
-      else expect(said).toContain(`, not “${typeof value === 'string' ? value : JSON.stringify(value)}`.slice(0, 40))
+      const output = validateSetting(key, value)
+      expect(output, JSON.stringify(value)).toMatch(new RegExp(`^${key} takes .*\\.$`))
+      if (key === 'metricsToken') expect(output).not.toContain('short')
+      else expect(output).toContain(`, not “${typeof value === 'string' ? value : JSON.stringify(value)}`.slice(0, 40))
     }
   })
   it('all have a description', () => {

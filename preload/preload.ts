@@ -27,9 +27,9 @@ contextBridge.exposeInMainWorld(
     },
     /** Subscribes to `ShellEvent`s. Returns an unsubscribe function. */
     on: (listener: (event: unknown) => void): (() => void) => {
-      const hear = (_: IpcRendererEvent, event: unknown): void => listener(event)
-      ipcRenderer.on(shellChannels.event, hear)
-      return () => void ipcRenderer.removeListener(shellChannels.event, hear)
+      const onMessage = (_: IpcRendererEvent, event: unknown): void => listener(event)
+      ipcRenderer.on(shellChannels.event, onMessage)
+      return () => void ipcRenderer.removeListener(shellChannels.event, onMessage)
     },
   }),
 )

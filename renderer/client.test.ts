@@ -20,7 +20,7 @@ const own = defineMethods({
 const method = own['thing.get']
 
 /** A node's door that answers with `answers` in turn and remembers what it was asked. */
-function door(...answers: [status: number, body: unknown][]) {
+function server(...answers: [status: number, body: unknown][]) {
   const requests: { url: string; init: RequestInit; headers: Headers }[] = []
   const fetch: Fetch = async (input, init = {}) => {
     requests.push({ url: String(input), init, headers: new Headers(init.headers) })
@@ -39,7 +39,7 @@ const access = (tokens: string[]): TokenProvider => ({
 
 describe('a call', () => {
   it('is built from the contract, and never cached by the browser', async () => {
-    const { fetch, requests } = door([200, { name: 'x', more: 1 }])
+    const { fetch, requests } = server([200, { name: 'x', more: 1 }])
     expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
     expect(request?.url).toBe('/api/v1/things/a%2Fb?q=c+d')
@@ -49,7 +49,7 @@ describe('a call', () => {
   })
 
   it('sends its fields in the body when the method expects them there', async () => {
-    const { fetch, requests } = door([401, { code: 'link-invalid' }])
+    const { fetch, requests } = server([401, { code: 'link-invalid' }])
     await expect(requestJson(fetch, auth['auth.link'], { secret: 's' })).rejects.toMatchObject({ code: 'link-invalid' })
     expect(requests[0]?.init).toMatchObject({ method: 'POST', body: '{"secret":"s"}' })
     expect(requests[0]?.headers.get('authorization')).toBeNull()
@@ -57,7 +57,7 @@ describe('a call', () => {
 
   it('fails with the node’s error, or an accurate one when the response is invalid', async () => {
     const failing = async (status: number, body: unknown) =>
-      await requestJson(door([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
+      await requestJson(server([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
     expect(await failing(409, { code: 'conflict', detail: 'Twice.' })).toMatchObject({ code: 'conflict', detail: 'Twice.' })
     expect(await failing(500, { code: 'made-up' })).toMatchObject({ code: 'internal' })
     expect(await failing(502, '<html>')).toMatchObject({ code: 'unavailable' })
@@ -68,17 +68,17 @@ describe('a call', () => {
   })
 
   it('renews the session once when its token is refused', async () => {
-    const renewed = door([401, { code: 'unauthenticated' }], [200, { name: 'x' }])
+    const renewed = server([401, { code: 'unauthenticated' }], [200, { name: 'x' }])
     expect(await createClient(renewed.fetch, access(['old', 'new']), noUpload).call(method, { id: 'a' })).toEqual({ name: 'x' })
     expect(renewed.requests.map((request) => request.headers.get('authorization'))).toEqual(['Bearer old', 'Bearer new'])
 
-    const twice = door([401, { code: 'unauthenticated' }], [401, { code: 'unauthenticated' }])
+    const twice = server([401, { code: 'unauthenticated' }], [401, { code: 'unauthenticated' }])
     await expect(createClient(twice.fetch, access(['old', 'new']), noUpload).call(method, { id: 'a' })).rejects.toMatchObject({
       status: 401,
     })
     expect(twice.requests).toHaveLength(2)
 
-    const ended = door([401, { code: 'session-expired' }])
+    const ended = server([401, { code: 'session-expired' }])
     await expect(createClient(ended.fetch, access(['old']), noUpload).call(method, { id: 'a' })).rejects.toMatchObject({
       code: 'session-expired',
     })

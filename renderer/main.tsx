@@ -51,7 +51,7 @@ async function start(): Promise<void> {
     return
   }
   const show = (reach: Pick<ComponentProps<typeof App>, 'session' | 'client' | 'offline'>) =>
-    root.render(<App {...reach} {...{ host, keeper, drafts, now, random }} />)
+    root.render(<App {...reach} host={host} keeper={keeper} drafts={drafts} now={now} random={random} />)
   if (host.access) {
     const desktop = desktopTransport(send, random)
     show({ session: undefined, client: createClient(desktop.send, host.access, desktop.newRequest), offline: undefined })
@@ -73,7 +73,7 @@ async function start(): Promise<void> {
     device,
     install,
     wanted: () => keeper.current.holds,
-    async load(kept, told) {
+    async load(kept, onStats) {
       const { openLayer } = await import('./offline/layer.ts')
       const { storage, locks } = navigator
       const before = keeper.current.held
@@ -86,7 +86,7 @@ async function start(): Promise<void> {
         storage,
         locks,
         sendLater: install.sendLater,
-        told,
+        onStats,
         before,
       })
     },

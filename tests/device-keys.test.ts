@@ -25,7 +25,7 @@ async function made(): Promise<DeviceKeys> {
 }
 
 /** The node's half of a device's sign-in, as the contract says it. */
-function door() {
+function server() {
   const state = { audience: instance, turn: 0, proofs: 0, revoked: false, known: true, online: true }
   const problem = (code: string, status: number) => new Response(JSON.stringify({ code }), { status })
   const token = (device: Did, more = {}) => {
@@ -60,7 +60,7 @@ function door() {
 async function setUp() {
   const device = storeInMemory<PairedDevice>()
   await device.save({ ...(await made()), name: 'Phone', account, instance, grant: '' })
-  const { state, fetch } = door()
+  const { state, fetch } = server()
   const page = createSession({
     fetch,
     store: storeInMemory<StoredSession>(),

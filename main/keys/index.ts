@@ -107,7 +107,12 @@ export function createKeyring(parts: KeyringDeps): Keyring {
     tell(state())
   })
   restore = createRestore({
-    ...{ keys, node: started, shown: state, chooseBackup, mayPutAside, mayGiveUp },
+    keys,
+    node: started,
+    shown: state,
+    chooseBackup,
+    mayPutAside,
+    mayGiveUp,
     changed: () => tell(state()),
   })
   return {
@@ -117,7 +122,7 @@ export function createKeyring(parts: KeyringDeps): Keyring {
         return started.state
       },
       on: started.on,
-      hear: started.hear,
+      onMessage: started.onMessage,
       post: started.post,
       refused: started.refused,
       start: () => {
@@ -137,7 +142,12 @@ export function createKeyring(parts: KeyringDeps): Keyring {
     handlers: {
       ...restore.handlers,
       ...keysHandlers({
-        ...{ keys, locks, settings, state, showPhrase, again: started.start },
+        keys,
+        locks,
+        settings,
+        state,
+        showPhrase,
+        again: started.start,
         touch: async (why) => {
           await touch?.(why).catch((cause: unknown) => {
             throw new VivimError('cancelled', undefined, { cause })

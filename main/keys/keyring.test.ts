@@ -13,17 +13,17 @@ const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 /** A keyring whose node is moved by hand; `touch`: the system's own question who is there. */
 async function stage(touch?: (why: string) => Promise<void>) {
   const shown: { phrase: string; closing: AbortSignal; close: () => void }[] = []
-  const nodes: { heard: ToNode[]; say: (message: object) => void; exit: () => void }[] = []
+  const nodes: { received: ToNode[]; say: (message: object) => void; exit: () => void }[] = []
   const timers: (() => void)[] = []
   const fork = () => {
-    let hear: (message: unknown) => void = () => {}
+    let onMessage: (message: unknown) => void = () => {}
     let ended: (code: number) => void = () => {}
-    const heard: ToNode[] = []
-    nodes.push({ heard, say: (message) => hear(message), exit: () => ended(1) })
+    const received: ToNode[] = []
+    nodes.push({ received, say: (message) => onMessage(message), exit: () => ended(1) })
     return {
-      post: (message: ToNode) => void heard.push(structuredClone(message)),
-      onMessage: (listener: typeof hear) => {
-        hear = listener
+      post: (message: ToNode) => void received.push(structuredClone(message)),
+      onMessage: (listener: typeof onMessage) => {
+        onMessage = listener
       },
       onErrors: () => undefined,
       onExit: (listener: typeof ended) => {
@@ -38,16 +38,25 @@ async function stage(touch?: (why: string) => Promise<void>) {
   }
   const keyring = createKeyring({
     folder: mkdtempSync(join(folder, 'app-')),
-    ...{ store: '', sealedBy: () => '', touch, random: (size) => new Uint8Array(size) },
+    store: '',
+    sealedBy: () => '',
+    touch,
+    random: (size) => new Uint8Array(size),
     screen: { on: () => undefined, getSystemIdleTime: () => 0, getSystemIdleState: () => 'active' },
-    ...{ clearWindows: () => undefined, tell: () => undefined, repeat: () => undefined },
+    clearWindows: () => undefined,
+    tell: () => undefined,
+    repeat: () => undefined,
     chooseBackup: async () => undefined,
     mayPutAside: async () => false,
     mayGiveUp: async () => false,
     showPhrase: (phrase, _, closing) => new Promise((close) => void shown.push({ phrase, closing, close })),
     start: (keys) =>
       superviseNode({
-        ...{ fork, later, hear: keys.hear, now: () => 1, onCrash: () => undefined },
+        fork,
+        later,
+        onMessage: keys.onMessage,
+        now: () => 1,
+        onCrash: () => undefined,
         options: async () => await keys.gather(),
       }),
   })
@@ -78,7 +87,7 @@ async function stage(touch?: (why: string) => Promise<void>) {
   /** The node answers what it was asked last; what that was. */
   const answer = async (answered: object) => {
     await settled()
-    const asked = last().heard.findLast((message) => message.type === 'keys')
+    const asked = last().received.findLast((message) => message.type === 'keys')
     last().say({ type: 'keys-answer', ask: asked?.ask, ...answered })
     await settled()
     return asked?.task.do
@@ -215,7 +224,7 @@ it('uses the system prompt before showing the phrase, and sends no request to a 
   })
   await ready('os')
   await expect(show()).rejects.toMatchObject({ code: 'cancelled' })
-  expect(last().heard.filter(({ type }) => type === 'keys')).toEqual([])
+  expect(last().received.filter(({ type }) => type === 'keys')).toEqual([])
   refuses = false
   const showing = show()
   await answer({ phrase: phrase() })
@@ -229,14 +238,14 @@ it('uses the system prompt before showing the phrase, and sends no request to a 
 it('keeps the node unavailable during a restore, and asks before a full lock interrupts it', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
-  const begun = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })
+  const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })
   expect(await answer({ holds: false })).toBe('check-phrase')
   last().exit()
   await settled()
-  const start = last().heard.find((message) => message.type === 'start')
+  const start = last().received.find((message) => message.type === 'start')
   expect(Buffer.from(start?.keys?.restore?.phrase ?? []).toString()).toBe('all my words')
   last().say({ type: 'restoring', done: 1, total: 2 })
-  await begun
+  await inProgress
   // What is opened with the app waits for it, and an update finds no node that rests.
   await expect(keyring.node.address(AbortSignal.timeout(20))).rejects.toMatchObject({ code: 'cancelled' })
   await handlers['locks.everything'](undefined, undefined)

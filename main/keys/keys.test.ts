@@ -6,18 +6,18 @@ import { createKeys } from './keys.ts'
 const text = (bytes: Uint8Array | undefined): string | undefined => bytes && new TextDecoder().decode(bytes)
 
 function stage(held: StartKeys['held'] = []) {
-  const said: ToNode[] = []
+  const output: ToNode[] = []
   let locked = false
   const keys = createKeys({
     proxy: { held: async () => held, answer: async () => ({ secret: Uint8Array.of(9) }), trouble: undefined },
-    say: (message) => void said.push(structuredClone(message)),
+    say: (message) => void output.push(structuredClone(message)),
     windowsLocked: () => locked,
     changed: () => undefined,
   })
-  const answer = (message: ToNode) => void said.push(structuredClone(message))
+  const answer = (message: ToNode) => void output.push(structuredClone(message))
   return {
     keys,
-    said,
+    output,
     answer,
     lock: () => {
       locked = true
@@ -34,7 +34,7 @@ it('supplies secrets for a start and then zeroes them, and supplies the recovery
   expect(text(first?.phrase)).toBe('all my words')
   expect(text(first?.passphrase)).toBe('long enough')
   expect(keys.recovering).toBe(true)
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   for (const bytes of [secret, first?.phrase, first?.passphrase]) expect(bytes?.every((byte) => byte === 0)).toBe(true)
   const second = (await keys.gather()).keys
   expect(second?.phrase).toBeUndefined()
@@ -46,11 +46,11 @@ it('forgets a wrong passphrase, and forgets everything on request', async () => 
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
-  keys.hear({ type: 'failed', code: 'keychain-wrong-passphrase', text: '' }, answer)
+  keys.onMessage({ type: 'failed', code: 'keychain-wrong-passphrase', text: '' }, answer)
   expect((await keys.gather()).keys).toEqual({ held: [] })
   keys.give('right')
   await keys.gather()
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   expect(keys.about).toEqual({ place: 'file', name: 'passphrase file', typed: true })
   keys.forget()
   expect(keys.about).toBeUndefined()
@@ -58,13 +58,13 @@ it('forgets a wrong passphrase, and forgets everything on request', async () => 
 })
 
 it('keeps the passphrase that currently opens the key file', async () => {
-  const { keys, said, answer } = stage()
+  const { keys, output, answer } = stage()
   keys.give('the old one')
   await keys.gather()
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   const done = (code?: string) => {
-    const { ask } = said.at(-1) as ToNode & { type: 'keys' }
-    keys.hear({ type: 'keys-answer', ask, ...(code && { failed: { code, text: '' } }) }, answer)
+    const { ask } = output.at(-1) as ToNode & { type: 'keys' }
+    keys.onMessage({ type: 'keys-answer', ask, ...(code && { failed: { code, text: '' } }) }, answer)
   }
   const change = (next: string) =>
     keys.task({ do: 'change-passphrase', current: Buffer.from('the old one'), next: Buffer.from(next) })
@@ -72,12 +72,12 @@ it('keeps the passphrase that currently opens the key file', async () => {
   done('keychain-wrong-passphrase')
   await expect(refused).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
   expect(text((await keys.gather()).keys?.passphrase)).toBe('the old one')
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   const taken = change('the next one')
   done()
   await taken
   expect(text((await keys.gather()).keys?.passphrase)).toBe('the next one')
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   const moved = keys.task({ do: 'move-to-keychain', current: Buffer.from('the next one') })
   done()
   await moved
@@ -88,17 +88,17 @@ it('stops waiting for a reply when the node has exited', async () => {
   const { keys, answer } = stage()
   await keys.gather()
   await expect(keys.task({ do: 'check', passphrase: Buffer.from('x') })).rejects.toMatchObject({ code: 'unavailable' })
-  keys.hear(inFile, answer)
+  keys.onMessage(inFile, answer)
   const asked = keys.task({ do: 'check', passphrase: Buffer.from('x') })
   await keys.gather()
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
 it('starts no session while the windows are locked', () => {
-  const { keys, said, answer, lock } = stage()
-  keys.hear({ type: 'session', token: 't', expiresAt: 1 }, answer)
-  expect(said).toEqual([])
+  const { keys, output, answer, lock } = stage()
+  keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
+  expect(output).toEqual([])
   lock()
-  keys.hear({ type: 'session', token: 't', expiresAt: 1 }, answer)
-  expect(said).toEqual([{ type: 'lock' }])
+  keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
+  expect(output).toEqual([{ type: 'lock' }])
 })

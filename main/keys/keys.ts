@@ -13,7 +13,7 @@ export interface Keys {
   /** Collects the secrets for one start, so none need to be cached. Never rejects. */
   gather(): Promise<Pick<Start, 'keys'>>
   /** Handles a node message. `answer` replies to the process that sent it. */
-  hear(message: FromNode, answer: (message: ToNode) => void): void
+  onMessage(message: FromNode, answer: (message: ToNode) => void): void
   readonly recovering: boolean
   readonly about: KeyStorageInfo | undefined
   /** Whether a user-entered passphrase protects the keys. Also valid while the node is starting. */
@@ -114,7 +114,7 @@ export function createKeys({ proxy, say, windowsLocked, changed }: KeysDeps): Ke
       handedOut = [...held.map(({ secret }) => secret), once.phrase, once.restore?.phrase, own].filter((one) => one !== undefined)
       return { keys: { held, ...once, ...(own && { passphrase: own }) } }
     },
-    hear(message, post) {
+    onMessage(message, post) {
       wipe()
       switch (message.type) {
         case 'keychain':

@@ -64,13 +64,13 @@ it('on a full lock stops the node, then forgets its keys, and only then allows a
 it('locks and unlocks with the screen, and locks after the idle timeout', () => {
   const { locks } = stage()
   let settings: LockSettings = { idleMinutes: 5, withSystem: true }
-  const heard = new Map<string, () => void>()
+  const received = new Map<string, () => void>()
   const computer = { idle: 0, state: 'active' }
   let look = () => {}
   watchScreen(
     locks,
     {
-      on: (event, listener) => heard.set(event, listener),
+      on: (event, listener) => received.set(event, listener),
       getSystemIdleTime: () => computer.idle,
       getSystemIdleState: () => computer.state,
     },
@@ -79,9 +79,9 @@ it('locks and unlocks with the screen, and locks after the idle timeout', () => 
       look = work
     },
   )
-  heard.get('lock-screen')?.()
+  received.get('lock-screen')?.()
   expect(locks.state).toEqual({ is: 'windows', by: 'system' })
-  heard.get('unlock-screen')?.()
+  received.get('unlock-screen')?.()
   expect(locks.state.is).toBe('open')
 
   computer.idle = 299
@@ -91,12 +91,12 @@ it('locks and unlocks with the screen, and locks after the idle timeout', () => 
   look()
   expect(locks.state).toEqual({ is: 'windows', by: 'idle' })
   // The system's unlocking answers for its own locking alone.
-  heard.get('unlock-screen')?.()
+  received.get('unlock-screen')?.()
   expect(locks.state.is).toBe('windows')
   locks.unlock()
 
   settings = { idleMinutes: 0, withSystem: false }
-  heard.get('lock-screen')?.()
+  received.get('lock-screen')?.()
   look()
   computer.state = 'locked'
   look()

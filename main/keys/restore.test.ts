@@ -13,7 +13,7 @@ const words = 'all my words'
 /** A node that says and becomes what the test has it. */
 function stage({ holds = false, file = '/media/usb/a.backup' as string | null, agrees = true, givesUp = true } = {}) {
   const did: string[] = []
-  const hearers: ((message: FromNode) => void)[] = []
+  const subscribers: ((message: FromNode) => void)[] = []
   const listeners: ((state: NodeState) => void)[] = []
   let shown: KeysState = { is: 'open' }
   const restore = createRestore({
@@ -25,8 +25,8 @@ function stage({ holds = false, file = '/media/usb/a.backup' as string | null, a
       restore: (phrase, backup) => void did.push(`next: ${phrase} ${backup}`),
     },
     node: {
-      hear: (listener) => {
-        hearers.push(listener)
+      onMessage: (listener) => {
+        subscribers.push(listener)
         return () => undefined
       },
       on: (listener) => {
@@ -51,17 +51,20 @@ function stage({ holds = false, file = '/media/usb/a.backup' as string | null, a
     },
     changed: () => undefined,
   })
-  const say = (message: FromNode) => hearers.forEach((hear) => void hear(message))
+  const say = (message: FromNode) => subscribers.forEach((onMessage) => void onMessage(message))
   const begin = async (from: 'file' | 'folder' | 'words') =>
     await restore.handlers['restore.begin']({ phrase: words, from }, asker)
   return {
-    ...{ restore, did, begin, say },
+    restore,
+    did,
+    begin,
+    say,
     become: (state: NodeState) => listeners.forEach((listen) => void listen(state)),
     show: (state: KeysState) => {
       shown = state
     },
     /** Until the words have opened the backup. */
-    async begun() {
+    async started() {
       const answer = begin('file')
       await expect.poll(() => did.at(-1)).toBe('restart')
       say(half)
@@ -74,8 +77,8 @@ const opening = { type: 'restoring', done: 0, total: 0 } as const
 const damaged = { is: 'failed', code: 'storage-corrupt', text: '' } as const
 
 it('checks the recovery phrase, asks for a backup, and stops the node before restoring', async () => {
-  const { restore, did, begin, begun, say, become } = stage()
-  await begun()
+  const { restore, did, begin, started, say, become } = stage()
+  await started()
   expect(did).toEqual(['check-phrase', 'choose file', `next: ${words} /media/usb/a.backup`, 'restart'])
   expect(restore.state).toEqual({ is: 'restoring', done: 1, total: 2 })
   say(opening)
@@ -110,7 +113,7 @@ it('never moves a library aside or starts a restore without the user’s confirm
 })
 
 it('reports invalid input to the calling page, and later failures to every window', async () => {
-  const { restore, did, begin, begun, say, become } = stage()
+  const { restore, did, begin, started, say, become } = stage()
   const wrong = begin('file')
   await expect.poll(() => did.at(-1)).toBe('restart')
   say({ type: 'not-restored', code: 'phrase-mismatch', text: '' })
@@ -119,7 +122,7 @@ it('reports invalid input to the calling page, and later failures to every windo
   await expect(wrong).rejects.toMatchObject({ code: 'phrase-mismatch' })
   expect(restore.state).toBeUndefined()
   did.length = 0
-  await begun()
+  await started()
   say({ type: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
@@ -138,8 +141,8 @@ it('can start from a damaged library, and stays on that screen until the phrase 
 })
 
 it('shows no message after it is cancelled', async () => {
-  const { restore, did, begun, say } = stage()
-  await begun()
+  const { restore, did, started, say } = stage()
+  await started()
   void restore.handlers['restore.cancel'](undefined, asker)
   expect(did.at(-1)).toBe('cancel-restore')
   say({ type: 'not-restored', code: 'cancelled', text: '' })
@@ -147,8 +150,8 @@ it('shows no message after it is cancelled', async () => {
 })
 
 it('reports a node that exited during the restore', async () => {
-  const { restore, did, begin, begun, become } = stage()
-  await begun()
+  const { restore, did, begin, started, become } = stage()
+  await started()
   become({ state: 'starting' })
   expect(restore.state).toMatchObject({ is: 'restoring' })
   become({ state: 'ready' })
@@ -161,9 +164,9 @@ it('reports a node that exited during the restore', async () => {
 })
 
 it('asks once before stopping the node during a restore, and not when nothing would be lost', async () => {
-  const { restore, did, begun, say } = stage({ givesUp: false })
+  const { restore, did, started, say } = stage({ givesUp: false })
   expect(restore.mayStop()).toBeUndefined()
-  await begun()
+  await started()
   expect(await Promise.all([restore.mayStop(), restore.mayStop()])).toEqual([false, false])
   expect(did.filter((one) => one === 'ask to stop')).toHaveLength(1)
   say(opening)

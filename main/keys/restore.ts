@@ -13,7 +13,7 @@ import type { RestoreState } from './state.ts'
 
 export interface RestoreDeps {
   readonly keys: Pick<Keys, 'task' | 'restore'>
-  readonly node: Pick<NodeProcess, 'hear' | 'on' | 'post' | 'restart'>
+  readonly node: Pick<NodeProcess, 'onMessage' | 'on' | 'post' | 'restart'>
   /** The current UI state. */
   readonly shown: () => KeysState
   /** Shows a backup picker. Resolves to undefined if cancelled. */
@@ -44,7 +44,7 @@ export function createRestore(parts: RestoreDeps): Restore {
     state = next
     changed()
   }
-  node.hear((message) => {
+  node.onMessage((message) => {
     if (message.type === 'restoring') {
       become({ is: 'restoring', done: message.done, total: message.total })
       asked?.resolve()

@@ -12,7 +12,7 @@ export interface ComputerDeps {
   readonly choices: ComputerSettingsStore
   readonly login: Login
   readonly reports: CrashReports
-  readonly node: Pick<NodeProcess, 'state' | 'start' | 'hear'>
+  readonly node: Pick<NodeProcess, 'state' | 'start' | 'onMessage'>
   tray(): Promise<boolean>
   knowsMetered(): boolean
   readonly sandbox: boolean
@@ -36,7 +36,7 @@ export type ComputerHandlers = Pick<
 export function createComputerHandlers(parts: ComputerDeps): ComputerHandlers {
   const { choices, login, reports, node } = parts
   let data: string | undefined
-  node.hear((message) => {
+  node.onMessage((message) => {
     if (message.type === 'folder') data = message.path
   })
   const get = async () => {

@@ -91,12 +91,16 @@ describe('the user’s choices', () => {
     const path = join(folder, 'computer.json')
     const choices = createComputerSettings(path)
     expect(choices.now).toEqual({
-      ...{ whenClosed: 'auto', trayTitles: true, anyNetwork: false, meteredHere: false, toldOfTray: false },
+      whenClosed: 'auto',
+      trayTitles: true,
+      anyNetwork: false,
+      meteredHere: false,
+      toldOfTray: false,
     })
-    let told = 0
-    choices.on(() => told++)
+    let reported = 0
+    choices.on(() => reported++)
     choices.change({ whenClosed: 'quit', trayTitles: false })
-    expect(told).toBe(1)
+    expect(reported).toBe(1)
     expect(createComputerSettings(path).now).toEqual(choices.now)
     writeFileSync(path, JSON.stringify({ whenClosed: 'explode', trayTitles: false }))
     expect(createComputerSettings(path).now).toMatchObject({ whenClosed: 'auto', trayTitles: false })
@@ -167,9 +171,9 @@ it('trusts the AppImage path only when the app runs from it', () => {
 
 it('relaunches an AppImage with its arguments after the app exits', async (test) => {
   await requires(test, 'posix')
-  const said = join(folder, 'said')
+  const output = join(folder, 'said')
   const image = join(folder, 'VIVIM 1.AppImage')
-  writeFileSync(image, `#!/bin/sh\nprintf '<%s>' "$@" >>'${said}'\n`, { mode: 0o755 })
+  writeFileSync(image, `#!/bin/sh\nprintf '<%s>' "$@" >>'${output}'\n`, { mode: 0o755 })
   const app = `
     import { execFileSync } from 'node:child_process'
     import { launchAfterExit } from ${JSON.stringify(new URL('linux.ts', import.meta.url).href)}
@@ -177,5 +181,5 @@ it('relaunches an AppImage with its arguments after the app exits', async (test)
     execFileSync(${JSON.stringify(image)}, ['runs still'])
   `
   execFileSync(process.execPath, ['--input-type=module', '--eval', app])
-  await expect.poll(() => readFileSync(said, 'utf8')).toBe('<runs still><--data=/a b><$HOME "x">')
+  await expect.poll(() => readFileSync(output, 'utf8')).toBe('<runs still><--data=/a b><$HOME "x">')
 })

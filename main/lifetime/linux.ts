@@ -27,8 +27,8 @@ export async function hasTrayHost(sessionBus: string | undefined): Promise<boole
  */
 export async function isMetered(address: string = systemBus): Promise<boolean | undefined> {
   // NMMetered: 1 yes, 2 no, 3 yes by guess, 4 no by guess, 0 unknown
-  const said = await propertyOf('NetworkManager', 'Metered', address)
-  return said === 1 || said === 3 ? true : said === 2 || said === 4 ? false : undefined
+  const metered = await propertyOf('NetworkManager', 'Metered', address)
+  return metered === 1 || metered === 3 ? true : metered === 2 || metered === 4 ? false : undefined
 }
 
 /**

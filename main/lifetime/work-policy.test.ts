@@ -26,13 +26,13 @@ describe('the node’s background work level', () => {
 })
 
 function stage() {
-  const told: ToNode[] = []
+  const reported: ToNode[] = []
   const machine = { battery: false, network: 'home', metered: undefined as boolean | undefined }
   let change: Parameters<SystemMonitor['on']>[0] = () => {}
   const timers: (() => void)[] = []
   const choices = createComputerSettings(join(folder, `${Math.random()}.json`))
   const pacing = createWorkPolicyController(
-    { post: (message) => void told.push(message) },
+    { post: (message) => void reported.push(message) },
     choices,
     {
       on: (listener) => {
@@ -48,78 +48,81 @@ function stage() {
     },
   )
   return {
-    ...{ told, machine, choices, pacing },
+    reported,
+    machine,
+    choices,
+    pacing,
     change: (one: Parameters<typeof change>[0]) => change(one),
     async tick() {
       timers.shift()?.()
       await settled()
     },
     /** What was told since the last time. */
-    said: () => told.splice(0),
+    output: () => reported.splice(0),
   }
 }
 const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
 describe('the node is notified', () => {
   it('of sleep and wake, and told to poll on wake', async () => {
-    const { change, said } = stage()
+    const { change, output } = stage()
     await settled()
-    said()
+    output()
     change('suspend')
-    expect(said()).toEqual([workPolicy('paused')])
+    expect(output()).toEqual([workPolicy('paused')])
     change('resume')
-    expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
+    expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
   it('of a wake even when the system sent no event', async () => {
-    const { change, said, tick } = stage()
+    const { change, output, tick } = stage()
     await settled()
     change('suspend')
-    said()
+    output()
     await tick()
-    expect(said()).toEqual([])
+    expect(output()).toEqual([])
     await tick()
-    expect(said()).toEqual([workPolicy('normal'), { type: 'look' }])
+    expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
   it('of battery power, metered networks, network changes and the user’s choice', async () => {
-    const { change, said, tick, machine, choices, pacing } = stage()
+    const { change, output, tick, machine, choices, pacing } = stage()
     await settled()
-    said()
+    output()
     machine.battery = true
     change('power')
     await settled()
-    expect(said()).toEqual([workPolicy('saving')])
+    expect(output()).toEqual([workPolicy('saving')])
     choices.change({ anyNetwork: true })
     await settled()
-    expect(said()).toEqual([workPolicy('normal')])
+    expect(output()).toEqual([workPolicy('normal')])
     choices.change({ anyNetwork: false })
     machine.battery = false
     // not every system says so
     await tick()
-    expect(said()).toEqual([workPolicy('saving'), workPolicy('normal')])
+    expect(output()).toEqual([workPolicy('saving'), workPolicy('normal')])
 
     machine.metered = true
     machine.network = 'phone'
     await tick()
-    expect(said()).toEqual([{ type: 'look' }, workPolicy('saving')])
+    expect(output()).toEqual([{ type: 'look' }, workPolicy('saving')])
     expect(pacing.knowsMetered).toBe(true)
     machine.metered = undefined
     await tick()
-    expect(said()).toEqual([workPolicy('normal')])
+    expect(output()).toEqual([workPolicy('normal')])
     // where the system does not say, the person does
     choices.change({ meteredHere: true })
     await settled()
-    expect(said()).toEqual([workPolicy('saving')])
+    expect(output()).toEqual([workPolicy('saving')])
   })
 
   it('of a pause', async () => {
-    const { said, pacing } = stage()
+    const { output, pacing } = stage()
     await settled()
-    said()
+    output()
     pacing.pause(true)
-    expect(said()).toEqual([workPolicy('normal', false)])
+    expect(output()).toEqual([workPolicy('normal', false)])
     pacing.pause(false)
-    expect(said()).toEqual([workPolicy('normal')])
+    expect(output()).toEqual([workPolicy('normal')])
   })
 })

@@ -50,22 +50,22 @@ export function createWorkPolicyController(
   later: ScheduleTimeout,
 ): WorkPolicyController {
   let facts: MachineFacts = { asleep: false, battery: false, metered: false }
-  let said: boolean | undefined
+  let reported: boolean | undefined
   let paused = false
   let network = source.network()
-  let told = ''
+  let notified = ''
   const listeners: (() => void)[] = []
   const tell = () => {
     const workPolicy = workPolicyFor(facts, { anyNetwork: choices.now.anyNetwork, paused })
     const text = JSON.stringify(workPolicy)
-    if (text === told) return
-    told = text
+    if (text === notified) return
+    notified = text
     node.post(workPolicy)
     for (const listener of listeners) listener()
   }
   const ask = async () => {
     const [battery, metered] = await Promise.all([source.onBattery(), source.metered()])
-    said = metered
+    reported = metered
     facts = { ...facts, battery, metered: metered ?? choices.now.meteredHere }
     tell()
   }
@@ -112,7 +112,7 @@ export function createWorkPolicyController(
       tell()
     },
     get knowsMetered() {
-      return said !== undefined
+      return reported !== undefined
     },
     on: (listener) => void listeners.push(listener),
   }

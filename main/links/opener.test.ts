@@ -14,41 +14,41 @@ it('opens each file as an import, and a multi-part export as one', () => {
 })
 
 function stage() {
-  const said: ToNode[] = []
-  const hearers = new Set<(message: FromNode) => void>()
+  const output: ToNode[] = []
+  const subscribers = new Set<(message: FromNode) => void>()
   const listeners = new Set<(state: NodeState) => void>()
   const ready = Promise.withResolvers<{ origin: string; token: string }>()
   const open = createOpener({
     address: () => ready.promise,
-    hear: (listener) => {
-      hearers.add(listener)
-      return () => hearers.delete(listener)
+    onMessage: (listener) => {
+      subscribers.add(listener)
+      return () => subscribers.delete(listener)
     },
     on: (listener) => {
       listeners.add(listener)
       return () => listeners.delete(listener)
     },
-    post: (message) => void said.push(message),
+    post: (message) => void output.push(message),
   })
   const answer = (message: FromNode) => {
-    for (const hearer of hearers) hearer(message)
+    for (const subscriber of subscribers) subscriber(message)
   }
   const become = (state: NodeState) => {
     for (const listener of listeners) listener(state)
   }
-  return { open, said, ready: () => ready.resolve({ origin: '', token: '' }), answer, become, hearers, listeners }
+  return { open, output, ready: () => ready.resolve({ origin: '', token: '' }), answer, become, subscribers, listeners }
 }
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 it('passes paths to the node once it is ready, and matches each reply to its request', async () => {
-  const { open, said, ready, answer, hearers, listeners } = stage()
+  const { open, output, ready, answer, subscribers, listeners } = stage()
   const one = open(['/a'])
   const two = open(['/b'])
   await settled()
-  expect(said).toEqual([])
+  expect(output).toEqual([])
   ready()
   await settled()
-  expect(said).toEqual([
+  expect(output).toEqual([
     { type: 'open', request: 1, paths: ['/a'] },
     { type: 'open', request: 2, paths: ['/b'] },
   ])
@@ -56,7 +56,7 @@ it('passes paths to the node once it is ready, and matches each reply to its req
   answer({ type: 'opened', request: 1, answer: { import: 'i' as ImportId } })
   expect(await one).toBe('i')
   await expect(two).rejects.toMatchObject({ code: 'not-found', detail: 'gone' })
-  expect(hearers.size + listeners.size).toBe(0)
+  expect(subscribers.size + listeners.size).toBe(0)
 })
 
 it('stops waiting when the node exits', async () => {

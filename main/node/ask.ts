@@ -3,7 +3,7 @@ import type { FromNode, ToNode } from '../../node-core/contract/desktop/desktop.
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { NodeProcess } from './node-process.ts'
 
-export type NodeChannel = Pick<NodeProcess, 'address' | 'hear' | 'on' | 'post'>
+export type NodeChannel = Pick<NodeProcess, 'address' | 'onMessage' | 'on' | 'post'>
 
 /**
  * Waits until the node is ready, sends a request and returns the reply.
@@ -27,11 +27,11 @@ export function askRunningNode<T>(
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const end = (settle: () => void) => {
-      endHear()
+      unsubscribe()
       endState()
       settle()
     }
-    const endHear = node.hear((message) => {
+    const unsubscribe = node.onMessage((message) => {
       const answer = answerIn(message)
       if (answer !== undefined) end(() => resolve(answer))
     })

@@ -65,13 +65,13 @@ describe('forwarding to the node', () => {
       address: async () => ({ origin, token: refused.length === 0 ? 'ended' : 'next' }),
       refused: (token: string) => void refused.push(token),
     }
-    const door: typeof fetch = async (_, init) =>
+    const http: typeof fetch = async (_, init) =>
       new Response('', { status: new Headers(init?.headers).get('authorization') === 'Bearer ended' ? 401 : 200 })
-    expect((await forward(new Request('http://page/'), '/api/v1/status', two, door)).status).toBe(200)
+    expect((await forward(new Request('http://page/'), '/api/v1/status', two, http)).status).toBe(200)
     expect(refused).toEqual(['ended'])
     refused.length = 0
     // What was sent is gone: the page tries again by itself, and is not told that nobody is signed in.
     const post = new Request('http://page/', { method: 'POST', body: '{}' })
-    expect(await (await forward(post, '/api/v1/x', two, door)).json()).toMatchObject({ code: 'unavailable', retryable: true })
+    expect(await (await forward(post, '/api/v1/x', two, http)).json()).toMatchObject({ code: 'unavailable', retryable: true })
   })
 })

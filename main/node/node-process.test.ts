@@ -7,7 +7,7 @@ import type { Crash, NodeState } from './node-state.ts'
 /** A node's process and a timer that the test moves by hand. */
 function stage(options: () => Promise<{ data: string }> = () => Promise.resolve({ data: '/data' })) {
   const children: (Child & {
-    heard: ToNode[]
+    received: ToNode[]
     say: (message: FromNode | object) => void
     err: (text: string) => void
     exit: (code?: number) => void
@@ -21,9 +21,9 @@ function stage(options: () => Promise<{ data: string }> = () => Promise.resolve(
     let onExit: (code: number) => void = () => {}
     let onErrors: (text: string) => void = () => {}
     const child = {
-      heard: [] as ToNode[],
+      received: [] as ToNode[],
       killed: false,
-      post: (message: ToNode) => void child.heard.push(message),
+      post: (message: ToNode) => void child.received.push(message),
       onMessage: (listener: (message: unknown) => void) => {
         onMessage = listener
       },
@@ -60,12 +60,19 @@ function stage(options: () => Promise<{ data: string }> = () => Promise.resolve(
     child(index).say({ type: 'ready', origin: 'http://127.0.0.1:4747' })
     child(index).say({ type: 'session', token, expiresAt: 1 })
   }
-  const heard: FromNode['type'][] = []
-  const hear = (message: FromNode) => void heard.push(message.type)
-  const node = superviseNode({ fork, options, hear, later, now: () => clock.now, onCrash: (crash) => void crashes.push(crash) })
+  const received: FromNode['type'][] = []
+  const onMessage = (message: FromNode) => void received.push(message.type)
+  const node = superviseNode({
+    fork,
+    options,
+    onMessage,
+    later,
+    now: () => clock.now,
+    onCrash: (crash) => void crashes.push(crash),
+  })
   const states: NodeState['state'][] = []
   node.on(({ state }) => void states.push(state))
-  return { node, children, timers, child, ready, crashes, clock, states, heard }
+  return { node, children, timers, child, ready, crashes, clock, states, received }
 }
 /** What was promised already has come. */
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
@@ -96,7 +103,7 @@ describe('the node’s process', () => {
   })
 
   it('gives windows no session while they are locked, and forwards the node’s messages to listeners', async () => {
-    const { node, child, ready, heard } = stage()
+    const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
     const asked = node.address(never)
@@ -105,7 +112,7 @@ describe('the node’s process', () => {
     child(0).say({ type: 'session', token: 'after', expiresAt: 3 })
     await asked
     expect((await node.address(never)).token).toBe('after')
-    expect(heard).toEqual(['ready', 'session', 'session', 'locked', 'session'])
+    expect(received).toEqual(['ready', 'session', 'session', 'locked', 'session'])
   })
 
   it('requests a new session when one is rejected, and waits for it', async () => {
@@ -115,7 +122,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('one')
     node.refused('one')
     node.refused('one')
-    expect(child(0).heard.filter(({ type }) => type === 'refused')).toHaveLength(1)
+    expect(child(0).received.filter(({ type }) => type === 'refused')).toHaveLength(1)
     const asked = node.address(never)
     child(0).say({ type: 'session', token: 'two', expiresAt: 2 })
     expect((await asked).token).toBe('two')
@@ -125,7 +132,7 @@ describe('the node’s process', () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     await settled()
-    expect(child(0).heard).toEqual([{ type: 'start', data: '/data' }])
+    expect(child(0).received).toEqual([{ type: 'start', data: '/data' }])
     ready(0, 'one')
     expect(await asked).toEqual({ origin: 'http://127.0.0.1:4747', token: 'one' })
     child(0).say({ type: 'session', token: 'two', expiresAt: 2 })
@@ -184,7 +191,7 @@ describe('the node’s process', () => {
   it('stops when asked, and is killed when it does not', async () => {
     const calm = stage()
     const calmStop = calm.node.stop()
-    expect(calm.child(0).heard.at(-1)).toEqual({ type: 'stop' })
+    expect(calm.child(0).received.at(-1)).toEqual({ type: 'stop' })
     calm.child(0).exit()
     await calmStop
     expect(calm.child(0).killed).toBe(false)
@@ -261,7 +268,7 @@ describe('the node’s process', () => {
     locked = false
     timers[0]?.work()
     await settled()
-    expect(child(1).heard).toEqual([{ type: 'start', data: '/data' }])
+    expect(child(1).received).toEqual([{ type: 'start', data: '/data' }])
     ready(1, 'x')
     expect(node.state).toEqual({ state: 'ready' })
   })
@@ -274,7 +281,7 @@ describe('the node’s process', () => {
     // The old one closes its store still.
     child(0).say({ type: 'session', token: 'of the old one', expiresAt: 2 })
     await settled()
-    expect(child(0).heard.filter(({ type }) => type === 'stop')).toHaveLength(1)
+    expect(child(0).received.filter(({ type }) => type === 'stop')).toHaveLength(1)
     expect(children).toHaveLength(1)
     child(0).exit(0)
     await Promise.all(both)

@@ -31,7 +31,7 @@ export interface NodeProcess {
   /** Subscribes to state changes and returns an unsubscribe function. */
   on(listener: (state: NodeState) => void): () => void
   /** Subscribes to node messages and returns an unsubscribe function. */
-  hear(listener: (message: FromNode) => void): () => void
+  onMessage(listener: (message: FromNode) => void): () => void
   /** Sends a message if the node is running. */
   post(message: ToNode): void
   /** Starts the node now if it is not running, skipping any backoff. */
@@ -48,7 +48,7 @@ export interface NodeProcessDeps {
   later: ScheduleTimeout
   now(): number
   /** Receives every node message. `answer` replies to the process that sent it. */
-  hear(message: FromNode, answer: (message: ToNode) => void): void
+  onMessage(message: FromNode, answer: (message: ToNode) => void): void
   /** Called on each unexpected exit. */
   onCrash(crash: Crash): void
 }
@@ -58,7 +58,7 @@ const stopTimeoutMs = 10_000
 const needsUserAction: readonly ErrorCode[] = ['keychain-unavailable']
 const shouldRetry = ({ code, retryable }: VivimError): boolean => retryable && !needsUserAction.includes(code)
 
-export function superviseNode({ fork, options, hear: overhear, later, now, onCrash }: NodeProcessDeps): NodeProcess {
+export function superviseNode({ fork, options, onMessage: overhear, later, now, onCrash }: NodeProcessDeps): NodeProcess {
   let child: Child | undefined
   let origin: string | undefined
   let address: NodeAddress | undefined
@@ -74,7 +74,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
   let current: NodeState = { state: 'starting' }
   const restarts = createRestartPolicy()
   const listeners = new Set<(state: NodeState) => void>()
-  const hearers = new Set<(message: FromNode) => void>()
+  const subscribers = new Set<(message: FromNode) => void>()
   const become = (next: NodeState) => {
     current = next
     for (const listener of [...listeners]) listener(next)
@@ -84,7 +84,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     become({ state: 'failed', error, again: shouldRetry(error) })
   }
 
-  const hear = (message: FromNode) => {
+  const onMessage = (message: FromNode) => {
     if (message.type === 'ready') origin = message.origin
     else if (message.type === 'failed') fail(errorOf(message))
     else if (message.type === 'locked') address = undefined
@@ -95,7 +95,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
       restarts.ready()
       if (!wasThere || current.state !== 'ready') become({ state: 'ready' })
     }
-    for (const hearer of [...hearers]) hearer(message)
+    for (const subscriber of [...subscribers]) subscriber(message)
   }
 
   const again = (pause: number) => {
@@ -150,7 +150,7 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
     started.onMessage((raw) => {
       const message = fromNode.safeParse(raw)
       if (!message.success || child !== started) return
-      hear(message.data)
+      onMessage(message.data)
       overhear(message.data, (answer) => started.post(answer))
     })
     started.onExit((code) => {
@@ -195,9 +195,9 @@ export function superviseNode({ fork, options, hear: overhear, later, now, onCra
       listeners.add(listener)
       return () => void listeners.delete(listener)
     },
-    hear(listener) {
-      hearers.add(listener)
-      return () => void hearers.delete(listener)
+    onMessage(listener) {
+      subscribers.add(listener)
+      return () => void subscribers.delete(listener)
     },
     post(message) {
       // Stop using the session immediately, before the node has ended it.

@@ -24,11 +24,11 @@ it('keeps preferences in one file', () => {
 })
 
 it('saves changes from several windows in order, and notifies the windows', () => {
-  const told: string[] = []
-  const save = createPreferences(path, (kept) => told.push(kept)).handlers['preferences.save']
+  const reported: string[] = []
+  const save = createPreferences(path, (kept) => reported.push(kept)).handlers['preferences.save']
   for (const some of ['{"language":"de","theme":"light"}', '{"theme":"dark"}']) save(some, page)
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ language: 'de', theme: 'dark' })
-  expect(told.at(-1)).toBe(readFileSync(path, 'utf8'))
+  expect(reported.at(-1)).toBe(readFileSync(path, 'utf8'))
   // Too much of them could not be read again.
   expect(() => save(JSON.stringify({ one: 'x'.repeat(2000) }), page)).not.toThrow()
   expect(() => save(JSON.stringify({ two: 'x'.repeat(2000) }), page)).toThrow()
@@ -48,10 +48,10 @@ it('returns no preferences when the file is damaged', () => {
 
 it('returns the language chosen for the page', () => {
   const preferences = createPreferences(path, () => undefined)
-  const heard: (string | undefined)[] = []
-  preferences.onLanguage(() => heard.push(preferences.language))
+  const received: (string | undefined)[] = []
+  preferences.onLanguage(() => received.push(preferences.language))
   for (const language of ['de', 'de', 'system', 'ja'])
     preferences.handlers['preferences.save'](JSON.stringify({ language }), page)
-  expect(heard).toEqual(['de', undefined, 'ja'])
+  expect(received).toEqual(['de', undefined, 'ja'])
   expect(createPreferences(path, () => undefined).language).toBe('ja')
 })

@@ -108,7 +108,7 @@ describe('the node’s status in the tray', () => {
   function stage() {
     const asked: string[] = []
     const timers: { milliseconds: number; work: () => void; off: boolean }[] = []
-    let hear: (state: NodeState) => void = () => {}
+    let onMessage: (state: NodeState) => void = () => {}
     let now: NodeState = { state: 'starting' }
     let event: () => void = () => {}
     const wanted = { titles: true }
@@ -135,7 +135,7 @@ describe('the node’s status in the tray', () => {
         },
         address: async () => ({ origin: 'http://127.0.0.1:1', token: 't' }),
         on: (listener) => {
-          hear = listener
+          onMessage = listener
           return () => {}
         },
       },
@@ -156,9 +156,9 @@ describe('the node’s status in the tray', () => {
       asked,
       wanted,
       next,
-      hear(state: NodeState) {
+      onMessage(state: NodeState) {
         now = state
-        hear(state)
+        onMessage(state)
       },
       event: () => event(),
       changes: () => changes,
@@ -166,13 +166,16 @@ describe('the node’s status in the tray', () => {
   }
 
   it('is fetched when the node is ready, refreshed by events at most every few seconds, and cleared when it stops', async () => {
-    const { watch, asked, wanted, next, hear, event, changes } = stage()
+    const { watch, asked, wanted, next, onMessage, event, changes } = stage()
     expect(watch.view).toBeUndefined()
-    hear({ state: 'ready' })
+    onMessage({ state: 'ready' })
     await expect
       .poll(() => watch.view)
       .toEqual({
-        ...{ network: false, importing: true, trouble: false, nodes: [{ behind: true, trouble: false }] },
+        network: false,
+        importing: true,
+        trouble: false,
+        nodes: [{ behind: true, trouble: false }],
         connection: 'tunnel-down',
         recent: [{ id, title: 'Lisbon' }],
       })
@@ -186,7 +189,7 @@ describe('the node’s status in the tray', () => {
     wanted.titles = false
     watch.look()
     await expect.poll(() => watch.view?.recent).toEqual([])
-    hear({ state: 'starting' })
+    onMessage({ state: 'starting' })
     expect(watch.view).toBeUndefined()
   })
 })

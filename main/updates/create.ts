@@ -78,7 +78,7 @@ function lazyEngine({ url, key }: UpdateFeed, needs: Pick<SystemEngineDeps, 'ins
   return {
     final: needs.installation.system === 'darwin',
     find: async (channel) => await (await engine()).find(channel),
-    load: async (offer, told, signal) => await (await engine()).load(offer, told, signal),
+    load: async (offer, onProgress, signal) => await (await engine()).load(offer, onProgress, signal),
     install: (how) => loaded?.install(how),
     ...(needs.installation.system === 'darwin' ? { restart: () => loaded?.restart?.() } : {}),
   }

@@ -35,7 +35,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
   updater.logger = null
   /** Serializes downloads, because electron-updater answers a concurrent request with the download in progress. */
   const exclusive = createLock()
-  const load: Engine['load'] = async (offer, told, signal) => {
+  const load: Engine['load'] = async (offer, onProgress, signal) => {
     signal.throwIfAborted()
     updater.setFeedURL({ provider: 'custom', updateProvider: providerOf(offer, url) })
     const found = await updater.checkForUpdates()
@@ -48,7 +48,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
       // Cancel an oversized download, which could fill the disk before the hash is checked.
       tooLong ||= transferred > offer.file.size
       if (tooLong) cancel()
-      else told(transferred / offer.file.size)
+      else onProgress(transferred / offer.file.size)
     }
     updater.on('download-progress', progress)
     signal.addEventListener('abort', cancel)
@@ -72,7 +72,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
       })
       return offerOf(text, key, { ...installation, channel })
     },
-    load: (offer, told, signal) => exclusive(() => load(offer, told, signal)),
+    load: (offer, onProgress, signal) => exclusive(() => load(offer, onProgress, signal)),
   }
 }
 

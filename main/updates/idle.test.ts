@@ -4,16 +4,16 @@ import { type IdleDeps, isIdle, restartPreservesState } from './idle.ts'
 
 /** A node without a session, as behind locked windows. */
 function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
-  const hearers = new Set<(message: FromNode) => void>()
+  const listeners = new Set<(message: FromNode) => void>()
   return {
     state: { state: 'ready' },
     on: () => () => undefined,
-    hear(hearer) {
-      hearers.add(hearer)
-      return () => void hearers.delete(hearer)
+    onMessage(listener) {
+      listeners.add(listener)
+      return () => void listeners.delete(listener)
     },
     post() {
-      for (const hearer of hearers) hearer({ type: 'busy', busy })
+      for (const listener of listeners) listener({ type: 'busy', busy })
     },
   }
 }

@@ -4,7 +4,7 @@ import { askRunningNode } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
 export interface IdleDeps {
-  readonly node: Pick<NodeProcess, 'state' | 'hear' | 'on' | 'post'>
+  readonly node: Pick<NodeProcess, 'state' | 'onMessage' | 'on' | 'post'>
   /** Whether any window is open. Minimized and hidden windows count, since they may hold drafts. */
   windowOpen(): boolean
   /** Seconds since keyboard or mouse were used. */

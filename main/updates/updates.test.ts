@@ -19,7 +19,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
   const file = join(folder, `${files++}.json`)
   writeFileSync(file, JSON.stringify({ on, channel: 'stable', looked: null, ...kept }))
   const done: string[] = []
-  const told: UpdatesState[] = []
+  const reported: UpdatesState[] = []
   const timers: { at: number; work: () => void }[] = []
   const world = { now: 1000 * day, idle: false, unattended: true }
   const updates = createUpdates({
@@ -51,7 +51,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
     idle: async () => world.idle,
     quit: () => void done.push('quit'),
     restarting: (handed) => void done.push(`next: ${handed.map(({ files, show }) => [show, ...files].join(' ')).join(', ')}`),
-    tell: (state) => void told.push(state),
+    tell: (state) => void reported.push(state),
   })
   /** Lets time pass, one timer after the other, and what they start run to its end. */
   const pass = async (milliseconds: number) => {
@@ -67,7 +67,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
     world.now = end
   }
   const settle = () => new Promise(setImmediate)
-  return { updates, done, told, world, pass, settle, file }
+  return { updates, done, reported, world, pass, settle, file }
 }
 
 it('checks for updates at most daily, and only when enabled', async () => {
@@ -83,9 +83,9 @@ it('checks for updates at most daily, and only when enabled', async () => {
 })
 
 it('downloads an update, reports progress, and installs it when the app quits', async () => {
-  const { updates, done, told, pass } = stage()
+  const { updates, done, reported, pass } = stage()
   await pass(day / 4)
-  expect(told.map(({ phase }) => phase.is)).toEqual(['looking', 'loading', 'loading', 'ready'])
+  expect(reported.map(({ phase }) => phase.is)).toEqual(['looking', 'loading', 'loading', 'ready'])
   expect(updates.state().phase).toEqual({ is: 'ready', version: '2.0.0', notes: 'new' })
   updates.ending()
   expect(done).toEqual(['find stable', 'load', 'install'])

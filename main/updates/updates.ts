@@ -10,8 +10,8 @@ import type { UpdateSettingsStore } from './settings.ts'
 export interface Engine {
   /** Returns the channel's available update, if any. Throws `UpdateRefused`. */
   find(channel: UpdatesState['channel']): Promise<Offer | undefined>
-  /** Downloads and verifies the update, reporting progress from 0 to 1 to `told`. Throws `UpdateRefused`. */
-  load(offer: Offer, told: (share: number) => void, signal: AbortSignal): Promise<void>
+  /** Downloads and verifies the update, reporting progress from 0 to 1 to `onProgress`. Throws `UpdateRefused`. */
+  load(offer: Offer, onProgress: (share: number) => void, signal: AbortSignal): Promise<void>
   /** Installs the last download as the app exits, and relaunches if `start` is set. */
   install(options: { start: boolean }): void
   /** True if a downloaded update can no longer be cancelled. */

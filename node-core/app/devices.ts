@@ -36,7 +36,10 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
   const { acknowledged, following, stalled } = sync
   const { config, keychain, reader, keysOf, accountOf, random, clock, scheduler, append, accept } = store
   const authorization = createDeviceAuthorization({
-    ...{ reader, keysOf, clock, scheduler },
+    reader,
+    keysOf,
+    clock,
+    scheduler,
     async onGone(account, device) {
       await sessions.endDevice(account, device)
       await following.leave(accountOf(account), device)
@@ -51,12 +54,18 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
   store.onClose(({ did }) => authorization.forget(did))
   const owner = store.first.device
   const tls = await openTls(config, {
-    ...{ keychain, owner, clock, random, scheduler },
+    keychain,
+    owner,
+    clock,
+    random,
+    scheduler,
     name: config.deviceName,
   })
   closing.push(() => tls?.close())
   const sessions = await createSessions({
-    ...{ clock, random, nodeKey },
+    clock,
+    random,
+    nodeKey,
     devices: { ...authorization, introduce: introduction({ reader, keysOf, accountOf, accept, refresh: authorization.refresh }) },
     store: createSessionStore({
       storage: store.transactor,
@@ -71,13 +80,22 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
   await watchFormerDevices(store, closing)
 
   const grantDeps: GrantDeps = {
-    ...{ reader, keysOf, clock, authorization, accountOf, append },
+    reader,
+    keysOf,
+    clock,
+    authorization,
+    accountOf,
+    append,
     signedIn: (account) => sessions.signedInDevices(account),
     synced: acknowledged.synced,
     needsUpdate: stalled.has,
   }
   const records = await createRecords({
-    ...{ reader, keysOf, clock, accountOf, dataDirectory: config.dataDirectory },
+    reader,
+    keysOf,
+    clock,
+    accountOf,
+    dataDirectory: config.dataDirectory,
     ...(store.cluster && { published: publishedTable(store) }),
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
@@ -87,8 +105,10 @@ export async function createDevices(store: OpenedStore, { library, sync, urls, n
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
     ...deviceHandlers({ ...grantDeps, rootOf: (account) => rootKeyOf({ keychain }, account) }),
     ...pairingHandlers({
-      ...{ instance, reached, pairings: createPairings({ clock, random, ...authorization }) },
-      letIn: createGrants(grantDeps).letIn,
+      instance,
+      reached,
+      pairings: createPairings({ clock, random, ...authorization }),
+      authorize: createGrants(grantDeps).authorize,
     }),
     ...records.handlers,
   }

@@ -24,7 +24,17 @@ export function createFeatureContext(
   onCommit((id, _, changed) => recordStores.get(id)?.invalidate(changed))
   return {
     host,
-    ...{ config, logger, metrics, clock, random, after, failed, accountOf, keysOf, reader, onCommit },
+    config,
+    logger,
+    metrics,
+    clock,
+    random,
+    after,
+    failed,
+    accountOf,
+    keysOf,
+    reader,
+    onCommit,
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     scheduler: store.scheduler,
     instance,

@@ -89,9 +89,9 @@ export async function joinStore(
   }
   await using peers = joinPeers(text, parts.proxies)
   const composed = { ...parts, peers, reader: storage, writer }
-  const begun = await unfinishedJoin(composed)
-  if (!begun && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
-  const account = begun ?? (await pairAndCreateAccount(composed, text, code, signal))
+  const unfinished = await unfinishedJoin(composed)
+  if (!unfinished && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
+  const account = unfinished ?? (await pairAndCreateAccount(composed, text, code, signal))
   const [node] = await readNodes(storage, { id: account.id, sealer: sealerOf(composed, account) })
   if (!node) throw new VivimError('storage-corrupt', 'The address of the node to join is missing.')
   return { did: account.did, events: await downloadAccount(composed, account, node, signal) }

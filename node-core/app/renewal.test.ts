@@ -15,7 +15,7 @@ const [one, other] = [7, 8].map((n) => didOf(privateKeyOf(new Uint8Array(32).fil
 let store: TestStore
 let keyring: ReturnType<typeof createKeyring>
 /** Says that a node takes nothing more under this one's key; behind it all that this led to is done. */
-let told: (by: Did) => Promise<void>
+let reported: (by: Did) => Promise<void>
 const restarted: Did[] = []
 /** What this node's device was given. */
 let grant: Grant | undefined
@@ -32,7 +32,15 @@ beforeEach(async () => {
   const say: ((account: number, by: Did) => void)[] = []
   ;({ renew } = createRenewal(
     {
-      ...{ reader, writer, keychain, clock, random, keyring, keysOf: keyring.keysOf, first: account, opened: [account] },
+      reader,
+      writer,
+      keychain,
+      clock,
+      random,
+      keyring,
+      keysOf: keyring.keysOf,
+      first: account,
+      opened: [account],
       accountAt: () => keyring.get(account.did),
       onFork() {},
       logger: { info() {} },
@@ -43,11 +51,11 @@ beforeEach(async () => {
     {
       onForked: (listener) => void say.push(listener),
       onReauthorized() {},
-      following: { restart: async ({ device }) => void restarted.push(device), hearAll: async () => isServing },
+      following: { restart: async ({ device }) => void restarted.push(device), pullAll: async () => isServing },
     },
     { authorization: { refresh: async () => {}, grantOf: () => grant } },
   ))
-  told = async (by) => {
+  reported = async (by) => {
     for (const listener of say) listener(account.id, by)
     // one after the other: behind this it is done
     await renew(account.id)
@@ -58,17 +66,17 @@ const own = (): Did => keyring.get(store.account.did).device
 describe('a node that is told its device key has forked', () => {
   it('replaces its key only once per reporting node when no proof is given', async () => {
     const before = own()
-    await told(one)
+    await reported(one)
     const first = own()
     expect(first).not.toBe(before)
     expect(restarted).toEqual([first])
-    await told(one)
-    await told(one)
+    await reported(one)
+    await reported(one)
     expect(own()).toBe(first)
-    await told(other)
+    await reported(other)
     const second = own()
     expect(second).not.toBe(first)
-    for (const by of [one, other]) await told(by)
+    for (const by of [one, other]) await reported(by)
     expect(own()).toBe(second)
     expect(restarted).toEqual([first, second])
     // and what it writes it writes by that key
@@ -81,7 +89,7 @@ describe('a node that is told its device key has forked', () => {
   })
 
   it('replaces its key every time both branches of the fork are shown as proof', async () => {
-    await told(one)
+    await reported(one)
     const key = keyring.get(store.account.did)
     const forger = await otherDevice(store, 1)
     const chain = await store.reader.get<{ head: Uint8Array; milliseconds: number }>(
@@ -98,7 +106,7 @@ describe('a node that is told its device key has forked', () => {
       ),
     )
     expect((await store.writer.accept(1, tails, 'none')).map(({ code }) => code)).toEqual([undefined, undefined])
-    await told(one)
+    await reported(one)
     expect(own()).not.toBe(key.device)
     const stored = await store.reader.get<{ device: Did }>('SELECT device FROM account WHERE id = 1', [])
     expect(stored?.device).toBe(own())

@@ -27,7 +27,7 @@ export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' |
     logger: Pick<OpenedStore['logger'], 'info'>
   }
 export interface RenewedNodes extends Pick<Sync, 'onForked' | 'onReauthorized'> {
-  following: Pick<Sync['following'], 'restart' | 'hearAll'>
+  following: Pick<Sync['following'], 'restart' | 'pullAll'>
 }
 
 export interface Renewal {
@@ -49,16 +49,16 @@ export function createRenewal(
   const exclusive = createLock()
   const stopping = new AbortController()
 
-  async function renew(id: number, told: Did | undefined): Promise<void> {
+  async function renew(id: number, revokedBy: Did | undefined): Promise<void> {
     const account = keyring.accounts.find((one) => one.id === id)
     if (!account) return
     await authorization.refresh(account)
     const forked = await isForked(reader, id, account.device)
-    if (told !== undefined && !forked) {
-      if (believed.has(told)) return
-      believed.add(told)
+    if (revokedBy !== undefined && !forked) {
+      if (believed.has(revokedBy)) return
+      believed.add(revokedBy)
     } else if (!forked && !(await isWanting(account))) return
-    const ends = told === undefined && !forked
+    const ends = revokedBy === undefined && !forked
     const renewed = await renewDevice(partsFor(id), account, keysOf(id).sealer, { ends })
     if (renewed) await adopt(renewed)
   }
@@ -67,7 +67,7 @@ export function createRenewal(
     if (authorization.grantOf(account.did, account.device)?.capabilities.includes('grant') !== false) return false
     if (!(await rootKeyOf({ keychain }, account))) return false
     // Sync first: another node may know that the root was replaced, which would void the new grant.
-    if (!(await nodes.following.hearAll(account.id, stopping.signal))) return false
+    if (!(await nodes.following.pullAll(account.id, stopping.signal))) return false
     await authorization.refresh(account)
     return !stopping.signal.aborted
   }
@@ -81,8 +81,8 @@ export function createRenewal(
     await authorization.refresh(account)
     await nodes.following.restart(account)
   }
-  const later = (id: number, told?: Did): void => {
-    exclusive(() => renew(id, told)).catch(store.failed('replacing the device key'))
+  const later = (id: number, revokedBy?: Did): void => {
+    exclusive(() => renew(id, revokedBy)).catch(store.failed('replacing the device key'))
   }
   store.onFork((account) => later(account))
   store.onOpen?.((account) => later(account))

@@ -39,10 +39,11 @@ export type Sync = ReturnType<typeof createSync>
 export function createSync(store: OpenedStore, { blobs, library: { remake }, host, proxies }: SyncDeps) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
-  const filler = createBackfiller({ reader, keysOf, blobs, files, random, writer })
+  const backfiller = createBackfiller({ reader, keysOf, blobs, files, random, writer })
   const acknowledged = createAcknowledged({ reader, clock, write })
   const clocks = createClocks({
-    ...{ reader, clock },
+    reader,
+    clock,
     async redate(account, latest) {
       const count = await writer.redate(account, latest)
       if (count === 0) return 0
@@ -59,16 +60,25 @@ export function createSync(store: OpenedStore, { blobs, library: { remake }, hos
   const channels: ReplicationChannel[] = []
   let reauthorized: NodeDeps['reauthorized'] = () => Promise.reject(new VivimError('unavailable'))
   const authorizationOf = async (account: number, device: Did): Promise<HostAuthorization> => {
-    const said = await readAuthorityEvents(reader, account, keysOf(account).sealer)
-    const found = listDevices(store.accountAt(account).did, said).devices.get(device)
+    const authorityEvents = await readAuthorityEvents(reader, account, keysOf(account).sealer)
+    const found = listDevices(store.accountAt(account).did, authorityEvents).devices.get(device)
     return found && (found.revoked ? 'revoked' : 'stands')
   }
   const peers = syncPeers(host, proxies)
   const following = createReplication({
-    ...{ reader, keysOf, clock, clocks, random, write, accept, filler, after },
+    reader,
+    keysOf,
+    clock,
+    clocks,
+    random,
+    write,
+    accept,
+    backfiller,
+    after,
     changed: wakeups.next,
     workPolicy: store.workPolicy,
-    ...{ peers, channels },
+    peers,
+    channels,
     onForked: (account, by) => {
       for (const listener of forkListeners) listener(account, by)
     },
@@ -77,8 +87,8 @@ export function createSync(store: OpenedStore, { blobs, library: { remake }, hos
   })
   const scopes = createScopes({ reader, keysOf })
   const stalled = createStalledDevices()
-  const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, filler, scopes, acknowledged, clocks, accept })
-  const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: filler.count }
+  const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, backfiller, scopes, acknowledged, clocks, accept })
+  const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: backfiller.count }
   const { keychain, accountDeps } = store
   return {
     acknowledged,
@@ -111,7 +121,17 @@ export function createSync(store: OpenedStore, { blobs, library: { remake }, hos
       ...syncing,
       ...streamHandlers(news),
       ...nodeHandlers({
-        ...{ reader, keysOf, following, accountOf, keychain, clock, random, accept, authorizationOf, peers, after },
+        reader,
+        keysOf,
+        following,
+        accountOf,
+        keychain,
+        clock,
+        random,
+        accept,
+        authorizationOf,
+        peers,
+        after,
         device: accountDeps.device,
         reauthorized: (...asked) => reauthorized(...asked),
       }),

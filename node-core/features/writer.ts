@@ -29,7 +29,7 @@ export interface Writer {
     queries?: readonly Query[],
   ): Promise<Appended[]>
   /** Validates and stores events from the account's other devices; see {@link createAccept}. */
-  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], origin: EventOrigin): Promise<Outcome[]>
   /** Re-signs events timestamped after `latest` and returns their count. Projections then need a rebuild. */
   redate(account: number, latest: number): Promise<number>
   /** Stores and applies missing chunks, and returns their count. See {@link refill}. */

@@ -23,9 +23,23 @@ const MAX_CALLS_IN_FLIGHT = 32
 const MAX_ARRAY_LENGTH = 5000
 
 const code = {
-  ...{ hello: 1, welcome: 2, abort: 3, challenge: 4, authenticate: 5, goodbye: 6, error: 8, publish: 16 },
-  ...{ subscribe: 32, subscribed: 33, unsubscribe: 34, unsubscribed: 35, event: 36 },
-  ...{ call: 48, result: 50, register: 64, unregister: 66 },
+  hello: 1,
+  welcome: 2,
+  abort: 3,
+  challenge: 4,
+  authenticate: 5,
+  goodbye: 6,
+  error: 8,
+  publish: 16,
+  subscribe: 32,
+  subscribed: 33,
+  unsubscribe: 34,
+  unsubscribed: 35,
+  event: 36,
+  call: 48,
+  result: 50,
+  register: 64,
+  unregister: 66,
 } as const
 
 const id = z

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, type DoorOptions, openDoor } from '../../tests/kit/nodes/http-server.ts'
+import { type HttpServer, type HttpServerOptions, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
 import { type LiveOptions, openLive } from '../../tests/kit/nodes/live.ts'
 import { VivimError } from '../contract/errors.ts'
 import { liveHeartbeat, liveMessageBytes, liveProtocols } from '../contract/http/live.ts'
@@ -35,17 +35,17 @@ function echo(capability: Capability = 'read') {
   return { channel, links, gone: () => closed.promise }
 }
 
-let door: Door
-afterEach(() => door[Symbol.asyncDispose]())
-async function open(options: DoorOptions = {}, capabilities?: Capability[]) {
+let server: HttpServer
+afterEach(() => server[Symbol.asyncDispose]())
+async function open(options: HttpServerOptions = {}, capabilities?: Capability[]) {
   const { channel, links, gone } = echo()
-  door = await openDoor({ live: [channel], ...options })
-  const [account] = door.accounts
+  server = await startHttpServer({ live: [channel], ...options })
+  const [account] = server.accounts
   if (!account) throw new Error('no account')
-  const { accessToken: token, session } = await door.signIn(account, capabilities)
+  const { accessToken: token, session } = await server.signIn(account, capabilities)
   return { account, token, session, links, gone }
 }
-const connect = (options: LiveOptions) => openLive(door.port, options)
+const connect = (options: LiveOptions) => openLive(server.port, options)
 const refusal = (options: LiveOptions) =>
   connect(options).then(
     () => 'opened',
@@ -71,7 +71,7 @@ describe('a live connection', () => {
     expect(await refusal({ token: 'a.b.c', by: 'subprotocol' })).toBe('401 unauthenticated')
     expect(await refusal({ path: `/ws?token=${token}` })).toBe('401 unauthenticated')
     expect(await refusal({ token, path: '/api/v1/status' })).toBe('404 not-found')
-    await door.sessions.end(account, session)
+    await server.sessions.end(account, session)
     expect(await refusal({ token })).toBe('401 session-expired')
   })
 
@@ -80,7 +80,7 @@ describe('a live connection', () => {
     const origin = (value: string) => refusal({ token, headers: { origin: value } })
     expect(await origin('https://evil.example')).toBe('403 foreign-origin')
     expect(await origin('null')).toBe('403 foreign-origin')
-    expect(await origin(`http://127.0.0.1:${door.port}`)).toBe('opened')
+    expect(await origin(`http://127.0.0.1:${server.port}`)).toBe('opened')
     expect(await refusal({ token, headers: { host: 'evil.example' } })).toBe('421 foreign-host')
   })
 
@@ -92,7 +92,7 @@ describe('a live connection', () => {
     live.send('echo', { fail: 'fault' }, 2)
     const { payload } = await live.next()
     expect(payload.code).toBe('internal')
-    expect(JSON.stringify(payload) + JSON.stringify(door.logged)).not.toContain('a secret')
+    expect(JSON.stringify(payload) + JSON.stringify(server.logged)).not.toContain('a secret')
     live.send('nothing', {}, 3)
     expect(await live.next()).toMatchObject({ id: 3, payload: { code: 'not-found' } })
     live.send('echo', {})
@@ -127,15 +127,15 @@ describe('a live connection', () => {
     live.send('echo', {})
     await live.next()
     const left = gone()
-    await door.sessions.end(account, session)
+    await server.sessions.end(account, session)
     expect(await live.closed).toEqual({ code: 4401, reason: 'session-expired' })
     await left
 
-    const { accessToken, device } = await door.signInDevice(account, ['read', 'write'])
+    const { accessToken, device } = await server.signInDevice(account, ['read', 'write'])
     using phone = await connect({ token: accessToken })
     phone.send('echo', {}, 1)
     await phone.next()
-    await door.sessions.endDevice(account, device)
+    await server.sessions.endDevice(account, device)
     expect(await phone.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
 
@@ -199,7 +199,7 @@ describe('a live connection', () => {
     // a session without a key lasts as long as its one token
     const { token } = await open({ after })
     using live = await connect({ token })
-    door.clock.advance(16 * 60_000)
+    server.clock.advance(16 * 60_000)
     due.shift()?.()
     expect(await live.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
@@ -218,7 +218,7 @@ describe('a live connection', () => {
   it('closes when the node stops', async () => {
     const { token } = await open()
     using live = await connect({ token })
-    await door.http.close(0)
+    await server.http.close(0)
     expect(await live.closed).toEqual({ code: 4503, reason: 'unavailable' })
   })
 })

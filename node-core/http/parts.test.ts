@@ -134,9 +134,9 @@ describe('hosts and origins', () => {
     const trusted = addressList(['10.0.0.0/8', '192.0.2.7', 'fd00::/8'])
     const headers = { 'host': '127.0.0.1:4747', 'x-forwarded-host': 'lie.example, node.example', 'x-forwarded-proto': 'https' }
     const plain = { host: '127.0.0.1:4747', secure: false }
-    const told = { host: 'node.example', secure: true }
+    const reported = { host: 'node.example', secure: true }
     for (const remoteAddress of ['10.1.2.3', '192.0.2.7', 'fd00::1', '::ffff:10.9.9.9'])
-      expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(told)
+      expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(reported)
     for (const remoteAddress of ['11.0.0.1', '192.0.2.8', '::1', '127.0.0.1', '', undefined])
       expect(clientViewOf(headers, { remoteAddress }, trusted), remoteAddress).toEqual(plain)
     expect(

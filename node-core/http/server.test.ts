@@ -3,20 +3,20 @@ import { request as httpRequest } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, type DoorOptions, openDoor } from '../../tests/kit/nodes/http-server.ts'
+import { type HttpServer, type HttpServerOptions, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
 import { didDocument, keysIn } from '../contract/did-document.ts'
 import { VivimError } from '../contract/errors.ts'
 import { Encoded } from '../contract/method.ts'
 
-let door: Door
-const open = async (options?: DoorOptions) => {
-  door = await openDoor(options)
-  const [account] = door.accounts
+let server: HttpServer
+const open = async (options?: HttpServerOptions) => {
+  server = await startHttpServer(options)
+  const [account] = server.accounts
   if (!account) throw new Error('an account is needed')
-  const { accessToken: token, session } = await door.signIn(account)
+  const { accessToken: token, session } = await server.signIn(account)
   return { account, token, session }
 }
-afterEach(() => door[Symbol.asyncDispose]())
+afterEach(() => server[Symbol.asyncDispose]())
 
 const _blob = `/api/v1/blobs/bafkrei${'a'.repeat(52)}`
 const conversation = `/api/v1/conversations/${'a'.repeat(26)}`
@@ -24,38 +24,38 @@ const conversation = `/api/v1/conversations/${'a'.repeat(26)}`
 describe('the public routes', () => {
   it('report the node’s health', async () => {
     await open()
-    expect((await door.ask('/healthz')).status).toBe(200)
-    expect((await door.ask('/readyz')).status).toBe(200)
-    door.state.ready = false
-    expect((await door.ask('/readyz')).json()).toMatchObject({ code: 'unavailable', retryable: true })
-    expect((await door.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
-    expect((await door.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
+    expect((await server.ask('/healthz')).status).toBe(200)
+    expect((await server.ask('/readyz')).status).toBe(200)
+    server.state.ready = false
+    expect((await server.ask('/readyz')).json()).toMatchObject({ code: 'unavailable', retryable: true })
+    expect((await server.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
+    expect((await server.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
   })
   it('publish the node’s keys as the did:web of the requested host', async () => {
     const { account } = await open()
     const headers = { host: 'Node.example.org' }
-    const own = (await door.ask('/.well-known/did.json', { headers })).json()
-    expect(own).toMatchObject({ id: 'did:web:node.example.org', alsoKnownAs: [door.nodeKey.did] })
-    expect(keysIn(didDocument.parse(own), 'authentication')).toEqual([door.nodeKey.did])
+    const own = (await server.ask('/.well-known/did.json', { headers })).json()
+    expect(own).toMatchObject({ id: 'did:web:node.example.org', alsoKnownAs: [server.nodeKey.did] })
+    expect(keysIn(didDocument.parse(own), 'authentication')).toEqual([server.nodeKey.did])
     const id = `did:web:node.example.org:actor:${encodeURIComponent(account)}`
     for (const path of [`/actor/${account}/did.json`, `/actor/${encodeURIComponent(account)}/did.json`]) {
-      const document = (await door.ask(path, { headers })).json()
+      const document = (await server.ask(path, { headers })).json()
       expect(document).toMatchObject({ id, alsoKnownAs: [account] })
       expect(keysIn(didDocument.parse(document), 'assertionMethod')).toEqual([account])
     }
-    expect((await door.ask('/.well-known/did.json')).json().id).toBe(`did:web:127.0.0.1%3A${door.port}`)
-    for (const nobody of [door.nodeKey.did, 'did:web:node.example.org', 'x'])
-      expect((await door.ask(`/actor/${nobody}/did.json`)).status, nobody).toBe(404)
+    expect((await server.ask('/.well-known/did.json')).json().id).toBe(`did:web:127.0.0.1%3A${server.port}`)
+    for (const nobody of [server.nodeKey.did, 'did:web:node.example.org', 'x'])
+      expect((await server.ask(`/actor/${nobody}/did.json`)).status, nobody).toBe(404)
   })
   it('serve metrics to local requests, but not through a local proxy', async () => {
     await open({ config: { metricsToken: 'figures' } })
-    await door.ask('/healthz')
-    expect((await door.ask('/metrics')).text).toContain('vivim_http_requests_total{method="healthz",status="200"} 1')
-    expect((await door.ask('/metrics', { headers: { host: 'node.example.org' } })).status).toBe(403)
-    expect((await door.ask('/metrics', { headers: { 'x-forwarded-for': '10.0.0.1' } })).status).toBe(403)
-    expect((await door.ask('/metrics', { headers: { host: 'node.example.org' }, token: 'figures' })).status).toBe(200)
-    expect((await door.ask('/metrics', { headers: { host: 'node.example.org' }, token: 'figure' })).status).toBe(403)
-    expect((await door.askLocal('/metrics')).status).toBe(200)
+    await server.ask('/healthz')
+    expect((await server.ask('/metrics')).text).toContain('vivim_http_requests_total{method="healthz",status="200"} 1')
+    expect((await server.ask('/metrics', { headers: { host: 'node.example.org' } })).status).toBe(403)
+    expect((await server.ask('/metrics', { headers: { 'x-forwarded-for': '10.0.0.1' } })).status).toBe(403)
+    expect((await server.ask('/metrics', { headers: { host: 'node.example.org' }, token: 'figures' })).status).toBe(200)
+    expect((await server.ask('/metrics', { headers: { host: 'node.example.org' }, token: 'figure' })).status).toBe(403)
+    expect((await server.askLocal('/metrics')).status).toBe(200)
   })
 })
 
@@ -63,13 +63,13 @@ describe('routes that match no method', () => {
   it('are not revealed to callers without a session', async () => {
     const { token } = await open()
     for (const path of ['/api', '/api/v1/nothing', '/api/v2/status', '/api/v1/../status']) {
-      expect((await door.ask(path)).status, path).toBe(401)
-      expect((await door.ask(path, { token })).status, path).toBe(404)
-      expect((await door.ask(path, { method: 'POST', body: '{' })).status, path).toBe(401)
+      expect((await server.ask(path)).status, path).toBe(401)
+      expect((await server.ask(path, { token })).status, path).toBe(404)
+      expect((await server.ask(path, { method: 'POST', body: '{' })).status, path).toBe(401)
     }
-    expect((await door.ask('/api/v1/status', { method: 'POST', token })).json()).toMatchObject({ code: 'method-not-allowed' })
-    expect((await door.ask('/nothing', { method: 'POST' })).status).toBe(401)
-    expect((await door.ask('/%zz')).status).toBe(400)
+    expect((await server.ask('/api/v1/status', { method: 'POST', token })).json()).toMatchObject({ code: 'method-not-allowed' })
+    expect((await server.ask('/nothing', { method: 'POST' })).status).toBe(401)
+    expect((await server.ask('/%zz')).status).toBe(400)
   })
 })
 
@@ -85,7 +85,7 @@ describe('the page', () => {
       await symlink(join(directory, 'secret.txt'), join(directory, 'page', 'link.txt'))
       await open({ config: { page: join(directory, 'page') } })
       for (const path of ['/', '/library/abc?q=words']) {
-        const { status, text, headers } = await door.ask(path)
+        const { status, text, headers } = await server.ask(path)
         expect({ status, text }).toEqual({ status: 200, text: '<!doctype html>' })
         expect(headers).toMatchObject({
           'cache-control': 'no-store',
@@ -94,7 +94,7 @@ describe('the page', () => {
         })
         expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self';.*frame-ancestors 'none'$/)
       }
-      expect((await door.ask('/assets/a-1f.js')).headers['cache-control']).toContain('immutable')
+      expect((await server.ask('/assets/a-1f.js')).headers['cache-control']).toContain('immutable')
       for (const path of [
         '/../secret.txt',
         '/%2e%2e/secret.txt',
@@ -105,7 +105,7 @@ describe('the page', () => {
         '/secret.exe',
         '//etc/passwd.txt',
       ]) {
-        const { status, text } = await door.ask(path)
+        const { status, text } = await server.ask(path)
         expect({ path, status: status >= 400, text: text.includes('secret"') || text === 'secret' }).toEqual({
           path,
           status: true,
@@ -121,7 +121,7 @@ describe('the page', () => {
 describe('JSON methods', () => {
   it('send pre-encoded responses as they are, and no body when the ETag matches', async () => {
     const { token } = await open({ handlers: { 'facets.get': async () => new Encoded('{"made": "ä"}', 'v1') } })
-    const first = await door.ask('/api/v1/facets', { token })
+    const first = await server.ask('/api/v1/facets', { token })
     expect(first).toMatchObject({ status: 200, text: '{"made": "ä"}' })
     expect(first.headers).toMatchObject({
       etag: '"v1"',
@@ -130,17 +130,17 @@ describe('JSON methods', () => {
       'x-content-type-options': 'nosniff',
     })
     expect(first.headers['access-control-allow-origin']).toBeUndefined()
-    expect(await door.ask('/api/v1/facets', { token, headers: { 'if-none-match': '"v1"' } })).toMatchObject({
+    expect(await server.ask('/api/v1/facets', { token, headers: { 'if-none-match': '"v1"' } })).toMatchObject({
       status: 304,
       text: '',
     })
-    const head = await door.ask('/api/v1/facets', { token, method: 'HEAD' })
+    const head = await server.ask('/api/v1/facets', { token, method: 'HEAD' })
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('14')
   })
   it('name invalid fields without quoting their values', async () => {
     const { token } = await open()
-    const answer = await door.ask('/api/v1/search?q=tuppence&limit=1000&order=tuppence&tuppence=1', { token })
+    const answer = await server.ask('/api/v1/search?q=tuppence&limit=1000&order=tuppence&tuppence=1', { token })
     expect(answer.status).toBe(400)
     expect(answer.headers['content-type']).toBe('application/problem+json')
     expect(answer.json().detail).toMatch(/order: .*limit: must be at most 200.*1 unknown field/)
@@ -158,17 +158,17 @@ describe('JSON methods', () => {
         },
       },
     })
-    expect((await door.ask('/api/v1/facets', { token })).json()).toMatchObject({ code: 'internal', status: 500 })
-    expect((await door.ask('/api/v1/storage', { token })).json()).toMatchObject({ code: 'internal' })
-    expect((await door.ask('/api/v1/account', { token })).json()).toMatchObject({ code: 'keys-missing', status: 503 })
-    expect(JSON.stringify(door.logged)).toContain('facets.get')
-    expect(JSON.stringify(door.logged)).not.toContain('tuppence')
+    expect((await server.ask('/api/v1/facets', { token })).json()).toMatchObject({ code: 'internal', status: 500 })
+    expect((await server.ask('/api/v1/storage', { token })).json()).toMatchObject({ code: 'internal' })
+    expect((await server.ask('/api/v1/account', { token })).json()).toMatchObject({ code: 'keys-missing', status: 503 })
+    expect(JSON.stringify(server.logged)).toContain('facets.get')
+    expect(JSON.stringify(server.logged)).not.toContain('tuppence')
   })
   it('are logged by method name, never with their input', async () => {
     const { token } = await open()
-    await door.ask('/api/v1/search?q=tuppence', { token })
-    await door.ask(conversation, { token })
-    const logged = JSON.stringify(door.logged)
+    await server.ask('/api/v1/search?q=tuppence', { token })
+    await server.ask(conversation, { token })
+    const logged = JSON.stringify(server.logged)
     expect(logged).toContain('"method":"search.find","status":200')
     expect(logged).not.toMatch(/tuppence|aaaa|Bearer|did:key/)
   })
@@ -182,7 +182,7 @@ describe('JSON methods', () => {
         },
       },
     })
-    const request = httpRequest({ port: door.port, path: '/api/v1/facets', headers: { authorization: `Bearer ${token}` } }).on(
+    const request = httpRequest({ port: server.port, path: '/api/v1/facets', headers: { authorization: `Bearer ${token}` } }).on(
       'error',
       () => {},
     )
@@ -191,26 +191,26 @@ describe('JSON methods', () => {
     const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve))
     request.destroy()
     await aborted
-    expect((await door.ask('/healthz')).status).toBe(200)
+    expect((await server.ask('/healthz')).status).toBe(200)
   })
 })
 
 describe.skipIf(process.platform === 'win32')('the local socket', () => {
   it('can be opened by its user alone', async () => {
     await open()
-    expect((await stat(door.socketPath)).mode & 0o777).toBe(0o600)
-    expect((await stat(join(door.socketPath, '..'))).mode & 0o777).toBe(0o700)
+    expect((await stat(server.socketPath)).mode & 0o777).toBe(0o600)
+    expect((await stat(join(server.socketPath, '..'))).mode & 0o777).toBe(0o700)
   })
   it('limits a request with a token to that token’s capabilities', async () => {
     const { account } = await open()
-    const { accessToken } = await door.signIn(account, ['read'])
-    expect((await door.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
-    expect((await door.askLocal('/api/v1/accounts')).status).toBe(200)
+    const { accessToken } = await server.signIn(account, ['read'])
+    expect((await server.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
+    expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
   })
   it('needs no account for node-level methods, and reports when there is no account', async () => {
     await open()
-    door.accounts.length = 0
-    expect((await door.askLocal('/api/v1/accounts')).status).toBe(200)
-    expect((await door.askLocal('/api/v1/account')).json()).toMatchObject({ code: 'bad-request' })
+    server.accounts.length = 0
+    expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
+    expect((await server.askLocal('/api/v1/account')).json()).toMatchObject({ code: 'bad-request' })
   })
 })

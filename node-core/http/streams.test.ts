@@ -1,19 +1,19 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { createConnection } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, type DoorOptions, openDoor } from '../../tests/kit/nodes/http-server.ts'
+import { type HttpServer, type HttpServerOptions, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
 import { VivimError } from '../contract/errors.ts'
 import { CLOSE_GRACE_MS, heartbeat } from './events.ts'
 
-let door: Door
-const open = async (options?: DoorOptions) => {
-  door = await openDoor(options)
-  const [account] = door.accounts
+let server: HttpServer
+const open = async (options?: HttpServerOptions) => {
+  server = await startHttpServer(options)
+  const [account] = server.accounts
   if (!account) throw new Error('an account is needed')
-  const { accessToken: token, session } = await door.signIn(account)
+  const { accessToken: token, session } = await server.signIn(account)
   return { account, token, session }
 }
-afterEach(() => door[Symbol.asyncDispose]())
+afterEach(() => server[Symbol.asyncDispose]())
 
 const blob = `/api/v1/blobs/bafkrei${'a'.repeat(52)}`
 const _conversation = `/api/v1/conversations/${'a'.repeat(26)}`
@@ -22,7 +22,7 @@ describe('uploads', () => {
   const path = '/api/v1/imports?name=export.zip'
   it('stream any media type up to the limit', async () => {
     const { token } = await open({ config: { uploadLimit: 300_000 } })
-    const answer = await door.ask(path, {
+    const answer = await server.ask(path, {
       method: 'POST',
       token,
       body: new Uint8Array(300_000),
@@ -30,7 +30,7 @@ describe('uploads', () => {
     })
     expect(answer.json()).toMatchObject({ reached: 'imports.upload', size: 300_000 })
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
-      const large = await door
+      const large = await server
         .ask(path, { method: 'POST', token, body: new Uint8Array(300_001), headers })
         .catch((error: Error & { code?: string }) => ({ status: error.code }))
       // The door closes without reading on, so a client that only writes may see its connection reset.
@@ -40,7 +40,7 @@ describe('uploads', () => {
   it('reject multipart and compressed bodies', async () => {
     const { token } = await open()
     for (const headers of [{ 'content-type': 'multipart/form-data; boundary=x' }, { 'content-encoding': 'gzip' }]) {
-      expect((await door.ask(path, { method: 'POST', token, body: new Uint8Array(1), headers })).status).toBe(415)
+      expect((await server.ask(path, { method: 'POST', token, body: new Uint8Array(1), headers })).status).toBe(415)
     }
   })
   it('that are interrupted fail with an error', async () => {
@@ -59,7 +59,7 @@ describe('uploads', () => {
       },
     })
     const request = httpRequest({
-      port: door.port,
+      port: server.port,
       path,
       method: 'POST',
       headers: { authorization: `Bearer ${token}`, 'content-length': 1000 },
@@ -70,7 +70,7 @@ describe('uploads', () => {
   it('without a session are refused before the body is sent', async () => {
     await open()
     const answer = await new Promise<string>((resolve, reject) => {
-      const socket = createConnection(door.port, '127.0.0.1')
+      const socket = createConnection(server.port, '127.0.0.1')
       let text = ''
       socket
         .on('data', (data) => {
@@ -78,7 +78,7 @@ describe('uploads', () => {
         })
         .on('end', () => resolve(text))
         .on('error', reject)
-      socket.write(`POST ${path} HTTP/1.1\r\nHost: 127.0.0.1:${door.port}\r\nContent-Length: 100000000\r\n\r\n`)
+      socket.write(`POST ${path} HTTP/1.1\r\nHost: 127.0.0.1:${server.port}\r\nContent-Length: 100000000\r\n\r\n`)
     })
     expect(answer).toMatch(/^HTTP\/1\.1 401 /)
     expect(answer).toMatch(/connection: close/i)
@@ -87,7 +87,7 @@ describe('uploads', () => {
 
 describe('downloads', () => {
   const bytes = Buffer.from('0123456789')
-  const handlers = (fail?: number): NonNullable<DoorOptions['handlers']> => ({
+  const handlers = (fail?: number): NonNullable<HttpServerOptions['handlers']> => ({
     'blobs.get': async () => ({
       mediaType: 'image/png',
       size: bytes.length,
@@ -103,7 +103,7 @@ describe('downloads', () => {
   })
   it('support ranges, and cannot run as a page', async () => {
     const { token } = await open({ handlers: handlers() })
-    const whole = await door.ask(blob, { token })
+    const whole = await server.ask(blob, { token })
     expect(whole).toMatchObject({ status: 200, text: '0123456789' })
     expect(whole.headers).toMatchObject({
       'accept-ranges': 'bytes',
@@ -115,29 +115,31 @@ describe('downloads', () => {
       'content-type': 'image/png',
     })
     expect(whole.headers['content-disposition']).toMatch(/^attachment; /)
-    const part = await door.ask(blob, { token, headers: { range: 'bytes=2-4' } })
+    const part = await server.ask(blob, { token, headers: { range: 'bytes=2-4' } })
     expect(part).toMatchObject({ status: 206, text: '234' })
     expect(part.headers).toMatchObject({ 'content-range': 'bytes 2-4/10', 'content-length': '3' })
-    const outside = await door.ask(blob, { token, headers: { range: 'bytes=10-' } })
+    const outside = await server.ask(blob, { token, headers: { range: 'bytes=10-' } })
     expect(outside.json()).toMatchObject({ code: 'range-not-satisfiable' })
     expect(outside.headers['content-range']).toBe('bytes */10')
-    expect(await door.ask(blob, { token, headers: { range: 'bytes=2-4', 'if-range': '"other"' } })).toMatchObject({ status: 200 })
-    expect(await door.ask(blob, { token, headers: { 'if-none-match': '"cid"' } })).toMatchObject({ status: 304, text: '' })
-    const head = await door.ask(blob, { token, method: 'HEAD' })
+    expect(await server.ask(blob, { token, headers: { range: 'bytes=2-4', 'if-range': '"other"' } })).toMatchObject({
+      status: 200,
+    })
+    expect(await server.ask(blob, { token, headers: { 'if-none-match': '"cid"' } })).toMatchObject({ status: 304, text: '' })
+    const head = await server.ask(blob, { token, method: 'HEAD' })
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('10')
   })
   it('that fail immediately return a problem document', async () => {
     const { token } = await open({ handlers: handlers(0) })
-    const { status, headers, text } = await door.ask(blob, { token })
+    const { status, headers, text } = await server.ask(blob, { token })
     expect({ status, code: JSON.parse(text).code }).toEqual({ status: 500, code: 'seal-broken' })
     expect(headers['content-type']).toBe('application/problem+json')
     expect(headers.etag ?? headers['content-disposition']).toBeUndefined()
   })
   it('that fail midway are aborted, so they never look complete', async () => {
     const { token } = await open({ handlers: handlers(5) })
-    await expect(door.ask(blob, { token })).rejects.toThrow()
-    expect((await door.ask('/healthz')).status).toBe(200)
+    await expect(server.ask(blob, { token })).rejects.toThrow()
+    expect((await server.ask('/healthz')).status).toBe(200)
   })
 })
 
@@ -158,7 +160,7 @@ describe('event streams', () => {
   const stream = (path: string, token: string, headers = {}) =>
     new Promise<{ read: (until: RegExp) => Promise<string>; end: Promise<string> }>((resolve, reject) => {
       httpRequest(
-        { port: door.port, path, agent: false, headers: { authorization: `Bearer ${token}`, ...headers } },
+        { port: server.port, path, agent: false, headers: { authorization: `Bearer ${token}`, ...headers } },
         (response) => {
           let text = ''
           const waiting: { until: RegExp; resolve: (text: string) => void }[] = []
@@ -191,7 +193,7 @@ describe('event streams', () => {
     expect(await read(/\n\n/)).toBe('id: 1\nevent: changed\ndata: {"position":1,"types":[]}\n\n')
     time.fire(heartbeat)
     await read(/: \n\n$/)
-    await door.sessions.end(account, session)
+    await server.sessions.end(account, session)
     expect(await end).toMatch(/event: error\ndata: .*session-expired.*\n\n$/)
   })
   it('are disconnected when a client that does not read keeps them from ending', async () => {
@@ -207,11 +209,11 @@ describe('event streams', () => {
     })
     const answer = await new Promise<IncomingMessage>((resolve) =>
       httpRequest(
-        { port: door.port, path: '/api/v1/events/stream', headers: { authorization: `Bearer ${token}` } },
+        { port: server.port, path: '/api/v1/events/stream', headers: { authorization: `Bearer ${token}` } },
         resolve,
       ).end(),
     )
-    await door.sessions.end(account, session)
+    await server.sessions.end(account, session)
     await expect.poll(() => time.waits(CLOSE_GRACE_MS)).toBe(true)
     time.fire(CLOSE_GRACE_MS)
     await expect(
@@ -235,7 +237,7 @@ describe('event streams', () => {
         },
       },
     })
-    expect((await door.ask(`/api/v1/imports/${'a'.repeat(26)}/events`, { token })).json()).toMatchObject({ code: 'not-found' })
+    expect((await server.ask(`/api/v1/imports/${'a'.repeat(26)}/events`, { token })).json()).toMatchObject({ code: 'not-found' })
     const text = await (await stream('/api/v1/events/stream', token)).end
     expect(text).toContain('event: error\ndata: {"type":"urn:vivim:error:internal"')
     expect(text).not.toContain('tuppence')
@@ -244,8 +246,8 @@ describe('event streams', () => {
     const { token } = await open({ handlers: { 'events.stream': (_, { signal }) => quiet(signal) } })
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))
-    expect((await door.ask('/api/v1/events/stream', { token })).json()).toMatchObject({ code: 'too-many-requests' })
-    await door.http.close(0)
+    expect((await server.ask('/api/v1/events/stream', { token })).json()).toMatchObject({ code: 'too-many-requests' })
+    await server.http.close(0)
     for (const text of await Promise.all(streams.map(({ end }) => end))) expect(text).toContain('unavailable')
   })
 })

@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
 import { seededRandom } from '../../tests/kit/clock.ts'
-import { type Door, openDoor } from '../../tests/kit/nodes/http-server.ts'
+import { type HttpServer, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
 import { makeLeaf, makeRoot } from '../adapters/x509/certificates.ts'
 import { tokenProtocol } from '../contract/http/live.ts'
 import type { Tls, TlsPair } from '../ports/tls.ts'
@@ -17,7 +17,7 @@ const random = seededRandom(1)
 const root = makeRoot('test', Date.now(), random)
 const ca = root.certificate.toString()
 const fingerprint = root.certificate.fingerprint256
-let door: Door
+let http: HttpServer
 let changed: (pair: TlsPair) => void
 const pairFor = (...names: string[]): TlsPair => makeLeaf(root, names, Date.now(), random)
 beforeEach(async () => {
@@ -29,9 +29,9 @@ beforeEach(async () => {
     },
     root: { bytes: root.certificate.raw, fingerprint },
   }
-  door = await openDoor({ tls, config: { host: '0.0.0.0', trustedProxies: [] } })
+  http = await startHttpServer({ tls, config: { host: '0.0.0.0', trustedProxies: [] } })
 })
-afterEach(() => door[Symbol.asyncDispose]())
+afterEach(() => http[Symbol.asyncDispose]())
 
 interface Got {
   readonly status: number
@@ -44,7 +44,7 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
   const { body, ...rest } = options
   return new Promise((resolve, reject) => {
     const request = make(
-      { host: '127.0.0.1', port: door.port, path: '/.well-known/did.json', agent: false, ca, ...rest },
+      { host: '127.0.0.1', port: http.port, path: '/.well-known/did.json', agent: false, ca, ...rest },
       (response) => {
         const { socket } = response
         const peer =
@@ -73,7 +73,7 @@ describe('with a certificate', () => {
   it('serves TLS, and also plain HTTP to this machine', async () => {
     expect((await get('https', {})).status).toBe(200)
     expect((await get('http', {})).status).toBe(200)
-    const local = { servername: 'shelf.local', headers: { host: `shelf.local:${door.port}` } }
+    const local = { servername: 'shelf.local', headers: { host: `shelf.local:${http.port}` } }
     expect((await get('https', local)).status).toBe(200)
     expect((await get('http', local)).status).toBe(421)
     await expect(get('https', { ca: makeRoot('other', Date.now(), random).certificate.toString() })).rejects.toThrow()
@@ -85,7 +85,7 @@ describe('with a certificate', () => {
       expect((await get('https', { agent: agents[0] })).status).toBe(200)
       expect((await get('http', { agent: agents[1] })).status).toBe(200)
       // they may stay for half a minute, and only those in the middle of something get this grace
-      await door.http.close(1_200_000)
+      await http.http.close(1_200_000)
     } finally {
       for (const agent of agents) agent.destroy()
     }
@@ -93,25 +93,25 @@ describe('with a certificate', () => {
 
   it('accepts its own origin only with the connection’s scheme', async () => {
     const path = '/api/v1/account'
-    const [account] = door.accounts
+    const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
-    const authorization = `Bearer ${(await door.signIn(account)).accessToken}`
+    const authorization = `Bearer ${(await http.signIn(account)).accessToken}`
     const from = async (scheme: 'http' | 'https', origin: string) =>
       (await get(scheme, { path, headers: { authorization, origin } })).status
-    const own = `127.0.0.1:${door.port}`
+    const own = `127.0.0.1:${http.port}`
     expect(await from('https', `https://${own}`)).toBe(200)
     expect(await from('http', `http://${own}`)).toBe(200)
     expect(await from('https', `http://${own}`)).toBe(403)
     expect(await from('http', `https://${own}`)).toBe(403)
-    expect(await from('https', `https://localhost:${door.port}`)).toBe(403)
+    expect(await from('https', `https://localhost:${http.port}`)).toBe(403)
   })
 
   it('opens live connections over TLS too', async () => {
-    const [account] = door.accounts
+    const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
-    const { accessToken } = await door.signIn(account)
+    const { accessToken } = await http.signIn(account)
     const socket = new WebSocket(
-      `wss://127.0.0.1:${door.port}/ws`,
+      `wss://127.0.0.1:${http.port}/ws`,
       ['vivim.v1.json', `${tokenProtocol}${accessToken}`].filter(Boolean),
       { ca },
     )
@@ -136,7 +136,7 @@ describe('with a certificate', () => {
 
   it('drops connections that are neither HTTP nor TLS, and closes with connections open', async () => {
     const say = async (bytes: string) => {
-      const socket = connect(door.port, '127.0.0.1')
+      const socket = connect(http.port, '127.0.0.1')
       let text = ''
       socket.setEncoding('latin1').on('data', (more: string) => {
         text += more
@@ -148,7 +148,7 @@ describe('with a certificate', () => {
     }
     expect(await say('nonsense\r\n\r\n')).toMatch(/^HTTP\/1\.1 400/)
     expect(await say('\x16\x03\x01nonsense that is no handshake')).not.toMatch(/HTTP/)
-    const silent = connect(door.port, '127.0.0.1')
+    const silent = connect(http.port, '127.0.0.1')
     silent.on('error', () => {})
     await once(silent, 'connect')
     expect((await get('https', {})).status).toBe(200)
@@ -185,9 +185,9 @@ describe('plain HTTP from other machines on the network', () => {
     expect(file.headers['content-disposition']).toBe('attachment; filename="vivim-root.crt"')
     expect(new X509Certificate(Buffer.from(file.text, 'latin1')).fingerprint256).toBe(fingerprint)
 
-    const [account] = door.accounts
+    const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
-    const authorization = `Bearer ${(await door.signIn(account)).accessToken}`
+    const authorization = `Bearer ${(await http.signIn(account)).accessToken}`
     for (const path of [
       '/healthz',
       '/index.html',
@@ -220,7 +220,7 @@ describe('behind a proxy', () => {
   const forwarded = { 'x-forwarded-host': 'vivim.example.org', 'x-forwarded-proto': 'https', 'host': '127.0.0.1:9' }
   const origin = 'https://vivim.example.org'
   const statusOf = async (config: object, headers: Record<string, string>): Promise<number> => {
-    await using behind = await openDoor({ config: { publicUrl: origin, names: [], ...config } })
+    await using behind = await startHttpServer({ config: { publicUrl: origin, names: [], ...config } })
     return (await behind.ask('/.well-known/did.json', { headers })).status
   }
   it('accepts forwarded headers from a trusted proxy, for the public address', async () => {

@@ -22,8 +22,8 @@ export async function insert(
   const { prev } = envelope
   // On a forked chain, find the segment that this event starts or extends.
   const known = segmentsOf(stored, did)
-  const begun = known.find((one) => Buffer.compare(one.part, id) === 0)
-  let device = known.length > 1 ? (begun ?? known.find((one) => prev && Buffer.compare(one.head, prev) === 0)) : known[0]
+  const existing = known.find((one) => Buffer.compare(one.part, id) === 0)
+  let device = known.length > 1 ? (existing ?? known.find((one) => prev && Buffer.compare(one.head, prev) === 0)) : known[0]
   if (device) Object.assign(device, newest)
   else {
     const local = 1 + [...stored.devices.values()].reduce((most, one) => Math.max(most, one.id), 0)

@@ -29,13 +29,13 @@ export type EventOrigin = Did | 'any' | 'none'
 export interface AcceptContext {
   account: number
   sealer: Sealer
-  makers: EventOrigin
+  origin: EventOrigin
 }
 
 /** Whether an event may be stored now. */
 export async function validateIncoming(
   tx: Transaction,
-  { account, makers }: AcceptContext,
+  { account, origin }: AcceptContext,
   stored: StoredChains,
   { signed, proof, parts: [first] }: ReadyEvent,
   now: number,
@@ -57,7 +57,7 @@ export async function validateIncoming(
     const verified = proof.holds
     if (verified && prev && known.length > 0 && chains.events.get(hexOf(prev)) === undefined)
       return { event, code: 'event-fork', detail: 'Its predecessor differs from the stored event.' }
-    const carried = makers !== 'any' && makers !== device
+    const carried = origin !== 'any' && origin !== device
     forks = verified && envelope.owner === stored.owner && findPredecessor(chains, envelope).forks
     // Keep one event sent by the forked device itself: that is enough to prove the fork.
     const kept = forks && !carried && !chains.forked.has(device) && isEventValid(chains.authority, event)

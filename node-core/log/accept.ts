@@ -79,7 +79,7 @@ export function createAccept(parts: AcceptDeps) {
       const kept = new Set<ReadyEvent>()
       let fresh = 0
       let total = 0
-      let said = false
+      let reported = false
       let unsettled = false
       let forked = false
       const save = async (): Promise<void> => {
@@ -106,7 +106,7 @@ export function createAccept(parts: AcceptDeps) {
         fresh += 1 + ready.parts.length
         unsettled ||= !counts
         if (isAuthority(ready.signed.envelope.type)) {
-          said = true
+          reported = true
           await indexAuthorityEvent(tx, account, device.position)
         }
         if (!forks) continue
@@ -119,12 +119,12 @@ export function createAccept(parts: AcceptDeps) {
       for (const applied of current) await applied.end(tx)
       await assertWithinQuota(tx, account, total)
       await save()
-      if (said || unsettled || forked) await updateCutoffs(tx, account, sealer)
+      if (reported || unsettled || forked) await updateCutoffs(tx, account, sealer)
       const waiting = (unnamed.get(account) ?? 0) + fresh
       if (waiting >= INDEX_BATCH) await updateDigestIndex(tx, account)
       unnamed.set(account, waiting >= INDEX_BATCH ? 0 : waiting)
       worked = parts.clock.monotonic() - started
-      return { out, forked, authority: said || forked ? undefined : stored.authority }
+      return { out, forked, authority: reported || forked ? undefined : stored.authority }
     })
     if (outcomes.authority) authorities.set(account, outcomes.authority)
     if (outcomes.out.some(({ code, known, kept }) => kept || (code === undefined && !known))) parts.onCommit?.(account)

@@ -160,20 +160,20 @@ describe('append', () => {
   })
 
   it('notifies listeners of a commit before it returns', async () => {
-    const told: string[] = []
-    const { log } = await bareLog({ onCommit: (account) => told.push(`commit ${account}`) })
-    await Promise.all([1, 2].map((n) => log.append(1, [tagged(String(n))]).then(() => told.push('answer'))))
-    expect(told).toEqual(['commit 1', 'answer', 'answer'])
+    const reported: string[] = []
+    const { log } = await bareLog({ onCommit: (account) => reported.push(`commit ${account}`) })
+    await Promise.all([1, 2].map((n) => log.append(1, [tagged(String(n))]).then(() => reported.push('answer'))))
+    expect(reported).toEqual(['commit 1', 'answer', 'answer'])
   })
 
   it('reports whether a commit only added content', async () => {
-    const told: unknown[] = []
-    const { log } = await bareLog({ onCommit: (_account, contentOnly) => told.push(contentOnly) })
+    const reported: unknown[] = []
+    const { log } = await bareLog({ onCommit: (_account, contentOnly) => reported.push(contentOnly) })
     const deleted: Change = { type: 'library.note-deleted', parts: [{ note: new Uint8Array(16), chunks: [] }] }
     await log.append(1, [tagged('a'), tagged('b')])
     await log.append(1, [tagged('c'), deleted])
     await Promise.all([log.append(1, [tagged('d')]), log.append(1, [deleted])])
-    expect(told).toEqual([true, false, false])
+    expect(reported).toEqual([true, false, false])
   })
 })
 

@@ -249,9 +249,9 @@ export function createLog(parts: LogDeps): Log {
         const count = await parts.storage.transaction((tx) => {
           chains.delete(account)
           const say = async (change: PreparedChange) => {
-            const [said] = await write(tx, { account, changes: [change], as: undefined })
-            if (!said) throw new VivimError('internal')
-            return said.id
+            const [written] = await write(tx, { account, changes: [change], as: undefined })
+            if (!written) throw new VivimError('internal')
+            return written.id
           }
           return reSign(tx, account, { latest, signer, random: parts.random, say })
         })

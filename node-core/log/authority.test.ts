@@ -20,7 +20,7 @@ const codeOf = (work: () => unknown): string | undefined => {
   return undefined
 }
 /** The root granted the laptop, the laptop the phone. */
-function begun() {
+function started() {
   const history = signedHistory()
   history.genesis()
   history.grant(history.root, laptop)
@@ -31,7 +31,7 @@ function begun() {
 
 describe('grants', () => {
   it('can be delegated from device to device', () => {
-    const history = begun()
+    const history = started()
     history.grant(phone, tablet, { capabilities: ['read'] })
     const { chains, left } = takeAll(history.owner, history.made)
     expect(left).toEqual([])
@@ -39,7 +39,7 @@ describe('grants', () => {
     expect(cutoffOf(chains.authority, didOf(tablet))).toBeUndefined()
   })
 
-  it.each<[string, Parameters<ReturnType<typeof begun>['grantOf']>[2]]>([
+  it.each<[string, Parameters<ReturnType<typeof started>['grantOf']>[2]]>([
     ['with more capabilities than the issuer has', { capabilities: ['read', 'share'] }],
     ['for longer than the issuer’s own grant', { expires: null }],
     ['in another device’s name', { issuer: didOf(laptop) }],
@@ -54,8 +54,8 @@ describe('grants', () => {
     const chains = takeAll(history.owner, history.made).chains
     const sound = { capabilities: ['read' as const], expires: 40_000 }
     const wrong = history.grantOf(phone, tablet, { ...sound, ...fields })
-    const said = history.sign(phone, 'device.granted', wrong)
-    expect(codeOf(() => take(chains, said, false))).toBe('event-not-granted')
+    const output = history.sign(phone, 'device.granted', wrong)
+    expect(codeOf(() => take(chains, output, false))).toBe('event-not-granted')
     const other = signedHistory()
     other.genesis()
     other.grant(other.root, laptop)
@@ -65,29 +65,29 @@ describe('grants', () => {
   })
 
   it('require the grant capability, and must precede the new device’s first event', () => {
-    const history = begun()
+    const history = started()
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
-    const [said, first] = history.grant(tablet, thief, { capabilities: ['read'] })
-    expect(codeOf(() => said && take(chains, said, false))).toBe('event-not-granted')
+    const [output, first] = history.grant(tablet, thief, { capabilities: ['read'] })
+    expect(codeOf(() => output && take(chains, output, false))).toBe('event-not-granted')
     expect(codeOf(() => first && take(chains, first, false))).toBe('event-missing-cause')
     const renamed = history.sign(keyOf(9), 'device.renamed', { device: didOf(phone), name: 'mine' })
     expect(codeOf(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
   it('are rejected when their part is malformed', () => {
-    const history = begun()
+    const history = started()
     const chains = history.chains()
     expect(codeOf(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
-    const again = begun()
+    const again = started()
     const wrong = again.sign(laptop, 'device.revoked', { device: didOf(phone), seq: 0, id: new Uint8Array(32) })
-    expect(codeOf(() => take(begun().chains(), wrong, false))).toBe('event-schema')
+    expect(codeOf(() => take(started().chains(), wrong, false))).toBe('event-schema')
   })
 })
 
 describe('a revocation', () => {
   it('voids events after its cutoff, whether they arrived before or after it', () => {
-    const history = begun()
+    const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
     const late = history.write(phone)
@@ -106,7 +106,7 @@ describe('a revocation', () => {
   })
 
   it('takes effect immediately in a log that had already checked the device', () => {
-    const history = begun()
+    const history = started()
     const chains = history.chains()
     take(chains, history.write(phone), false)
     const cut = history.headOf(phone)
@@ -116,7 +116,7 @@ describe('a revocation', () => {
   })
 
   it('applies the lowest cutoff, and is final', () => {
-    const history = begun()
+    const history = started()
     history.write(phone)
     const low = history.headOf(phone)
     history.write(phone)
@@ -127,7 +127,7 @@ describe('a revocation', () => {
   })
 
   it('applies only down the grant chain: not to ancestors, siblings or the device itself', () => {
-    const history = begun()
+    const history = started()
     history.grant(laptop, tablet)
     history.revoke(phone, laptop, { seq: 0, id: null })
     history.revoke(phone, tablet, { seq: 0, id: null })
@@ -138,7 +138,7 @@ describe('a revocation', () => {
   })
 
   it('also voids grants that the device issued after the cutoff, but not earlier ones', () => {
-    const history = begun()
+    const history = started()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
     const [, after] = history.grant(phone, thief)
@@ -165,7 +165,7 @@ describe('a revocation', () => {
 
 describe('a root key succession', () => {
   it('overrides the old root’s later events, and keeps the devices that it names', () => {
-    const history = begun()
+    const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
     const newRoot = keyOf(100)
@@ -187,7 +187,7 @@ describe('a root key succession', () => {
   })
 
   it('can be repeated, and two competing successions resolve the same in any order', () => {
-    const history = begun()
+    const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
     const second = history.succeed(1, history.root, keyOf(100), genesis, [laptop])
@@ -201,7 +201,7 @@ describe('a root key succession', () => {
   })
 
   it('is accepted only from the designated successor', () => {
-    const history = begun()
+    const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
     const chains = history.chains()

@@ -144,8 +144,8 @@ export function cutoffForGrant(authority: Authority, grant: Grant): Cutoff | und
     for (let at = index; at < roots.length - 1; at++)
       if (!successionTo(authority, at)?.devices.includes(grant.device)) return ALL_VOID
   } else {
-    const said = announcementOf(authority, grant)
-    if (!said || said.device !== grant.issuer || !isEventValid(authority, said)) return ALL_VOID
+    const announcement = announcementOf(authority, grant)
+    if (!announcement || announcement.device !== grant.issuer || !isEventValid(authority, announcement)) return ALL_VOID
   }
   const above = new Set(ancestorsOf(authority, grant))
   return (authority.revocations.get(grant.device as Did) ?? [])

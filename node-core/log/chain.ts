@@ -185,8 +185,8 @@ function checkFirstEvent(
     throw new VivimError('event-not-granted', 'The device’s chain does not begin with its grant.')
   if (envelope.chunks.length !== 1) throw new VivimError('event-schema', `${type} has one part.`)
   if (!rootsOf(authority).some(({ did }) => did === grant.issuer)) {
-    const said = announcementOf(authority, grant)
-    if (!said) throw new VivimError('event-missing-cause', 'The event that authorized the device is missing.')
+    const announcement = announcementOf(authority, grant)
+    if (!announcement) throw new VivimError('event-missing-cause', 'The event that authorized the device is missing.')
   }
   if (!carried) {
     const cut = cutoffForGrant(authority, grant)

@@ -253,14 +253,14 @@ describe('a chain', () => {
     type: 'device.granted',
     chunks: [digest('grant')],
   })
-  const begun = (): Chains => {
+  const started = (): Chains => {
     const chains = emptyChains(owner)
     advanceChain(chains, genesis, checkNext(chains, genesis, undefined), {})
     return chains
   }
   const first = signEnvelope(granted, device)
   const going = (): Chains => {
-    const chains = begun()
+    const chains = started()
     advanceChain(chains, first, checkNext(chains, first, grant), grant)
     return chains
   }
@@ -299,7 +299,7 @@ describe('a chain', () => {
   })
 
   it('rejects an event dated before its cause', () => {
-    expect(code(begun(), { ...granted, time: [99, 0] }, device, grant)).toBe('event-sequence')
+    expect(code(started(), { ...granted, time: [99, 0] }, device, grant)).toBe('event-sequence')
   })
 
   it('rejects a signature by another key', () => {
@@ -309,27 +309,27 @@ describe('a chain', () => {
   it('rejects a device whose grant is missing, invalid, for another device or from another issuer', () => {
     const stranger = keyOf(5)
     const foreign: Envelope = { ...granted, device: didOf(stranger) }
-    expect(code(begun(), foreign, stranger, undefined)).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, grant)).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, undefined)).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, grant)).toBe('event-not-granted')
     const { sig: _sig, ...fields } = grant
     const own = { ...fields, device: didOf(stranger) }
-    expect(code(begun(), foreign, stranger, signGrant({ ...own, issuer: didOf(stranger) }, stranger))).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, signGrant(own, stranger))).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, { ...signGrant(own, root), capabilities: ['grant'] })).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, signGrant({ ...own, notBefore: 201 }, root))).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, signGrant({ ...own, account: didOf(stranger) }, root))).toBe('event-not-granted')
-    expect(code(begun(), foreign, stranger, signGrant(own, root))).toBeUndefined()
+    expect(code(started(), foreign, stranger, signGrant({ ...own, issuer: didOf(stranger) }, stranger))).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, signGrant(own, stranger))).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, { ...signGrant(own, root), capabilities: ['grant'] })).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, signGrant({ ...own, notBefore: 201 }, root))).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, signGrant({ ...own, account: didOf(stranger) }, root))).toBe('event-not-granted')
+    expect(code(started(), foreign, stranger, signGrant(own, root))).toBeUndefined()
   })
 
   it('rejects events beyond the device’s capabilities, and a first event that is not the root’s genesis', () => {
-    const chains = begun()
+    const chains = started()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)
     advanceChain(chains, first, checkNext(chains, first, weak), weak)
     expect(code(chains, next())).toBe('event-not-granted')
     const wrong: Envelope = { ...genesis.envelope, type: 'library.tagged' }
     expect(code(emptyChains(owner), wrong, root)).toBe('event-not-granted')
-    expect(code(begun(), { ...genesis.envelope, seq: 2, prev: genesis.id, time: [300, 0], type: 'library.tagged' }, root)).toBe(
+    expect(code(started(), { ...genesis.envelope, seq: 2, prev: genesis.id, time: [300, 0], type: 'library.tagged' }, root)).toBe(
       'event-not-granted',
     )
     expect(code(emptyChains(owner), { ...granted, deps: [] }, device, grant)).toBe('event-not-granted')

@@ -23,8 +23,8 @@ afterEach(async () => {
 })
 
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]
-const give = async (to: TestStore, events: readonly MadeEvent[], makers: EventOrigin = 'none') =>
-  (await to.writer.accept(1, events, makers)).map(({ code, known }) => code ?? (known ? 'known' : 'stored'))
+const give = async (to: TestStore, events: readonly MadeEvent[], origin: EventOrigin = 'none') =>
+  (await to.writer.accept(1, events, origin)).map(({ code, known }) => code ?? (known ? 'known' : 'stored'))
 /** A tagging behind an event, or the chain's beginning again. */
 const behind = (other: Other, before: MadeEvent | undefined, name: string): MadeEvent => {
   const { envelope, id } = before?.signed ?? {}
@@ -37,7 +37,7 @@ const partsOf = async (of: TestStore, did: string) =>
     'SELECT hex(part) AS part, first, seq, hex(head) AS head FROM device WHERE account = 1 AND did = ? ORDER BY part',
     [did],
   )
-const forksSaid = async (of: TestStore) => (await of.events()).filter((type) => type === 'device.forked').length
+const reportedForks = async (of: TestStore) => (await of.events()).filter((type) => type === 'device.forked').length
 const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
@@ -106,7 +106,7 @@ describe('a forked chain', () => {
     await give(store, [other.grant, behind(other, other.grant, 'one')])
     const { envelope, id } = other.grant.signed
     const forged = other.forge('library.tagged', tag('x'), { seq: 2, prev: id, time: [envelope.time[0] + 1, 0] }, other.root)
-    for (const makers of ['none', other.did] as const) expect(await give(store, [forged], makers)).toEqual(['event-signature'])
+    for (const origin of ['none', other.did] as const) expect(await give(store, [forged], origin)).toEqual(['event-signature'])
     expect(await isForked(store.reader, 1, other.did)).toBe(false)
   })
 
@@ -116,9 +116,9 @@ describe('a forked chain', () => {
     await give(store, [other.grant, ...tails])
     await give(store, [behind(other, tails[0], 'more')])
     await store.writer.append(1, [{ type: 'library.tagged', parts: [{ ...tag('x')[0], on: true } as never] }])
-    expect(await forksSaid(store)).toBe(1)
+    expect(await reportedForks(store)).toBe(1)
     await second.writer.accept(1, await eventsOf(store), 'none')
-    expect(await forksSaid(second)).toBe(1)
+    expect(await reportedForks(second)).toBe(1)
     expect((await second.events()).slice(-3)).toEqual(['device.forked', 'library.tagged', 'library.tagged'])
     await store.writer.accept(1, await eventsOf(second), 'none')
     expect(await rootOf(second)).toBe(await rootOf(store))
@@ -132,18 +132,18 @@ describe('a fork report', () => {
     const [one, two] = tails.map(({ signed: { id, envelope } }) => ({ first: id, seq: envelope.seq, id }))
     await give(store, [other.grant, liar.grant])
     const fork = { device: other.did, seq: 1, id: other.grant.signed.id, tails: [one, two] }
-    const said = (part: object) => give(store, [liar.forge('device.forked', [part])])
-    expect(await said(fork)).toEqual(['event-missing-cause'])
+    const output = (part: object) => give(store, [liar.forge('device.forked', [part])])
+    expect(await output(fork)).toEqual(['event-missing-cause'])
     await give(store, [tails[0] as MadeEvent])
-    expect(await said(fork)).toEqual(['event-missing-cause'])
+    expect(await output(fork)).toEqual(['event-missing-cause'])
     // one tail twice; a number that is another's; its own
-    expect(await said({ ...fork, tails: [one, one] })).toEqual(['event-not-granted'])
-    expect(await said({ ...fork, seq: 0, id: null })).toEqual(['event-not-granted'])
-    expect(await said({ ...fork, device: liar.did })).toEqual(['event-not-granted'])
-    expect(await said({ ...fork, tails: [one] })).toEqual(['event-schema'])
-    expect(await forksSaid(store)).toBe(0)
+    expect(await output({ ...fork, tails: [one, one] })).toEqual(['event-not-granted'])
+    expect(await output({ ...fork, seq: 0, id: null })).toEqual(['event-not-granted'])
+    expect(await output({ ...fork, device: liar.did })).toEqual(['event-not-granted'])
+    expect(await output({ ...fork, tails: [one] })).toEqual(['event-schema'])
+    expect(await reportedForks(store)).toBe(0)
     await give(store, [tails[1] as MadeEvent])
-    expect(await said(fork)).toEqual(['stored'])
+    expect(await output(fork)).toEqual(['stored'])
   })
 })
 

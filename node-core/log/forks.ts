@@ -45,13 +45,13 @@ export async function unreportedForks(
   if (rows.length === 0) return []
   const forks = forksIn(rows).filter(({ device }) => device !== did)
   if (forks.length === 0) return []
-  const said = new Set<string>()
+  const seen = new Set<string>()
   for (const { envelope, value } of await readAuthorityEvents(reader, account, sealer)) {
     const { data } = envelope.type === 'device.forked' ? forkSchema.safeParse(value) : {}
-    if (data) for (const { first } of data.tails) said.add(nameOf(data.device, first))
+    if (data) for (const { first } of data.tails) seen.add(nameOf(data.device, first))
   }
   return forks
-    .filter(({ device, tails }) => tails.some(({ first }) => !said.has(nameOf(device, first))))
+    .filter(({ device, tails }) => tails.some(({ first }) => !seen.has(nameOf(device, first))))
     .map((fork) => ({ type: 'device.forked', parts: [fork] }))
 }
 const nameOf = (device: string, first: Uint8Array): string => `${device}#${Buffer.from(first).toString('hex')}`

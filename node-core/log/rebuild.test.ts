@@ -60,10 +60,10 @@ describe('a rebuild', () => {
       expect(before).toEqual(all.slice(0, before.length))
       expect(before.length).toBeLessThan(all.length)
       expect(await outdated(store.storage, store.account.id, [projection])).toEqual([projection])
-      const told: number[] = []
-      await remake(projection, undefined, (_, position) => told.push(position))
+      const reported: number[] = []
+      await remake(projection, undefined, (_, position) => reported.push(position))
       expect(await seen()).toEqual(all)
-      expect(told[0]).toBeGreaterThan(before.length)
+      expect(reported[0]).toBeGreaterThan(before.length)
       expect(await outdated(store.storage, store.account.id, [projection])).toEqual([])
     }
   })

@@ -68,8 +68,8 @@ export async function reSign(tx: Transaction, account: number, parts: RedateDeps
     const { did, cut = null } = chains.get(event.device) ?? {}
     const own = did === signer.did
     // Skip other devices' authority events, and fork reports: a remaining fork is detected again.
-    const speaks = !isAuthority(event.type) || (own && event.type !== 'device.forked')
-    const chunks = speaks && (cut === null || event.seq <= cut) ? await chunksOf(tx, account, event, own, places, parts) : []
+    const isRepeated = !isAuthority(event.type) || (own && event.type !== 'device.forked')
+    const chunks = isRepeated && (cut === null || event.seq <= cut) ? await chunksOf(tx, account, event, own, places, parts) : []
     await drop(tx, account, event)
     count++
     const present = chunks.filter((chunk) => chunk !== undefined)

@@ -64,15 +64,15 @@ describe('a store', () => {
       { type: 'device.granted', parts: [grant] },
       { type: 'device.renamed', parts: [{ device: phone, name: 'Pocket' }] },
     ])
-    const said = await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer)
-    expect(said.map(({ envelope }) => envelope.type)).toEqual([
+    const authorityEvents = await readAuthorityEvents(store.reader, store.account.id, store.keys.sealer)
+    expect(authorityEvents.map(({ envelope }) => envelope.type)).toEqual([
       'account.created',
       'device.granted',
       'device.granted',
       'device.renamed',
     ])
-    expect(said[2]?.value).toEqual(grant)
-    expect(authorityFrom(store.account.did, said).grants.has(store.account.device)).toBe(true)
+    expect(authorityEvents[2]?.value).toEqual(grant)
+    expect(authorityFrom(store.account.did, authorityEvents).grants.has(store.account.device)).toBe(true)
     expect(await problems()).toEqual([])
   })
 

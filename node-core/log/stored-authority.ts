@@ -35,22 +35,22 @@ const selectAuthorityEvents = `SELECT e.id, e.position, e.envelope FROM authorit
 
 /** Reads an account's few authority events in log order. Errors: `seal-broken`, `event-chunks`. */
 export async function readAuthorityEvents(reader: Reader, account: number, sealer: Sealer): Promise<AuthorityEvent[]> {
-  const said: AuthorityEvent[] = []
+  const authorityEvents: AuthorityEvent[] = []
   for (const { id, position, envelope } of await reader.all<Row>(selectAuthorityEvents, [account])) {
     const chunk = await reader.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(
       'SELECT digest, sealed FROM chunk WHERE id = ?',
       [chunkKeyOf(account, position, 0)],
     )
     const value = chunk?.sealed ? decodeChunk(openChunk(account, chunk.digest, chunk.sealed, sealer)) : undefined
-    said.push({ id, position, envelope: parseEnvelope(envelope).envelope, value })
+    authorityEvents.push({ id, position, envelope: parseEnvelope(envelope).envelope, value })
   }
-  return said
+  return authorityEvents
 }
 
 /** Builds the authorization state from authority events. */
-export function authorityFrom(owner: Did, said: readonly AuthorityEvent[]): Authority {
+export function authorityFrom(owner: Did, authorityEvents: readonly AuthorityEvent[]): Authority {
   const authority = newAuthority(owner)
-  for (const one of said) if (one.value !== undefined) recordAuthorityEvent(authority, one, one.value)
+  for (const one of authorityEvents) if (one.value !== undefined) recordAuthorityEvent(authority, one, one.value)
   return authority
 }
 

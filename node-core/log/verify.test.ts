@@ -43,8 +43,15 @@ describe('verifying a log', () => {
     const device = didOf(key)
     const grant = signGrant(
       {
-        ...{ account: account.did, device, name: 'Phone', kind: 'phone', capabilities: ['read', 'write'] },
-        ...{ notBefore: store.clock.now(), expires: null, encryption: new Uint8Array(32), issuer: account.device },
+        account: account.did,
+        device,
+        name: 'Phone',
+        kind: 'phone',
+        capabilities: ['read', 'write'],
+        notBefore: store.clock.now(),
+        expires: null,
+        encryption: new Uint8Array(32),
+        issuer: account.device,
       },
       account.deviceKey,
     )

@@ -96,7 +96,9 @@ export async function verifyLog(
     if (payloads.named.has(digest) || !isEventValid(chains.authority, made)) result.dropped++
     else
       report({
-        ...{ position, event: eventIdOf(made.id), code: 'event-chunks' },
+        position,
+        event: eventIdOf(made.id),
+        code: 'event-chunks',
         detail: 'A part is missing and no tombstone names it.',
       })
   }
@@ -130,8 +132,8 @@ function* faultsOf(
   const { envelope } = signed
   if (Buffer.compare(signed.id, row.id) !== 0) yield new VivimError('event-not-canonical', 'The stored id is not the envelope’s.')
   const beside = [row.device, row.seq, row.milliseconds, row.counter, row.type]
-  const said = [envelope.device, envelope.seq, ...envelope.time, envelope.type]
-  if (beside.some((value, n) => value !== said[n]))
+  const claimed = [envelope.device, envelope.seq, ...envelope.time, envelope.type]
+  if (beside.some((value, n) => value !== claimed[n]))
     yield new VivimError('event-not-canonical', 'The stored columns do not match the envelope.')
   let values: unknown[] = []
   try {
@@ -147,9 +149,9 @@ function* faultsOf(
     grant = checkNext(chains, signed, values[0], { carried: true, ...(alone ? {} : { verified: true }) })
     // Through the hash chain, a signature covers all earlier events of the run.
     const before = hexOf(envelope.prev ?? new Uint8Array())
-    const begun = unproved.get(before) ?? { position: row.position, event: eventIdOf(row.id) }
+    const started = unproved.get(before) ?? { position: row.position, event: eventIdOf(row.id) }
     unproved.delete(before)
-    if (!alone) unproved.set(hexOf(signed.id), begun)
+    if (!alone) unproved.set(hexOf(signed.id), started)
     first = values[0]
     for (const [part, value] of values.entries()) {
       const digest = envelope.chunks[part]

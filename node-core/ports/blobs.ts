@@ -14,10 +14,10 @@ export interface Blobs {
   /** Deletes a blob. Idempotent. */
   delete(account: Did, id: BlobId): Promise<void>
   /**
-   * Deletes blobs not in `keep` that were last stored before `before` (epoch milliseconds), while `goOn` returns true.
+   * Deletes blobs not in `keep` that were last stored before `before` (epoch milliseconds), while `shouldContinue` returns true.
    * Returns the count.
    */
-  sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, goOn?: () => boolean): Promise<number>
+  sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, shouldContinue?: () => boolean): Promise<number>
   /** Bytes on disk of one account. */
   used(account: Did): Promise<number>
 }

@@ -36,15 +36,15 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
   )
   useEffect(() => {
     if (!host.offers('commands.state')) return
-    let told = ''
+    let reported = ''
     const tell = () => {
       const state = {
         enabled: [...registry.enabled],
         sections: sectionIdsFor(host).map((id) => ({ id: `settings-${id}` as const, name: text(sections[id].name) })),
       }
       const next = JSON.stringify(state)
-      if (next === told) return
-      told = next
+      if (next === reported) return
+      reported = next
       void host.call('commands.state', state).catch(() => undefined)
     }
     // Batch registry changes from the same tick.

@@ -32,7 +32,7 @@ export interface Host {
   /** Builds an external link to the conversation at route `path`. */
   linkTo(path: string): string
   /** Subscribes to host events and returns an unsubscribe function. */
-  on(hear: (event: ShellEvent) => void): () => void
+  on(onMessage: (event: ShellEvent) => void): () => void
 }
 
 const bridge = z.object({
@@ -58,10 +58,10 @@ function desktopHost({ call, on, openFiles }: Bridge): Host {
     return output.parse(answer.value) as ShellOutput<N>
   }
   const ask = async <N extends ShellMethodName>(name: N, input: ShellInput<N>) => read(name, await call(name, input))
-  const follow: Host['on'] = (hear) =>
+  const follow: Host['on'] = (onMessage) =>
     on((raw) => {
       const event = shellEvent.safeParse(raw)
-      if (event.success) hear(event.data)
+      if (event.success) onMessage(event.data)
     })
   return {
     access: desktopAccess,
@@ -76,7 +76,7 @@ function desktopHost({ call, on, openFiles }: Bridge): Host {
     preferences: {
       load: () => ask('preferences.load', undefined).catch(() => null),
       save: (some) => void ask('preferences.save', JSON.stringify(some)).catch(() => undefined),
-      follow: (hear) => void follow((event) => event.type === 'preferences' && hear(event.text)),
+      follow: (onMessage) => void follow((event) => event.type === 'preferences' && onMessage(event.text)),
     },
     on: follow,
   }

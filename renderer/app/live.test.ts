@@ -24,14 +24,14 @@ function fakeNode() {
   const client = {
     call: async ({ http }: { http: string }, input: object) => calls.push({ verb: http.split(' ')[0] ?? '', ...input }),
     async *listen(_: unknown, from: unknown, signal: AbortSignal, opened?: () => void) {
-      const said: object[] = [{ event: 'ready', data: { stream: `s${open.length}` } }]
+      const output: object[] = [{ event: 'ready', data: { stream: `s${open.length}` } }]
       let ended: { error?: Error | undefined } | undefined
       let wake = () => {}
       const stream = {
         from,
         say: (id: string, types: string[]) => stream.put({ id, event: 'changed', data: { types, topics: [] } }),
         put: (event: object): void => {
-          said.push(event)
+          output.push(event)
           wake()
         },
         end: (error?: Error) => {
@@ -43,7 +43,7 @@ function fakeNode() {
       open.push(stream)
       opened?.()
       for (;;) {
-        for (const event of said.splice(0)) yield event
+        for (const event of output.splice(0)) yield event
         if (ended?.error) throw ended.error
         if (ended) return
         await new Promise<void>((resolve) => {

@@ -171,7 +171,7 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
     }
   }
 
-  tabs.hear((message) => {
+  tabs.onMessage((message) => {
     const { data } = tabMessage.safeParse(message)
     if (data) receive(data)
   }, signal)

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest'
 import { browserPreferences, loadPreferences } from './preferences.ts'
 
-type Hear = Parameters<Parameters<typeof browserPreferences>[0]['addEventListener']>[1]
+type Listener = Parameters<Parameters<typeof browserPreferences>[0]['addEventListener']>[1]
 
 /** Pages of one browser: each hears of what the others put into the storage that they share. */
 function browserOf(count: number) {
   const kept = new Map<string, string>()
-  const pages = Array.from({ length: count }, (): Hear[] => [])
+  const pages = Array.from({ length: count }, (): Listener[] => [])
   return pages.map((own) =>
     browserPreferences({
       localStorage: {
         getItem: (key) => kept.get(key) ?? null,
         setItem(key, newValue) {
           kept.set(key, newValue)
-          for (const hear of pages.filter((page) => page !== own).flat()) hear({ key, newValue })
+          for (const onMessage of pages.filter((page) => page !== own).flat()) onMessage({ key, newValue })
         },
       },
-      addEventListener: (_, hear) => void own.push(hear),
+      addEventListener: (_, onMessage) => void own.push(onMessage),
     }),
   )
 }

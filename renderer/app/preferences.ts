@@ -28,8 +28,8 @@ export interface PreferenceStore {
   load(): Promise<string | null>
   /** Saves only these keys, because other tabs may have changed the rest. */
   save(some: Partial<Preferences>): void
-  /** Calls `hear` with the stored JSON when another tab changes it. */
-  follow(hear: (text: string | null) => void): void
+  /** Calls `onMessage` with the stored JSON when another tab changes it. */
+  follow(onMessage: (text: string | null) => void): void
 }
 
 export interface PreferenceManager {
@@ -67,7 +67,7 @@ const storageKey = 'preferences'
 /** The part of `Window` that preferences need. */
 interface StorageWindow {
   readonly localStorage: Pick<Storage, 'getItem' | 'setItem'>
-  addEventListener(type: 'storage', hear: (event: Pick<StorageEvent, 'key' | 'newValue'>) => void): void
+  addEventListener(type: 'storage', onMessage: (event: Pick<StorageEvent, 'key' | 'newValue'>) => void): void
 }
 
 /** Uses localStorage. If it is blocked, preferences last until the page closes. */
@@ -87,9 +87,9 @@ export const browserPreferences = (page: StorageWindow): PreferenceStore => ({
       // Storage is blocked or full. The values stay in memory.
     }
   },
-  follow(hear) {
+  follow(onMessage) {
     page.addEventListener('storage', ({ key, newValue }) => {
-      if (key === storageKey) hear(newValue)
+      if (key === storageKey) onMessage(newValue)
     })
   },
 })

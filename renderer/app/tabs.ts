@@ -13,7 +13,7 @@ export interface TabGroup {
   /** Broadcasts to the other tabs, in memory only. */
   tell(message: unknown): void
   /** Receives broadcasts until `signal` aborts. */
-  hear(listener: (message: unknown) => void, signal: AbortSignal): void
+  onMessage(listener: (message: unknown) => void, signal: AbortSignal): void
 }
 
 /** Required browser APIs. Web Locks are missing in insecure contexts. */
@@ -26,7 +26,7 @@ interface Host {
 export function createTabGroup(host: Host, name: string, id: string): TabGroup {
   const { locks } = host.navigator
   if (!locks || !host.BroadcastChannel)
-    return { id, join: async () => {}, whenClosed: () => {}, lead: (work) => work(), tell: () => {}, hear: () => {} }
+    return { id, join: async () => {}, whenClosed: () => {}, lead: (work) => work(), tell: () => {}, onMessage: () => {} }
   const channel = new host.BroadcastChannel(name)
   return {
     id,
@@ -48,7 +48,7 @@ export function createTabGroup(host: Host, name: string, id: string): TabGroup {
       }
     },
     tell: (message) => channel.postMessage(message),
-    hear(listener, signal) {
+    onMessage(listener, signal) {
       channel.addEventListener('message', ({ data }) => listener(data), { signal })
       signal.addEventListener('abort', () => channel.close(), { once: true })
     },

@@ -81,13 +81,13 @@ export async function claim({ fetch, pending, device: known }: PairingDeps, aske
 }
 
 /**
- * Polls until the pairing is confirmed or refused, and stores the device if confirmed. `heard` reports reachability.
+ * Polls until the pairing is confirmed or refused, and stores the device if confirmed. `onReachable` reports reachability.
  * Errors: `pairing-invalid` if it has ended; the signal's reason.
  */
 export async function awaitConfirmation(
   parts: PairingDeps,
   asked: PendingPairing & Required<Pick<PendingPairing, 'claimed'>>,
-  heard: (answers: boolean) => void,
+  onReachable: (answers: boolean) => void,
   signal: AbortSignal,
 ): Promise<'confirmed' | 'refused'> {
   const { pending, device } = parts
@@ -102,7 +102,7 @@ export async function awaitConfirmation(
   for (;;) {
     try {
       const { state, grant } = await requestJson(fetch, pairings['pairings.progress'], { ticket }, undefined, signal)
-      heard(true)
+      onReachable(true)
       if (state === 'confirmed') return await admit(grant)
       if (state === 'refused') {
         await pending.clear()
@@ -117,7 +117,7 @@ export async function awaitConfirmation(
         throw error
       }
       if (!isVivimError(error, 'unavailable')) throw error
-      heard(false)
+      onReachable(false)
     }
     await pause(pollIntervalMs, signal)
   }

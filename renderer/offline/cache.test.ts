@@ -81,16 +81,16 @@ describe('the offline cache', () => {
   })
 
   it('completes a write only once it is on disk', async () => {
-    const begun = vi.spyOn(IDBDatabase.prototype, 'transaction')
+    const started = vi.spyOn(IDBDatabase.prototype, 'transaction')
     const other = await openDatabase(random)
     try {
       await createOfflineCache(other).put(wholeOf(1), 1)
-      const writes = begun.mock.calls.filter(([, mode]) => mode === 'readwrite')
+      const writes = started.mock.calls.filter(([, mode]) => mode === 'readwrite')
       expect(writes.length).toBeGreaterThan(0)
       expect(writes.at(-1)?.[2]).toEqual({ durability: 'strict' })
     } finally {
       other.close()
-      begun.mockRestore()
+      started.mockRestore()
     }
   })
 

@@ -98,7 +98,10 @@ describe('changes dated ahead of the node’s time', () => {
   const call = (async (_: unknown, input: object) =>
     'changes' in input
       ? {
-          ...{ events: [], newCursor: { epoch: new Uint8Array(16), seq: 2 }, vectorClock: {}, more: false },
+          events: [],
+          newCursor: { epoch: new Uint8Array(16), seq: 2 },
+          vectorClock: {},
+          more: false,
           merkleRoot: new Uint8Array(32),
           rejected: [{ change: 0, event: null, code: 'event-clock-ahead', retryable: true }],
         }

@@ -67,13 +67,13 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
   if (currentState.former?.includes(signer.did)) throw new VivimError('device-forked')
   if (hasKeyChanged(currentState, signer)) currentState = await resignWithNewKey(parts, currentState)
   let clock = clockOf(currentState)
-  let begun = false
+  let started = false
   const begin = async () => {
     const fresh = await skipToLatest(parts, currentState)
     currentState = fresh.currentState
     clock = fresh.clock
     everything = true
-    begun = true
+    started = true
   }
   if (currentState.cursor === null) await begin()
   for (let pages = 0, rounds = 0; ; pages++) {
@@ -136,11 +136,11 @@ export async function exchange(parts: ExchangeDeps): Promise<ExchangeResult> {
       if ((await outbox.waiting()).length > 0) continue
     }
     if (answer.more) {
-      if (pages >= maxPages && !begun) await begin()
+      if (pages >= maxPages && !started) await begin()
       continue
     }
     if ((await outbox.waiting()).length > 0 && rounds < maxRounds) continue
-    else if (!equal(rootOf(currentState, signer.did), answer.merkleRoot) && !begun) await begin()
+    else if (!equal(rootOf(currentState, signer.did), answer.merkleRoot) && !started) await begin()
     else break
   }
   return { sent, refused, notes: everything || touched.has(standaloneKey) }

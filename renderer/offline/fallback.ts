@@ -29,7 +29,7 @@ export interface FallbackDeps {
 /** Milliseconds to wait for the node before using the cache. */
 export const fallbackTimeoutMs = 5000
 
-export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps): Client {
+export function withFallback({ base, held, here, isAway, ...callbacks }: FallbackDeps): Client {
   return {
     ...base,
     async call<M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal): Promise<Output<M>> {
@@ -39,11 +39,11 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       try {
         const ask = (limited?: AbortSignal) => base.call(method, input, limited)
         const answer = await (local ? withTimeout(fallbackTimeoutMs, signal, ask) : ask(signal))
-        told.answered(method, input, answer)
+        callbacks.answered(method, input, answer)
         return answer
       } catch (error) {
         if (signal?.aborted || !isVivimError(error, 'unavailable')) throw error
-        told.missed()
+        callbacks.missed()
         if (!local) throw error
         return await local(input)
       }
@@ -59,20 +59,20 @@ export function withFallback({ base, held, here, isAway, ...told }: FallbackDeps
       const late = new AbortController()
       const wait = note && setTimeout(() => late.abort(), fallbackTimeoutMs)
       let answered = false
-      const heard = () => {
+      const onAnswer = () => {
         answered = true
         clearTimeout(wait)
         opened?.()
-        if (isChanges) told.listening()
+        if (isChanges) callbacks.listening()
       }
       try {
-        for await (const event of base.listen(method, input, AbortSignal.any([late.signal, signal]), heard)) {
-          if (isChanges && isLogChange(event)) told.changed()
+        for await (const event of base.listen(method, input, AbortSignal.any([late.signal, signal]), onAnswer)) {
+          if (isChanges && isLogChange(event)) callbacks.changed()
           yield event
         }
       } catch (error) {
         if (!note || answered || signal.aborted || !(late.signal.aborted || isVivimError(error, 'unavailable'))) throw error
-        told.missed()
+        callbacks.missed()
         yield* fromHere(note)
       } finally {
         clearTimeout(wait)

@@ -7,7 +7,7 @@
 interface Term {
   readonly text: string
   /** Whether this is a prefix match. */
-  readonly begun: boolean
+  readonly prefix: boolean
 }
 export interface Query {
   readonly terms: readonly Term[]
@@ -31,13 +31,13 @@ export function queryOf(text: string, prefix: boolean): Query {
   const without: Term[] = []
   const found = [...text.matchAll(/(-?)(?:"([^"]*)"?|(\S+))/g)]
   for (const [index, [, minus, phrase, word]] of found.entries()) {
-    const said = phrase ?? word ?? ''
+    const wanted = phrase ?? word ?? ''
     const last = prefix && phrase === undefined && index === found.length - 1
-    const term = fold(said)
+    const term = fold(wanted)
       .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
       .trim()
     if (term === '') continue
-    ;(minus === '-' ? without : terms).push({ text: term, begun: last || said.endsWith('*') })
+    ;(minus === '-' ? without : terms).push({ text: term, prefix: last || wanted.endsWith('*') })
   }
   return { terms, without }
 }
@@ -80,13 +80,13 @@ function normalizeWithOffsets(text: string): { folded: string; starts: number[];
   return { folded, starts, ends }
 }
 
-function findTerm(folded: string, { text, begun }: Term): Mark[] {
+function findTerm(folded: string, { text, prefix }: Term): Mark[] {
   const found: Mark[] = []
   const anywhere = isIdeograph(text)
   for (let at = folded.indexOf(text); at >= 0; at = folded.indexOf(text, at + 1)) {
     const end = at + text.length
-    const whole = (at === 0 || folded[at - 1] === ' ') && (begun || end === folded.length || folded[end] === ' ')
-    if (anywhere || whole) found.push([at, begun && !anywhere ? wordEnd(folded, end) : end])
+    const whole = (at === 0 || folded[at - 1] === ' ') && (prefix || end === folded.length || folded[end] === ' ')
+    if (anywhere || whole) found.push([at, prefix && !anywhere ? wordEnd(folded, end) : end])
   }
   return found
 }

@@ -7,14 +7,14 @@ export interface WorkerInstaller {
   /** Requests a background sync of the outbox, if the browser supports it. */
   readonly sendLater: () => void
   /** Calls `ready` when an update has been downloaded. Its argument activates the update and reloads. */
-  onNewer(ready: (letIn: () => void) => void): void
+  onNewer(ready: (activate: () => void) => void): void
 }
 
 export const script = '/service-worker.js'
 
 /** `workers` is undefined in insecure contexts, where nothing is registered. */
 export function createWorkerInstaller(workers: ServiceWorkerContainer | undefined, reload: () => void): WorkerInstaller {
-  let ready: ((letIn: () => void) => void) | undefined
+  let ready: ((activate: () => void) => void) | undefined
   let newer: ServiceWorker | undefined
   const offer = (worker: ServiceWorker | null) => {
     // The first install is not an update.

@@ -76,11 +76,15 @@ async function open() {
   const base = { call, listen: async function* () {} } as unknown as Client
   const storage = { estimate: async () => ({}), persisted: async () => true, persist: async () => true }
   return await openLayer({
-    ...{ base, random, locks: locksOf(), storage: storage as unknown as StorageManager, before: true },
+    base,
+    random,
+    locks: locksOf(),
+    storage: storage as unknown as StorageManager,
+    before: true,
     device: { ...keys, name: 'phone', account, instance: account, grant },
     now: store.clock.now,
     sendLater: () => {},
-    told: (now) => {
+    onStats: (now) => {
       figures = now
     },
   })
@@ -110,8 +114,8 @@ const written = async () => (await store.call('notes.list', { limit: 50 })).item
 const allSent = () => figures?.away === false && figures.waiting === 0
 
 it('sends changes made during a successful cache refresh', async () => {
-  const goesOn = Promise.withResolvers<void>()
-  meanwhile = (name) => (name === 'conversations.list' ? goesOn.promise : name === 'notes.create' ? gone() : undefined)
+  const continues = Promise.withResolvers<void>()
+  meanwhile = (name) => (name === 'conversations.list' ? continues.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
   layer.retry()
   await until(() => asked.includes('conversations.list'))
@@ -119,7 +123,7 @@ it('sends changes made during a successful cache refresh', async () => {
   expect(figures).toMatchObject({ away: true, waiting: 1 })
   // The moment to try again comes and goes.
   await passed(2000)
-  goesOn.resolve()
+  continues.resolve()
   await until(allSent)
   expect(await written()).toEqual(['Meanwhile'])
 })
@@ -127,13 +131,13 @@ it('sends changes made during a successful cache refresh', async () => {
 it('immediately sends changes signed just after the exchange that reconnected to the node', async () => {
   meanwhile = gone
   await write('Before')
-  const goesOn = Promise.withResolvers<void>()
-  meanwhile = (name) => (name === 'sync.exchange' ? goesOn.promise : undefined)
+  const continues = Promise.withResolvers<void>()
+  meanwhile = (name) => (name === 'sync.exchange' ? continues.promise : undefined)
   asked = []
   layer.retry()
   await until(() => asked.includes('sync.exchange'))
   const late = write('Just then')
-  goesOn.resolve()
+  continues.resolve()
   await late
   await until(allSent)
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
@@ -210,9 +214,9 @@ it('checks for changed notes after an interrupted exchange or another tab’s ex
   expect(await brought()).toBe(true)
   expect(await brought()).toBe(false)
   const worker = new BroadcastChannel(cacheChannel)
-  const told = figures
+  const onStats = figures
   worker.postMessage(true)
-  await until(() => figures !== told)
+  await until(() => figures !== onStats)
   worker.close()
   expect(await brought()).toBe(true)
 })

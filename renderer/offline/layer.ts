@@ -38,7 +38,7 @@ export interface LayerDeps {
   /** Whether a cache existed before. */
   readonly before: boolean
   /** Called when statistics change. `content` is true if cached data changed too. */
-  readonly told: (figures: CacheStats, content: boolean) => void
+  readonly onStats: (figures: CacheStats, content: boolean) => void
 }
 export interface Layer {
   readonly client: Client
@@ -60,7 +60,7 @@ export interface Layer {
 const refreshLock = 'vivim-held-keep'
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
-  const { base, device, now, random, storage, locks, sendLater, before, told } = parts
+  const { base, device, now, random, storage, locks, sendLater, before, onStats } = parts
   const database = await openDatabase(random)
   const held = createOfflineCache(database)
   const outbox = createOutbox(database, held)
@@ -71,13 +71,13 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const read = new Map<ConversationId, number>()
   let away = false
   /** Whether the node has responded since the last failure. */
-  let heard = false
+  let reachable = false
   /** Whether standalone notes may be stale. Assumed at startup. */
   let notesOld = true
 
   const tell = async (content: boolean) => {
     if (closing.signal.aborted) return
-    told({ ...(await readCacheStats(held, outbox, storage)), away, evicted: before && database.fresh }, content)
+    onStats({ ...(await readCacheStats(held, outbox, storage)), away, evicted: before && database.fresh }, content)
   }
   const tellAll = async (content: boolean) => {
     if (!closing.signal.aborted) channel.postMessage(content)
@@ -142,8 +142,8 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     const signal = AbortSignal.any([closing.signal, asked])
     try {
       // A sync blocks local writes, so first check that the node responds.
-      if (!heard) await call(accounts['account.get'], {}, signal)
-      heard = true
+      if (!reachable) await call(accounts['account.get'], {}, signal)
+      reachable = true
       await meet(signal)
       await keep(signal)
       return true
@@ -162,7 +162,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   }
   const attempts = createSyncScheduler(attempt)
   const leave = () => {
-    heard = false
+    reachable = false
     // While offline, an attempt is always scheduled or running. Further failures do not affect it.
     if (away) return
     away = true
@@ -205,7 +205,10 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   attempts.soon()
   return {
     client: withFallback({
-      ...{ base, held, here, answered },
+      base,
+      held,
+      here,
+      answered,
       isAway: () => away,
       missed: leave,
       listening: () => away && attempts.now(),

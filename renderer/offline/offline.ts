@@ -39,7 +39,7 @@ export interface OfflineDeps {
   readonly device: StoredValue<PairedDevice>
   /** Whether the user has enabled offline storage. */
   readonly wanted: () => boolean
-  readonly load: (device: PairedDevice, told: (figures: CacheStats, content: boolean) => void) => Promise<Layer>
+  readonly load: (device: PairedDevice, onStats: (figures: CacheStats, content: boolean) => void) => Promise<Layer>
   /** Registers and removes the service worker. */
   readonly install: { begin(): Promise<void>; end(): Promise<void> }
   /** Deletes the cache. */
@@ -54,7 +54,7 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
     currentState = { ...currentState, ...next }
     for (const listener of listeners) listener()
   }
-  const told = (figures: CacheStats, content: boolean) => {
+  const onStats = (figures: CacheStats, content: boolean) => {
     const moved = content || figures.away !== (currentState.figures?.away ?? false)
     become({ figures, version: currentState.version + (moved ? 1 : 0) })
   }
@@ -86,7 +86,7 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
       // Assign before any await, so no request bypasses the layer.
       layer = (async () => {
         const kept = wanted() ? await device.load() : undefined
-        return kept && (await load(kept, told))
+        return kept && (await load(kept, onStats))
       })().catch(() => undefined)
       const opened = await layer
       become({ state: opened ? 'on' : 'off' })

@@ -22,12 +22,12 @@ import { refreshCache } from './refresh.ts'
 
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 const { signal } = new AbortController()
-const talkOf = (key: string) => ({
+const conversationOf = (key: string) => ({
   source: 'claude' as const,
   key,
   messages: [{ id: 'a', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: 'Hi' }] }],
 })
-const [one, other] = [talkOf('one'), talkOf('other')]
+const [one, other] = [conversationOf('one'), conversationOf('other')]
 
 let store: TestStore
 let signer: Signer

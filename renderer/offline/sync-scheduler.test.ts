@@ -7,11 +7,11 @@ afterEach(() => void vi.useRealTimers())
 /** Attempts that end when the test says so, or fail at once; and the seconds at which they began. */
 function tried(fail = false) {
   const started = Date.now()
-  const begun: number[] = []
+  const inProgress: number[] = []
   const asked: AbortSignal[] = []
   let end = (_: boolean) => {}
   const attempts: SyncScheduler = createSyncScheduler((signal) => {
-    begun.push((Date.now() - started) / 1000)
+    inProgress.push((Date.now() - started) / 1000)
     asked.push(signal)
     return new Promise((resolve) => {
       end = resolve
@@ -23,22 +23,22 @@ function tried(fail = false) {
     end(done)
     await pass(0)
   }
-  return { attempts, begun, asked, pass, ends }
+  return { attempts, inProgress, asked, pass, ends }
 }
 
 it('backs off after each failed attempt, until there is a sign that the node is reachable', async () => {
-  const { attempts, begun, pass } = tried(true)
+  const { attempts, inProgress, pass } = tried(true)
   attempts.soon()
   await pass(100)
-  expect(begun).toEqual([2, 4, 8, 16, 32, 62, 92])
+  expect(inProgress).toEqual([2, 4, 8, 16, 32, 62, 92])
   attempts.now()
   await pass(5)
-  expect(begun.slice(7)).toEqual([100, 102])
+  expect(inProgress.slice(7)).toEqual([100, 102])
   attempts.close()
 })
 
 it('starts at the earliest requested time, regardless of later requests', async () => {
-  const { attempts, begun, pass, ends } = tried()
+  const { attempts, inProgress, pass, ends } = tried()
   attempts.now()
   await pass(0)
   await ends(true)
@@ -50,46 +50,46 @@ it('starts at the earliest requested time, regardless of later requests', async 
     attempts.soon()
     await pass(0.1)
   }
-  expect(begun).toEqual([0, 3])
+  expect(inProgress).toEqual([0, 3])
 })
 
 it('runs again after the current attempt when requested during it, whatever its outcome', async () => {
   for (const done of [true, false]) {
-    const { attempts, begun, asked, pass, ends } = tried()
+    const { attempts, inProgress, asked, pass, ends } = tried()
     attempts.now()
     await pass(1)
     expect(asked[0]?.aborted).toBe(false)
     attempts.now()
     await pass(1)
     expect(asked[0]?.aborted).toBe(true)
-    expect(begun).toEqual([0])
+    expect(inProgress).toEqual([0])
     await ends(done)
-    expect(begun).toEqual([0, 2])
+    expect(inProgress).toEqual([0, 2])
     await ends(true)
     await pass(100)
-    expect(begun).toHaveLength(2)
+    expect(inProgress).toHaveLength(2)
   }
 })
 
 it('waits for a pause in writing, and does not abort the running attempt', async () => {
-  const { attempts, begun, asked, pass, ends } = tried()
+  const { attempts, inProgress, asked, pass, ends } = tried()
   for (let n = 0; n < 5; n++) {
     attempts.whenQuiet()
     await pass(0.5)
   }
-  expect(begun).toEqual([])
+  expect(inProgress).toEqual([])
   await pass(0.5)
-  expect(begun).toEqual([3])
+  expect(inProgress).toEqual([3])
   attempts.whenQuiet()
   await pass(5)
   expect(asked[0]?.aborted).toBe(false)
   await ends(true)
   await pass(1)
-  expect(begun).toEqual([3, 9])
+  expect(inProgress).toEqual([3, 9])
 })
 
 it('starts no attempt after it is closed', async () => {
-  const { attempts, begun, pass, ends } = tried()
+  const { attempts, inProgress, pass, ends } = tried()
   attempts.now()
   await pass(0)
   attempts.whenQuiet()
@@ -97,5 +97,5 @@ it('starts no attempt after it is closed', async () => {
   for (const ask of [attempts.now, attempts.soon, attempts.whenQuiet]) ask()
   await ends(false)
   await pass(100)
-  expect(begun).toEqual([0])
+  expect(inProgress).toEqual([0])
 })

@@ -151,15 +151,15 @@ export function createWriteHandlers({ account, held, append, now, random }: Writ
     const head = await headOf(conversation)
     // Only the node knows the imported values, so reverting to them needs a connection.
     if (title === null || archived === null || starred === null) throw notCached()
-    const said = {
+    const fields = {
       ...(title !== undefined ? { title } : {}),
       ...(archived !== undefined ? { archived } : {}),
       ...(starred !== undefined ? { starred } : {}),
     }
-    const value = { conversation: fromBase32(conversation), incarnation: head.incarnation, ...said }
+    const value = { conversation: fromBase32(conversation), incarnation: head.incarnation, ...fields }
     const shown = { kind: 'edit', conversation, text: title ?? head.title ?? '' } as const
     await append([{ type: 'library.conversation-edited', parts: [encoded(value)], shown }])
-    const after: Head = { ...head, ...said }
+    const after: Head = { ...head, ...fields }
     await held.change(conversation, 'head', () => after)
     return after
   })

@@ -8,7 +8,7 @@ import { phoneIn } from '../../tests/kit/browser/phone-page.ts'
 import { fakeClock } from '../../tests/kit/clock.ts'
 import { secondNode } from '../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../tests/kit/sync/synced-stores.ts'
 import type { Call } from '../client.ts'
 import { sign } from '../device/key.ts'
 import { createOfflineCache } from './cache.ts'
@@ -72,11 +72,11 @@ it('loses and duplicates nothing that the phone wrote before, during and after a
   expect(await phone.sync()).toMatchObject({ sent: 1, refused: 0 })
 
   await phone.tag('before the node has dated its events anew')
-  const report = await syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+  const report = await syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
   expect(report).toMatchObject({ equal: true, refused: [] })
   expect([await tagsAt(first), await tagsAt(second)]).toEqual([2, 2])
   expect(await phone.sync()).toMatchObject({ refused: 0 })
   expect([await phone.waiting(), await tagsAt(first)]).toEqual([0, 3])
-  await syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
   expect(await tagsAt(second)).toBe(3)
 })

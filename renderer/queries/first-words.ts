@@ -20,8 +20,8 @@ function useFirstWords(id: ConversationId, wanted: boolean) {
     queryKey: ['units', 'first-words', id],
     queryFn: async ({ signal }) => {
       const { items } = await call(conversations['conversations.units'], { conversation: id, limit: 10 }, signal)
-      const said = items.filter(({ role, text }) => role !== 'system' && text.trim() !== '')
-      const first = said.find(({ role }) => role === 'user') ?? said[0]
+      const messages = items.filter(({ role, text }) => role !== 'system' && text.trim() !== '')
+      const first = messages.find(({ role }) => role === 'user') ?? messages[0]
       return (first?.text ?? '').replaceAll(/\s+/g, ' ').trim().slice(0, most)
     },
     enabled: wanted,

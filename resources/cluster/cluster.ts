@@ -99,7 +99,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 
   const started = cleanup.move()
   return {
-    ...{ url: proxy.url, folder, masterKeyFile, postgres, redis, proxy, nodes },
+    url: proxy.url,
+    folder,
+    masterKeyFile,
+    postgres,
+    redis,
+    proxy,
+    nodes,
     databaseUrl: `postgresql://vivim:${postgres.password}@127.0.0.1:${proxy.primaryPort}/vivim`,
     async failOver() {
       await postgres.primary.service.kill()

@@ -136,16 +136,16 @@ function checkHeadless(folder) {
  * @param {string} text
  */
 export function entryFindings(name, text) {
-  const said = Object.fromEntries(text.split('\n').map((line) => line.split(/=(.*)/, 2)))
+  const fields = Object.fromEntries(text.split('\n').map((line) => line.split(/=(.*)/, 2)))
   return [
     // Must match the window class, set by `desktopName` in the staged manifest.
-    ...(name === `${product.id}.desktop` && said.StartupWMClass === product.id
+    ...(name === `${product.id}.desktop` && fields.StartupWMClass === product.id
       ? []
       : [`${name} does not match the app’s window class`]),
     // Allow no flags, since one could disable the sandbox.
-    ...(/^\S+ %U$/.test(said.Exec) ? [] : [`${name} starts ${said.Exec}`]),
+    ...(/^\S+ %U$/.test(fields.Exec) ? [] : [`${name} starts ${fields.Exec}`]),
     // Declaring a file type could make VIVIM its default handler.
-    ...(said.MimeType === `x-scheme-handler/${product.scheme};` ? [] : [`${name} is for ${said.MimeType}`]),
+    ...(fields.MimeType === `x-scheme-handler/${product.scheme};` ? [] : [`${name} is for ${fields.MimeType}`]),
   ]
 }
 

@@ -65,7 +65,7 @@ export function sampleFiles(): SampleFile[] {
   return [
     json(manifestName, manifest),
     ...conversations.map((conversation) => json(`conversations/${conversation.key}.json`, conversation)),
-    ...Object.entries(personal).map(([key, said]) => json(`personal/${key}.json`, said)),
+    ...Object.entries(personal).map(([key, annotations]) => json(`personal/${key}.json`, annotations)),
     { path: `sample/blobs/${pictureId}.webp`, content: bytesOf(alfama) },
   ]
 }

@@ -3,30 +3,37 @@ import type { Conversation, Message, Part, Role } from '../../node-core/contract
 
 /** One piece of a message: plain text, or a part. */
 type Piece = string | Part
-type Said = Omit<Message, 'time'>
+type SampleMessage = Omit<Message, 'time'>
 
 const partOf = (piece: Piece): Part => (typeof piece === 'string' ? { type: 'text', text: piece.trim() } : piece)
-const said = (role: Role, id: string, parent: string | null, pieces: readonly Piece[]): Said => ({
+const makeMessage = (role: Role, id: string, parent: string | null, pieces: readonly Piece[]): SampleMessage => ({
   id,
   parent,
   role,
   parts: pieces.map(partOf),
 })
 /** What the person asks. `parent`: the message that it follows. */
-export const ask = (id: string, parent: string | null, ...pieces: Piece[]): Said => said('user', id, parent, pieces)
+export const ask = (id: string, parent: string | null, ...pieces: Piece[]): SampleMessage =>
+  makeMessage('user', id, parent, pieces)
 /** What the model answers. */
-export const answer = (id: string, parent: string, ...pieces: Piece[]): Said => ({
-  ...said('assistant', id, parent, pieces),
+export const answer = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => ({
+  ...makeMessage('assistant', id, parent, pieces),
   model: 'sample-model',
 })
 /** What a tool gives back. */
-export const tool = (id: string, parent: string, ...pieces: Piece[]): Said => said('tool', id, parent, pieces)
+export const tool = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => makeMessage('tool', id, parent, pieces)
 
 const minute = 60_000
 
-/** A conversation of the sample; its messages are a minute or two apart. `begun`: ISO, in UTC. */
-export function talk(key: string, title: string, begun: string, messages: readonly Said[], more: Partial<Conversation> = {}) {
-  const created = Date.parse(begun)
+/** A conversation of the sample; its messages are a minute or two apart. `startTime`: ISO, in UTC. */
+export function talk(
+  key: string,
+  title: string,
+  startTime: string,
+  messages: readonly SampleMessage[],
+  more: Partial<Conversation> = {},
+) {
+  const created = Date.parse(startTime)
   const timed = messages.map((message, index): Message => ({ ...message, time: created + index * 1.5 * minute }))
   return {
     source: 'vivim',

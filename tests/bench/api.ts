@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { chanceOf, zipfOf } from './kit/chance.ts'
+import { seededChoices, zipfOf } from './kit/chance.ts'
 import { mebibytes, median, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { conversationIds } from './kit/importing.ts'
 import { type Load, openLoad } from './kit/load.ts'
@@ -93,7 +93,7 @@ interface Round {
 }
 
 async function measure(load: Load, pid: number, from: number): Promise<Round> {
-  const rank = zipfOf(full.ids.length, chanceOf(from))
+  const rank = zipfOf(full.ids.length, seededChoices(from))
   const before = processorTime(pid)
   const { milliseconds, result } = await timed(() =>
     load.run(
@@ -133,7 +133,7 @@ async function fullPages(): Promise<{ ids: string[]; seen: number }> {
 
 /** The same order for the same seed. */
 function shuffled<T>(all: readonly T[]): T[] {
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   const keyed = all.map((one): [number, T] => [chance(), one])
   return keyed.sort(([a], [b]) => a - b).map(([, one]) => one)
 }

@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
-import { chanceOf } from './kit/chance.ts'
+import { seededChoices } from './kit/chance.ts'
 import { runFolder } from './kit/exports.ts'
 import { mebibytes, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { conversationIds, importInto } from './kit/importing.ts'
@@ -33,7 +33,7 @@ printFigures({
 
 /** A Claude Code session. JSON Lines has no size limit per conversation. */
 function* session(messages: number): Iterable<string> {
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   const words = (count: number) =>
     Array.from({ length: count }, () => `w${Math.floor(20_000 ** chance()).toString(36)}`).join(' ')
   const uuid = (n: number) => `00000000-0000-4000-8000-${String(n).padStart(12, '0')}`
@@ -62,7 +62,7 @@ async function measure(messages: number) {
 
   const [id] = await conversationIds(node, 1)
   const base = `/api/v1/conversations/${id}`
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   const page = () => `${base}/units?limit=50&at=${Math.floor(chance() * messages)}`
   const watching = watchHealth(node)
   const slowest = {

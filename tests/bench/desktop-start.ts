@@ -17,7 +17,7 @@ import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychai
 import { imports } from '../../node-core/contract/api/imports.ts'
 import { passphraseBytes, randomCost } from '../../node-core/crypto/passphrase.ts'
 import { launchApp } from '../electron/launch-app.ts'
-import { goOnUsing } from './kit/busy-window.ts'
+import { keepUsing } from './kit/busy-window.ts'
 import { generatedExport } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { memoryOf } from './kit/served.ts'
@@ -108,14 +108,14 @@ async function sealCheaply(): Promise<void> {
  */
 async function started(): Promise<{ shown: number; browser: number }> {
   await using app = await launchApp({ headless: true, folder, script: watch })
-  const [begun, browser] = [await app.drive.begun(), await app.drive.browserTook()]
+  const [startedAt, browser] = [await app.drive.startedAt(), await app.drive.browserTook()]
   // Who drives the page takes of the machine's time: only afterwards.
   while (!(await app.drive.windows())[0]?.visible) await setTimeout(50)
   await setTimeout(2000)
   const page = await app.firstWindow()
   await page.locator('main a[href^="/c/"]').first().waitFor()
   const shown: number = await page.evaluate(() => Reflect.get(globalThis, '__shown'))
-  return { shown: shown - begun, browser }
+  return { shown: shown - startedAt, browser }
 }
 
 /** Opens the export with the app, and uses the window until all of it is in. */
@@ -134,7 +134,7 @@ async function usedWhileImporting() {
   }
   say(`Importing ${file.messages} messages …`)
   const stolen = stolenTime()
-  const { rounds, tasks } = await goOnUsing(page, {
+  const { rounds, tasks } = await keepUsing(page, {
     begin: () => app.drive.tellApp('open-file', file.path),
     ended: async () => (await run()).state === 'done',
   })

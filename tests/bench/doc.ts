@@ -10,10 +10,10 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import * as Y from 'yjs'
 import { z } from 'zod'
-import { chanceOf } from './kit/chance.ts'
+import { seededChoices } from './kit/chance.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
-import { heard, openNotes, run, speechOfHocuspocus, speechOfNode } from './kit/live-clients.ts'
+import { hocuspocusProtocol, nextMessage, nodeProtocol, openNotes, run } from './kit/live-clients.ts'
 import { noteSize } from './kit/note-size.ts'
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
@@ -32,7 +32,7 @@ const targets = { ratio: 1, open: 50, perEvent: 500, text: 3 }
 const { size, seed, rounds } = readOptions({ size: 20_000, seed: 1, rounds: 5 })
 const folder = await runFolder('doc')
 const data = join(folder, 'data')
-const chance = chanceOf(seed)
+const chance = seededChoices(seed)
 const words = ['bread ', 'rye ', 'and ', 'salt, ', 'a little ', 'warm ', 'water. ', '\n']
 
 try {
@@ -93,13 +93,13 @@ async function writtenNote(): Promise<{ note: string; other: string; bare: numbe
   const other = await newNote(node)
   const note = await newNote(node)
   const bare = noteSize(data).bytes
-  const speech = speechOfNode(node.origin, node.token, note)
-  const socket = await speech.open()
+  const protocol = nodeProtocol(node.origin, node.token, note)
+  const socket = await protocol.open()
   const written = [...edited(edits)]
   for (let at = 0; at < written.length; at += perEvent) {
-    for (const update of written.slice(at, at + perEvent)) socket.send(speech.change(update))
-    const saved = heard(socket, (message) => speech.isAnswer(message, at))
-    socket.send(speech.save(at))
+    for (const update of written.slice(at, at + perEvent)) socket.send(protocol.change(update))
+    const saved = nextMessage(socket, (message) => protocol.isAnswer(message, at))
+    socket.send(protocol.save(at))
     await saved
   }
   socket.close()
@@ -162,9 +162,9 @@ async function rates() {
   for (let round = 0; round <= rounds; round++) {
     const id = await newNote(node)
     const [theirs, theirTime] = await measure(peer.pid ?? 0, () =>
-      run(speechOfHocuspocus(port, `note-${round}`), updates, readers, window),
+      run(hocuspocusProtocol(port, `note-${round}`), updates, readers, window),
     )
-    const [mine, myTime] = await measure(node.pid, () => run(speechOfNode(node.origin, node.token, id), updates, readers, window))
+    const [mine, myTime] = await measure(node.pid, () => run(nodeProtocol(node.origin, node.token, id), updates, readers, window))
     say(`${Math.round(mine)} updates/s; Hocuspocus ${Math.round(theirs)}`)
     // the first round only lets both be compiled
     if (round === 0) continue

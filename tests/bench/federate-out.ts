@@ -78,7 +78,11 @@ const middle = (runs: typeof healthy, figure: 'milliseconds' | 'perSecond'): num
 const [ours, limit] = [middle(degraded, 'milliseconds'), middle(healthy, 'milliseconds')]
 const growth = Math.max(...[...healthy, ...degraded].map((run) => run.growth))
 printFigures({
-  ...{ name: 'federate-out', size, unit: 'ms', ours, limit },
+  name: 'federate-out',
+  size,
+  unit: 'ms',
+  ours,
+  limit,
   target: `with 20 hosts dead, the rest take ≤ ${TARGET}× as long; live memory grows ≤ ${MAX_GROWTH_MIB} MiB after the first quarter`,
   ok: ours <= TARGET * limit && growth <= MAX_GROWTH_MIB,
   details: {

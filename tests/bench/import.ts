@@ -5,7 +5,7 @@
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { chanceOf } from './kit/chance.ts'
+import { seededChoices } from './kit/chance.ts'
 import { generatedExport, runFolder } from './kit/exports.ts'
 import { mebibytes, median, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { conversationIds, importInto } from './kit/importing.ts'
@@ -69,7 +69,7 @@ async function measure(folder: string): Promise<(typeof runs)[number]> {
   try {
     await importInto(node, before.path)
     const ids = await conversationIds(node, 1000)
-    const chance = chanceOf(seed)
+    const chance = seededChoices(seed)
     const reads: number[] = []
     let over = false
     const reading = (async () => {

@@ -6,7 +6,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { chanceOf } from './kit/chance.ts'
+import { seededChoices } from './kit/chance.ts'
 import { runFolder } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, type Request } from './kit/load.ts'
@@ -126,6 +126,6 @@ async function requestsOf(server: Server, work: Work): Promise<NextRequest> {
     paths.push(...page.paths)
     cursor = page.cursor
   } while (cursor)
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   return () => paths[Math.floor(chance() * paths.length)] ?? ''
 }

@@ -29,7 +29,11 @@ for (let round = 0; round <= rounds; round++)
   }
 const [ours, limit] = [median(readyMs.internet), median(readyMs.off)]
 printFigures({
-  ...{ name: 'peer-start', size: 0, unit: 'ms', ours, limit },
+  name: 'peer-start',
+  size: 0,
+  unit: 'ms',
+  ours,
+  limit,
   target: `ready in ≤ ${targets.ratio} of the time with networking off; ≤ ${targets.megabytes} MB resident when idle`,
   ok: ours <= targets.ratio * limit && idleMegabytes.internet <= targets.megabytes,
   details: { readyMs, idleMegabytes },

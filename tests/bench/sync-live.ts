@@ -45,7 +45,7 @@ try {
         const timer = setTimeout(go, milliseconds)
         signal.addEventListener('abort', go, { once: true })
       }),
-    chance: Math.random,
+    randomFraction: Math.random,
     onLive: (open: boolean) => open && live.resolve(),
     onError: (error: unknown) => say(String(error)),
   }

@@ -34,7 +34,7 @@ try {
     keysOf: keyring.keysOf,
     accountOf: () => account,
     accept: (...call) => writer.accept(...call),
-    filler: fillerOf(writing, keyring.keysOf),
+    backfiller: fillerOf(writing, keyring.keysOf),
     scopes: createScopes({ reader, keysOf: keyring.keysOf }),
     clocks: createClocks({ reader, clock: systemClock, redate: async () => 0, onAhead: async () => {} }),
   })

@@ -14,7 +14,7 @@ import { measureFeed, writePosts } from './kit/feed-page.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
-import { findTalk, keystrokes, loads, openings, scrolling, usedMemory } from './kit/page.ts'
+import { findConversation, keystrokes, loads, openings, scrolling, usedMemory } from './kit/page.ts'
 import { serve } from './kit/served.ts'
 import { quiet, storedNode } from './kit/stored.ts'
 
@@ -38,7 +38,7 @@ try {
     await quiet(node)
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
     await signIn(node, await context.newPage())
-    const talk = await findTalk(node, 'bees')
+    const talk = await findConversation(node, 'bees')
 
     say(`Loading the page over ${stored.messages} messages …`)
     const load = await loads(context, node.origin, rounds)

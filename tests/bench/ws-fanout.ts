@@ -123,7 +123,11 @@ try {
   const idle = await withNode(join(folder, 'idle'), measureIdle)
   const [ours, limit] = [median(rates.ours), median(rates.bare)]
   printFigures({
-    ...{ name: 'ws-fanout', size, unit: 'deliveries/s', ours, limit },
+    name: 'ws-fanout',
+    size,
+    unit: 'deliveries/s',
+    ours,
+    limit,
     target: `≥ ${target.ratio}× bare ws to ${SUBSCRIBERS} subscribers; ${IDLE_CLIENTS} idle clients add ≤ ${target.megabytes} MB`,
     ok: ours / limit >= target.ratio && idle.added <= target.megabytes,
     details: { rounds: { ours: rates.ours.map(Math.round), bare: rates.bare.map(Math.round) }, idleMegabytes: idle },

@@ -8,7 +8,7 @@ import { liveProtocols } from '../../node-core/contract/http/live.ts'
 import type { Cursor, Did } from '../../node-core/contract/ids.ts'
 import { localAddress } from '../../node-core/http/local.ts'
 import { type Cluster, type ClusterNode, clusterPrograms, startCluster } from '../../resources/cluster/cluster.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requiresPrograms } from '../kit/requires.ts'
 import { send, signIn, type User } from './client.ts'
 
@@ -33,7 +33,7 @@ const local = ({ dataDirectory }: ClusterNode, account?: Did) =>
 
 /** The status comes from the process that holds the account. */
 async function holderOf(user: User, asked = cluster.nodes[0] as ClusterNode): Promise<ClusterNode> {
-  const { address } = await vi.waitFor(() => local(asked, user.did).call('status.get', {}), patient)
+  const { address } = await vi.waitFor(() => local(asked, user.did).call('status.get', {}), longPoll)
   const node = cluster.nodes.find(({ url }) => url === address)
   if (!node) throw new Error(`No node has the address ${address}.`)
   return node
@@ -84,12 +84,12 @@ async function keepListening(url: () => string): Promise<void> {
 const counts = (): number[] => users.map(({ did }) => acknowledged.get(did)?.length ?? 0)
 async function everyoneWrites(): Promise<void> {
   const before = counts()
-  await expect.poll(() => counts().every((count, n) => count >= (before[n] ?? 0) + 3), patient).toBe(true)
+  await expect.poll(() => counts().every((count, n) => count >= (before[n] ?? 0) + 3), longPoll).toBe(true)
 }
 async function shareArrives(comment: string, through = cluster.url): Promise<void> {
   const share = () => author.call(through, 'shares.create', { comment, policy: { public: true } })
-  await expect.poll(share, patient).toHaveProperty('id')
-  await expect.poll(() => received.some((text) => text.includes(comment)), patient).toBe(true)
+  await expect.poll(share, longPoll).toHaveProperty('id')
+  await expect.poll(() => received.some((text) => text.includes(comment)), longPoll).toBe(true)
 }
 
 let listenAt: string | undefined
@@ -110,13 +110,13 @@ beforeEach(async (context) => {
   )
   ;[author, reader] = users as [User, User]
   await reader.call(cluster.url, 'people.follow', { who: `user0@${new URL(cluster.url).host}` })
-  await expect.poll(async () => (await author.call(cluster.url, 'profile.get', {})).profile?.followers, patient).toBe(1)
+  await expect.poll(async () => (await author.call(cluster.url, 'profile.get', {})).profile?.followers, longPoll).toBe(1)
   listenAt = cluster.nodes[2]?.url
   loops.push(
     ...users.map(keepWriting),
     keepListening(() => listenAt ?? cluster.url),
   )
-  await expect.poll(() => connections, patient).toBeGreaterThan(0)
+  await expect.poll(() => connections, longPoll).toBeGreaterThan(0)
 })
 afterAll(async () => {
   stopping.abort()
@@ -147,7 +147,7 @@ it('takes over from a paused holder, which writes nothing stale when it resumes'
   // These wait in the paused process's socket buffers.
   const late = Array.from({ length: 5 }, () => author.call(paused.url, 'notes.create', { text: 'late' }).catch(() => undefined))
   const other = cluster.nodes.find((node) => node !== paused) as ClusterNode
-  await expect.poll(() => author.call(other.url, 'notes.create', { text: 'taken over' }), patient).toHaveProperty('id')
+  await expect.poll(() => author.call(other.url, 'notes.create', { text: 'taken over' }), longPoll).toHaveProperty('id')
   expect((await holderOf(author, other)).url).not.toBe(paused.url)
   paused.service.resume()
   for (const note of await Promise.all(late)) if (note) acknowledged.get(author.did)?.push(note.id)

@@ -8,7 +8,7 @@ import { joinStore } from '../../node-core/app/join.ts'
 import { createCache } from '../../node-core/features/cache/index.ts'
 import { makeExport } from '../kit/exports/exports.ts'
 import { zipOf } from '../kit/exports/zip.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { postgresForTests } from '../kit/services/postgres.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
@@ -27,7 +27,7 @@ async function exportZip(revise = false): Promise<Buffer> {
 }
 async function importZip(node: SocialNode, zip: Buffer) {
   const { id } = await node.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([zip]))
-  await expect.poll(async () => (await node.call('imports.get', { import: id })).state, patient).toMatch(/done|failed/)
+  await expect.poll(async () => (await node.call('imports.get', { import: id })).state, longPoll).toMatch(/done|failed/)
   expect(await node.call('imports.get', { import: id })).toMatchObject({ state: 'done' })
   return id
 }
@@ -88,7 +88,9 @@ describe.for(databases)('on %s', (database) => {
     await importZip(server, await exportZip())
     const { pairing, link } = await server.call('pairings.create', {})
     const user = {
-      ...{ clock: systemClock, random: systemRandom, device: { name: 'laptop', kind: 'desktop' as const } },
+      clock: systemClock,
+      random: systemRandom,
+      device: { name: 'laptop', kind: 'desktop' as const },
       wait: () => setTimeout(20),
       agree: async () => false,
       onProgress() {},
@@ -98,13 +100,13 @@ describe.for(databases)('on %s', (database) => {
       prepare: (data, keychain) =>
         joinStore(data, { url: server.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
     })
-    await expect.poll(() => titles(laptop), patient).toEqual(await titles(server))
+    await expect.poll(() => titles(laptop), longPoll).toEqual(await titles(server))
 
     const [deleted] = await conversations(laptop)
     if (deleted) await laptop.call('conversations.delete', { conversation: deleted.id })
     await laptop.call('notes.create', { text: 'marmot from the laptop' })
     await server.call('notes.create', { text: 'marmot from the server' })
-    for (const node of [server, laptop]) await expect.poll(() => hits(node, 'marmot'), patient).toHaveLength(2)
+    for (const node of [server, laptop]) await expect.poll(() => hits(node, 'marmot'), longPoll).toHaveLength(2)
     expect(await titles(server)).toEqual(await titles(laptop))
     expect(await titles(server)).not.toContain(deleted?.title)
     expect(await run(server, 'doctor.verify')).toEqual([])
@@ -138,7 +140,7 @@ describe.for(databases)('on %s', (database) => {
     await follow(bo, ada)
     const open = await publish(ada, 'For everyone')
     const closed = await publish(ada, 'For the club', { circles: [await circleOf(ada, 'Club', [bo])] })
-    await expect.poll(() => feedIds(bo), patient).toEqual([closed, open])
+    await expect.poll(() => feedIds(bo), longPoll).toEqual([closed, open])
     await bo.call('feed.reply', { id: closed, text: 'Thanks' })
     await settled(bo, ada)
     expect(await replyTexts(ada, closed)).toEqual(['Thanks'])
@@ -146,7 +148,7 @@ describe.for(databases)('on %s', (database) => {
     expect(await (await fetch(`${ada.url}/@ada`, { headers: { accept: 'text/html' } })).text()).toContain('For everyone')
 
     await ada.call('shares.revoke', { share: closed })
-    await expect.poll(() => feedIds(bo), patient).toEqual([open])
+    await expect.poll(() => feedIds(bo), longPoll).toEqual([open])
     expect([...ada.errors, ...bo.errors]).toEqual([])
   })
 })

@@ -10,7 +10,7 @@ import { proofBytes } from '../../node-core/features/sessions/proofs.ts'
 import { freePort } from '../../resources/cluster/service.ts'
 import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { openLive } from '../kit/nodes/live.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { postgresForTests, sql } from '../kit/services/postgres.ts'
 import { call, send, signIn, type User } from './client.ts'
@@ -64,7 +64,7 @@ it('forwards uploads, event streams, WebSockets and API tokens', async () => {
   expect(changes).toBe(2)
 
   const { token } = await ada.call(two.url, 'tokens.create', { name: 'script', scopes: ['read'] })
-  await expect.poll(async () => (await call(two.url, 'search.find', { q: 'marmot' }, token)).total, patient).toBe(1)
+  await expect.poll(async () => (await call(two.url, 'search.find', { q: 'marmot' }, token)).total, longPoll).toBe(1)
   live.send('no-such-channel', {}, 1)
   expect(await live.next()).toMatchObject({ type: 'error', id: 1, payload: { code: 'not-found' } })
   live.socket.close()
@@ -74,9 +74,9 @@ it('forwards uploads, event streams, WebSockets and API tokens', async () => {
 
 it('delivers between accounts on different processes, and serves their pages and links from either', async () => {
   await bo.call(one.url, 'people.follow', { who: addressOf('ada') })
-  await expect.poll(async () => (await ada.call(two.url, 'profile.get', {})).profile?.followers, patient).toBe(1)
+  await expect.poll(async () => (await ada.call(two.url, 'profile.get', {})).profile?.followers, longPoll).toBe(1)
   const { id } = await ada.call(two.url, 'shares.create', { comment: 'Across processes', policy: { public: true } })
-  await expect.poll(async () => (await bo.call(one.url, 'feed.list', {})).items.map((item) => item.id), patient).toContain(id)
+  await expect.poll(async () => (await bo.call(one.url, 'feed.list', {})).items.map((item) => item.id), longPoll).toContain(id)
 
   const secret = await ada.call(two.url, 'shares.create', { comment: 'By link', policy: { link: true } })
   for (const path of [`/@ada/${id}`, `/actor/${ada.did}/outbox`, `/acu/${id}`, `/s/${secret.id}/package`, '/@bo'])
@@ -86,7 +86,9 @@ it('delivers between accounts on different processes, and serves their pages and
 it('pairs and syncs a laptop through a process that does not hold the account', async () => {
   const { pairing, link } = await ada.call(two.url, 'pairings.create', {})
   const user = {
-    ...{ clock: systemClock, random: systemRandom, device: { name: 'laptop', kind: 'desktop' as const } },
+    clock: systemClock,
+    random: systemRandom,
+    device: { name: 'laptop', kind: 'desktop' as const },
     wait: () => setTimeout(20),
     agree: async () => false,
     onProgress() {},
@@ -97,7 +99,7 @@ it('pairs and syncs a laptop through a process that does not hold the account', 
       joinStore(data, { url: two.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
   })
   await laptop.call('notes.create', { text: 'a synced otter' })
-  await expect.poll(async () => (await ada.call(two.url, 'search.find', { q: 'otter' })).total, patient).toBe(1)
+  await expect.poll(async () => (await ada.call(two.url, 'search.find', { q: 'otter' })).total, longPoll).toBe(1)
   expect(two.node.accounts).not.toContain(ada.did)
 })
 
@@ -135,10 +137,10 @@ it('reads public pages from the replica, but never from one that lags', async ()
   const { id } = await ada.call(one.url, 'shares.create', { comment: 'Soon revoked', policy: { public: true } })
   const status = async () => (await fetch(`${one.url}/actor/${ada.did}/posts/${id}`)).status
   const before = await reads()
-  await expect.poll(async () => (await status()) === 200 && (await reads()) > before, patient).toBe(true)
+  await expect.poll(async () => (await status()) === 200 && (await reads()) > before, longPoll).toBe(true)
 
   await replica.query('SELECT pg_wal_replay_pause()')
-  await expect.poll(() => replica.query('SELECT pg_get_wal_replay_pause_state() AS s'), patient).toEqual([{ s: 'paused' }])
+  await expect.poll(() => replica.query('SELECT pg_get_wal_replay_pause_state() AS s'), longPoll).toEqual([{ s: 'paused' }])
   await ada.call(one.url, 'shares.revoke', { share: id })
   expect(await status()).toBe(404)
   await replica.query('SELECT pg_wal_replay_resume()')
@@ -165,7 +167,7 @@ it('closes an idle account, and serves fresh data when it returns from another p
   await di.call(three.url, 'notes.create', { text: 'first marmot' })
   expect(await found(three)).toBe(1)
   const lease = 'SELECT 1 FROM account_lease JOIN account USING (id) WHERE did = $1'
-  await expect.poll(() => sql(settings.databaseUrl, lease, [di.did]), patient).toEqual([])
+  await expect.poll(() => sql(settings.databaseUrl, lease, [di.did]), longPoll).toEqual([])
   expect(three.node.accounts).not.toContain(di.did)
 
   await di.call(one.url, 'notes.create', { text: 'second marmot' })

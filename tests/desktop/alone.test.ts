@@ -8,7 +8,7 @@ import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { welcomed } from '../kit/desktop/onboarded.ts'
+import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -18,7 +18,7 @@ beforeAll(async () => {
   if (await desktopMissing()) return
   app = await launchApp({
     languages: ['en-GB'],
-    prepare: welcomed,
+    prepare: markOnboarded,
   })
   page = await app.firstWindow()
   page.setDefaultTimeout(20_000)

@@ -11,7 +11,7 @@ import type { ShownItem } from '../electron/controls.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { whereFound } from '../kit/desktop/leaks.ts'
+import { findLeaks } from '../kit/desktop/leaks.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -169,7 +169,7 @@ describe('without a keychain', () => {
     await expect.poll(async () => [undefined, before].includes(await app.nodePid())).toBe(false)
     await expect.poll(() => page.evaluate(async () => (await fetch('/api/v1/status')).status)).toBe(200)
     expect(
-      await whereFound(
+      await findLeaks(
         app,
         [passphrase, ...(phrase ? [phrase] : [])].map((one) => Buffer.from(one)),
       ),
@@ -182,15 +182,15 @@ describe('without a keychain', () => {
     await app.quit()
     await writeFile(join(app.data, 'keychain.json'), '{')
     await using again = await launchApp({ passphrase: null, storage: 'basic_text', folder: app.folder })
-    const anew = await again.firstWindow()
-    await type(anew, 'Passphrase', passphrase, 'Open your library')
-    await anew.getByText('The node’s key file is damaged').waitFor({ timeout: 15_000 })
-    await anew.getByRole('button', { name: 'with your recovery phrase' }).click()
-    expect(await axeFindings(anew)).toEqual([])
-    await anew.getByLabel('Your recovery phrase').fill(phrase)
-    await anew.getByLabel('New passphrase').fill('another that is long enough')
-    await type(anew, 'Confirm passphrase', 'another that is long enough', 'Restore keys')
-    await inLibrary(anew)
+    const fresh = await again.firstWindow()
+    await type(fresh, 'Passphrase', passphrase, 'Open your library')
+    await fresh.getByText('The node’s key file is damaged').waitFor({ timeout: 15_000 })
+    await fresh.getByRole('button', { name: 'with your recovery phrase' }).click()
+    expect(await axeFindings(fresh)).toEqual([])
+    await fresh.getByLabel('Your recovery phrase').fill(phrase)
+    await fresh.getByLabel('New passphrase').fill('another that is long enough')
+    await type(fresh, 'Confirm passphrase', 'another that is long enough', 'Restore keys')
+    await inLibrary(fresh)
     expect(await readdir(app.data)).toContain('keychain.json.before-recovery')
   })
 })
@@ -230,7 +230,7 @@ describe('with a keychain', () => {
     const stored = await keyring.get(device)
     if (!stored) throw new Error('the keyring has no keys')
     const { phrase = '', kek, root = kek, device: seed, encryption } = decodeBundle(stored)
-    expect(await whereFound(app, [kek, root, seed, encryption, Buffer.from(phrase)])).toEqual([])
+    expect(await findLeaks(app, [kek, root, seed, encryption, Buffer.from(phrase)])).toEqual([])
     expect(readFileSync(join(app.data, 'keychain.txt'), 'utf8')).toBe('os\n')
 
     // The system locks its screen: the windows' session goes, and comes again by itself.

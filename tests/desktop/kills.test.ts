@@ -23,11 +23,11 @@ const borne = { node: 4, renderer: 2 }
 /** Milliseconds at most until the next kill: of an app that starts, and after a write was acknowledged. */
 const lives = { starting: 1500, writing: 400 }
 /** A page that was killed may never answer its test, in milliseconds. */
-const patience = 15_000
+const timeoutMs = 15_000
 const lost = new Error('The page does not answer.')
 const answered = <T>(work: Promise<T>): Promise<T> => {
   work.catch(() => undefined)
-  return Promise.race([work, after(patience).then(() => Promise.reject(lost))])
+  return Promise.race([work, after(timeoutMs).then(() => Promise.reject(lost))])
 }
 
 it(`loses no acknowledged note in ${kills} kills (VIVIM_TEST_SEED=${seed})`, {

@@ -10,7 +10,7 @@ import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { goTo } from '../kit/browser/navigate.ts'
-import { welcomed } from '../kit/desktop/onboarded.ts'
+import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
 let app: LaunchedApp
@@ -19,7 +19,7 @@ beforeAll(async () => {
   if (await desktopMissing()) return
   app = await launchApp({
     languages: ['en-GB'],
-    prepare: welcomed,
+    prepare: markOnboarded,
   })
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()

@@ -14,7 +14,7 @@ import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { seededRandom } from '../kit/clock.ts'
-import { whereFound } from '../kit/desktop/leaks.ts'
+import { findLeaks } from '../kit/desktop/leaks.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
@@ -105,7 +105,7 @@ it('restores a backup into a new app, which continues as a new device', async (t
   await page.goto(new URL('/settings/devices', page.url()).href)
   await page.getByRole('button', { name: 'Revoke' }).first().waitFor()
   expect(await page.getByText('was added to your account').count()).toBe(0)
-  expect(await whereFound(app, [Buffer.from(words)])).toEqual([])
+  expect(await findLeaks(app, [Buffer.from(words)])).toEqual([])
 })
 
 it('asks before moving a library aside, and leaves it unchanged when the backup is damaged', async (test) => {

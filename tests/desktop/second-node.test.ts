@@ -6,7 +6,7 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -51,7 +51,7 @@ it('contacts no other node while sync is paused, even when the node restarts wit
   await using app = await launchApp({ folder: second.folder, languages: ['en-GB'] })
   await (await app.firstWindow()).getByRole('navigation').first().waitFor()
   const state = async () => (await socketClient(socketOf(second), undefined).call('nodes.list', {})).items[0]?.state
-  const choose = (id: string) => vi.waitFor(() => app.drive.clickTrayMenu(0, [id]), patient)
+  const choose = (id: string) => vi.waitFor(() => app.drive.clickTrayMenu(0, [id]), longPoll)
   await choose('pause')
   await expect.poll(state).toBe('paused')
 

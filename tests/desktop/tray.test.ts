@@ -183,13 +183,13 @@ it('notifies once that it keeps running in the tray unless notifications are off
       await writeFile(join(userData, 'notifications.json'), JSON.stringify({ quiet: true, details: false }))
     },
   })
-  const said = async () =>
+  const output = async () =>
     (await other.drive.records()).flatMap(({ what, details }) => (what === 'Notification.show' ? [details] : []))
   const open = async () => {
     // It has decided to go on when the next window is there.
     const window = await other.firstWindow()
     await window.locator('h1').first().waitFor()
-    const before = await said()
+    const before = await output()
     expect(await seen(other)).toEqual([])
     await other.drive.clickTray(0, 'click')
     return { window, before }

@@ -9,8 +9,8 @@ import type { ShownItem } from '../electron/controls.ts'
 import { desktopMissing, launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { goInside } from '../kit/browser/push-route.ts'
-import { welcomed } from '../kit/desktop/onboarded.ts'
+import { pushRoute } from '../kit/browser/push-route.ts'
+import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { type Written, writeExport } from '../kit/exports/written-exports.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
@@ -25,7 +25,7 @@ const address = () => page.evaluate(() => location.pathname + location.search)
 
 beforeAll(async () => {
   if (await desktopMissing()) return
-  app = await launchApp({ languages: ['en-GB'], prepare: welcomed })
+  app = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   page = await app.firstWindow()
   await shown(page)
   written = writeExport(app.home, 'chatgpt', { seed: 5, conversations: 3 })
@@ -237,9 +237,9 @@ it('notifies about background events without names, and opens the related screen
     bytes,
   )
   await expect.poll(async () => (await app.drive.notifications()).length).toBe(1)
-  const said = JSON.stringify(await app.drive.notifications())
-  expect(said).toContain('Imports completed')
-  expect(said).not.toContain('grok-8')
+  const output = JSON.stringify(await app.drive.notifications())
+  expect(output).toContain('Imports completed')
+  expect(output).not.toContain('grok-8')
   await app.drive.clickNotification(0)
   await expect.poll(address).toMatch(/^\/import\//)
 })
@@ -247,7 +247,7 @@ it('notifies about background events without names, and opens the related screen
 it('applies a preference to every window, and no other window reverts it', async (test) => {
   await requires(test, 'desktop')
   const root = (of: Page, attribute: string) => of.locator('html').getAttribute(attribute)
-  await using several = await launchApp({ languages: ['en-GB'], prepare: welcomed })
+  await using several = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const one = await several.firstWindow()
   await shown(one)
   await several.drive.clickMenu(['menu-file', 'new-window'])
@@ -255,10 +255,10 @@ it('applies a preference to every window, and no other window reverts it', async
   const two = (await several.windows())[1]
   if (!two) throw new Error('a window is missing')
   await shown(two)
-  await goInside(one, '/settings/language')
+  await pushRoute(one, '/settings/language')
   await one.locator('bdi', { hasText: 'Deutsch' }).click()
   await expect.poll(() => root(two, 'lang')).toBe('de')
-  await goInside(two, '/settings/appearance', 'Hilfe')
+  await pushRoute(two, '/settings/appearance', 'Hilfe')
   await two.getByRole('radio', { name: 'Dunkel' }).check()
   await expect.poll(() => root(one, 'data-theme')).toBe('dark')
   expect(await root(one, 'lang')).toBe('de')
@@ -298,7 +298,7 @@ it('restores all windows when the app started hidden and the user first hovers o
   await using hidden = await launchApp({
     args: ['--hidden'],
     async prepare(place) {
-      await welcomed(place)
+      await markOnboarded(place)
       const windows = paths.map((path) => ({ width: 700, height: 500, mode: 'normal', path }))
       await writeFile(join(place.userData, 'windows.json'), JSON.stringify({ zoom: 0, windows }))
     },
@@ -314,7 +314,7 @@ it('restores all windows when the app started hidden and the user first hovers o
 
 it('restores all windows after the user discarded a draft in one while quitting', async (test) => {
   await requires(test, 'desktop')
-  await using quitting = await launchApp({ languages: ['en-GB'], prepare: welcomed })
+  await using quitting = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const first = await quitting.firstWindow()
   await shown(first)
   await first.goto(new URL('/capture', first.url()).href)

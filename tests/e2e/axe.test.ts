@@ -11,7 +11,7 @@ import { loadMessages } from '../../renderer/messages/index.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { goInside } from '../kit/browser/push-route.ts'
+import { pushRoute } from '../kit/browser/push-route.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 import { sampled } from '../kit/soak.ts'
@@ -69,7 +69,7 @@ class Screen {
   /** Another screen, from inside where the page is loaded. */
   async at(path: string): Promise<void> {
     const { page, say } = this
-    if (page.url().startsWith(node.origin)) await goInside(page, path, say('app.help'))
+    if (page.url().startsWith(node.origin)) await pushRoute(page, path, say('app.help'))
     else await page.goto(node.origin + path)
     await page.locator('h1').first().waitFor()
     await expect.poll(() => page.getByText(say('app.loading')).count()).toBe(0)
@@ -82,8 +82,8 @@ class Screen {
   button(...[id, values]: Parameters<Text>): Locator {
     return this.page.getByRole('button', { name: this.say(id, values), exact: true })
   }
-  async press(...said: Parameters<Text>): Promise<void> {
-    await this.button(...said).click()
+  async press(...output: Parameters<Text>): Promise<void> {
+    await this.button(...output).click()
   }
   async menu(...[id, values]: Parameters<Text>): Promise<void> {
     await this.press('reader.menu')

@@ -7,16 +7,16 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 
 const at = '2026-01-02T03:04:05Z'
 const text = 'Before it.\n\n<figure>a unit that breaks</figure>\n\nAfter it.'
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async (machine) => {
+  here = await signedInBrowser(async (machine) => {
     const path = join(machine.folder, 'conversations.json')
     const message = { uuid: 'm', sender: 'human', text, content: [{ type: 'text', text }], created_at: at, updated_at: at }
     const chat = { uuid: 'c', name: 'A talk', created_at: at, updated_at: at, chat_messages: [message] }

@@ -2,13 +2,13 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async () => {})
+  here = await signedInBrowser(async () => {})
 })
 afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))

@@ -25,7 +25,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-interface Ran {
+interface CommandResult {
   readonly code: number | null
   readonly out: string
   readonly err: string
@@ -34,7 +34,7 @@ interface Ran {
 }
 interface Running {
   readonly child: ChildProcess
-  readonly ended: Promise<Ran>
+  readonly ended: Promise<CommandResult>
   /** Resolves once stderr or stdout shows `pattern`. */
   seen(pattern: RegExp): Promise<string>
 }
@@ -57,31 +57,33 @@ function begin(
     NODE_NO_WARNINGS: '1',
   }
   const child = spawn(process.execPath, [entry, ...args], { env: { ...clean, ...environment } })
-  const said = { out: '', err: '' }
+  const output = { out: '', err: '' }
   const waiting = new Set<() => void>()
-  const hear = (name: 'out' | 'err') => (text: string) => {
-    said[name] += text
+  const onMessage = (name: 'out' | 'err') => (text: string) => {
+    output[name] += text
     for (const look of waiting) look()
   }
-  child.stdout.setEncoding('utf8').on('data', hear('out'))
-  child.stderr.setEncoding('utf8').on('data', hear('err'))
+  child.stdout.setEncoding('utf8').on('data', onMessage('out'))
+  child.stderr.setEncoding('utf8').on('data', onMessage('err'))
   child.stdin.on('error', () => undefined).end(input)
-  const ended = once(child, 'close').then(([code]): Ran => ({ code, ...said, json: () => JSON.parse(said.out) }))
+  const ended = once(child, 'close').then(([code]): CommandResult => ({ code, ...output, json: () => JSON.parse(output.out) }))
   const seen = (pattern: RegExp) =>
     new Promise<string>((resolve, reject) => {
       const look = () => {
-        const found = pattern.exec(said.out) ?? pattern.exec(said.err)
+        const found = pattern.exec(output.out) ?? pattern.exec(output.err)
         if (!found) return
         waiting.delete(look)
         resolve(found[0])
       }
       waiting.add(look)
       look()
-      void ended.then(({ code }) => reject(new Error(`ended with ${code} before it said ${pattern}:\n${said.out}${said.err}`)))
+      void ended.then(({ code }) =>
+        reject(new Error(`ended with ${code} before it said ${pattern}:\n${output.out}${output.err}`)),
+      )
     })
   return { child, ended, seen }
 }
-const vivim = (args: string[], options?: Parameters<typeof begin>[1]): Promise<Ran> => begin(args, options).ended
+const vivim = (args: string[], options?: Parameters<typeof begin>[1]): Promise<CommandResult> => begin(args, options).ended
 /** A command on a data directory of the test's folder. */
 const on =
   (data: string) =>

@@ -50,7 +50,7 @@ beforeAll(async () => {
   const message = { uuid: 'm', sender: 'assistant', text: '', content: blocks, created_at: at, updated_at: at }
   const chat = { uuid: 'c', name: 'Everything', created_at: at, updated_at: at, chat_messages: [message] }
   const picture = { content_type: 'image_asset_pointer', asset_pointer: 'file-service://file-one', width: 40, height: 30 }
-  const said = {
+  const output = {
     id: 'u',
     author: { role: 'user' },
     create_time: 1,
@@ -60,7 +60,7 @@ beforeAll(async () => {
   const attachments = [{ id: 'file-one', name: 'garden.png', mime_type: 'image/png' }]
   const mapping = {
     r: { id: 'r', parent: null, children: ['u'] },
-    u: { id: 'u', parent: 'r', children: [], message: { ...said, metadata: { attachments } } },
+    u: { id: 'u', parent: 'r', children: [], message: { ...output, metadata: { attachments } } },
   }
   const exports = {
     'claude.zip': { 'conversations.json': [chat], 'users.json': [{ uuid: 'a' }] },

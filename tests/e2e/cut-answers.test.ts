@@ -1,12 +1,12 @@
 /** Whoever gets no answer asks again, and what they said is there once: over real connections that break after the node wrote. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { type CutAnswers, cutAnswers } from '../kit/network/dropping-proxy.ts'
+import { type DroppingProxy, droppingProxy } from '../kit/network/dropping-proxy.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 
 let machine: Machine
-let way: CutAnswers
+let way: DroppingProxy
 let http: PlainHttp
 let conversation: string
 let unit: { id: string; text: string }
@@ -14,7 +14,7 @@ beforeAll(async () => {
   machine = await newMachine()
   await machine.done(['import', writeExport(machine.folder, 'deepseek', { seed: 3, conversations: 1 }).path])
   const node = await machine.serve()
-  way = await cutAnswers(node.origin)
+  way = await droppingProxy(node.origin)
   http = await signIn(node.link.replace(node.origin, way.origin))
   conversation = (await http.json('conversations.list')).items[0].id
   const { items } = await http.json('conversations.units', { conversation })

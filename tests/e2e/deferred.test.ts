@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -18,10 +18,10 @@ const messages = texts.map(
   }),
 )
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async (machine) => {
+  here = await signedInBrowser(async (machine) => {
     await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'Pruning', created: 1000, messages })])
   })
 })

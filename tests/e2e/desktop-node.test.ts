@@ -30,10 +30,10 @@ afterEach(async () => {
 function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly string[] = []) {
   const child = fork(program, [...args], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
   children.push(child)
-  const heard: FromNode[] = []
+  const received: FromNode[] = []
   const waiting = new Set<() => void>()
   child.on('message', (message) => {
-    heard.push(fromNode.parse(message))
+    received.push(fromNode.parse(message))
     for (const look of waiting) look()
   })
   const ended = once(child, 'exit').then(([code]) => code as number)
@@ -42,7 +42,7 @@ function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly s
   const next = <T extends FromNode['type']>(type: T) =>
     new Promise<Extract<FromNode, { type: T }>>((resolve, reject) => {
       const look = () => {
-        const found = heard.find((message): message is Extract<FromNode, { type: T }> => message.type === type)
+        const found = received.find((message): message is Extract<FromNode, { type: T }> => message.type === type)
         if (found) resolve(found)
       }
       waiting.add(look)
@@ -50,7 +50,7 @@ function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly s
       void ended.then((code) => reject(new Error(`ended with ${code} before “${type}”`)))
     })
   const forget = (type: FromNode['type']) =>
-    void heard.splice(0, heard.length, ...heard.filter((message) => message.type !== type))
+    void received.splice(0, received.length, ...received.filter((message) => message.type !== type))
   return { say, next, ended, forget }
 }
 

@@ -10,7 +10,7 @@ import { fromBase32 } from '../../node-core/contract/ids.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { letIn, type RemoteDevice, remoteDevice } from '../kit/sync/remote-device.ts'
+import { authorize, type RemoteDevice, remoteDevice } from '../kit/sync/remote-device.ts'
 
 let machine: Machine
 let node: Serving
@@ -42,7 +42,7 @@ const states = async () =>
 
 describe('a device', () => {
   it('is listed, renamed and revoked by the command line', async () => {
-    const phone = await letIn(http, remoteDevice(owner), 'Old phone', ['read', 'write'])
+    const phone = await authorize(http, remoteDevice(owner), 'Old phone', ['read', 'write'])
     expect(await phone.push(http)).toEqual([])
     const listed = await machine.done(['device', 'list'])
     expect(listed.stdout).toMatch(new RegExp(`${phone.did}  active .*Old phone`))
@@ -71,7 +71,7 @@ describe('a device', () => {
   })
 
   it('revoked by another device over sync immediately loses its later changes and its open streams', async () => {
-    const desk = await letIn(http, remoteDevice(owner), 'Desk', ['read', 'write', 'grant'])
+    const desk = await authorize(http, remoteDevice(owner), 'Desk', ['read', 'write', 'grant'])
     const thief = remoteDevice(owner)
     desk.grant(thief, ['read', 'write'])
     expect(await desk.push(http)).toEqual([])

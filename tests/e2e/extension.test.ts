@@ -7,7 +7,7 @@ import { chatSites, chatUrls, SITE_SECRET } from '../kit/browser/chat-sites.ts'
 import { extensionBrowser } from '../kit/browser/extension.ts'
 import { firefoxSession } from '../kit/browser/other-browsers.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { processNode } from '../kit/nodes/process-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
@@ -67,7 +67,7 @@ it('captures from five sites in Chromium, shares with a friend, and explains eac
   await vi.waitFor(async () => {
     const [post] = (await bo.call('feed.list', {})).items
     expect(post?.content).toMatchObject({ title: 'claude title', attachments: [{ kind: 'image' }] })
-  }, patient)
+  }, longPoll)
 
   Object.assign(sites.state, { mode: 'paged', count: 100 })
   expect((await capture(chatUrls.chatgpt)).text).toMatch(/Messages: 100\.\s+Share/)
@@ -103,23 +103,23 @@ it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
     vi.waitFor(
       async () =>
         (await send('browsingContext.getTree', {})).contexts.find(({ url }: { url: string }) => url.includes(part)).context,
-      patient,
+      longPoll,
     )
   const { context: first } = await send('browsingContext.create', { type: 'tab' })
   const tab = tabAt(first)
   await tab.goto(await signInLink(ada))
-  await vi.waitUntil(() => tab.evaluate(`document.querySelector('nav') !== null`), patient)
+  await vi.waitUntil(() => tab.evaluate(`document.querySelector('nav') !== null`), longPoll)
   const path = join(import.meta.dirname, '../../out/renderer/vivim-extension.zip')
   await send('webExtension.install', { extensionData: { type: 'archivePath', path } })
   const options = tabAt(await contextAt('options.html'))
-  await vi.waitUntil(() => options.evaluate(`document.querySelector('#address')?.value`), patient)
+  await vi.waitUntil(() => options.evaluate(`document.querySelector('#address')?.value`), longPoll)
   await options.evaluate(`document.querySelector('#address').value = '${ada.origin}'; document.querySelector('button').click()`)
   const confirmation = tabAt(await contextAt('/import/extension/'))
   await vi.waitFor(
     () => confirmation.evaluate(`[...document.querySelectorAll('button')].find((one) => one.textContent === 'Allow').click()`),
-    patient,
+    longPoll,
   )
-  await vi.waitUntil(async () => (await ada.call('tokens.list', {})).items.length === 1, patient)
+  await vi.waitUntil(async () => (await ada.call('tokens.list', {})).items.length === 1, longPoll)
 
   await send('browsingContext.activate', { context: first })
   await tab.goto(chatUrls.chatgpt)
@@ -129,7 +129,7 @@ it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
     const { extension } = WebExtensionPolicy.getByID('extension@vivim.invalid')
     void ExtensionParent.apiManager.global.browserActionFor(extension).triggerAction(window)
   }`)
-  const saved = await vi.waitUntil(async () => (await ada.call('conversations.list', {})).items[0], patient)
+  const saved = await vi.waitUntil(async () => (await ada.call('conversations.list', {})).items[0], longPoll)
   expect(saved).toMatchObject({ source: 'chatgpt', messages: 7, branches: 1 })
   expect((await ada.call('conversations.units', { conversation: saved.id })).items[0]?.file?.blob).toBeDefined()
 })

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { holdBack } from '../kit/browser/intercept.ts'
+import { delayRequests } from '../kit/browser/intercept.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -57,7 +57,7 @@ it('loads at most 250 KB of script before the library is shown', async () => {
   })
   // Even where the node takes its time: what may be asked for later on must not get in the way.
   const list = /\/api\/v1\/conversations\?/
-  const release = await holdBack(page, list)
+  const release = await delayRequests(page, list)
   await page.clock.install()
   await Promise.all([page.waitForRequest(list), page.goto(node.link)])
   await page.clock.fastForward(60_000)
@@ -70,7 +70,7 @@ it('loads at most 250 KB of script before the library is shown', async () => {
 it('shows a conversation as soon as the reader’s code loads, without added delay', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))
-  const release = await holdBack(page, /\/assets\/reader-[^/]*\.js$/)
+  const release = await delayRequests(page, /\/assets\/reader-[^/]*\.js$/)
   await page.clock.install()
   await page.goto((await machine.done(['link'])).stdout.trim())
   const row = page.locator('[data-conversation]').first()

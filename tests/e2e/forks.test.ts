@@ -10,10 +10,10 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
-import { letIn, remoteDevice } from '../kit/sync/remote-device.ts'
+import { authorize, remoteDevice } from '../kit/sync/remote-device.ts'
 
 let first: Machine
 let second: Machine
@@ -38,7 +38,7 @@ afterAll(async () => {
 /** Makes a machine follow the first one. */
 const follow = (machine: Machine) => followNode(machine, first, there.origin)
 const same = (other: PlainHttp) =>
-  expect.poll(async () => JSON.stringify(await contentOf(other)) === JSON.stringify(await contentOf(a)), patient).toBe(true)
+  expect.poll(async () => JSON.stringify(await contentOf(other)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
 type Shown = { did: string; name: string; state: string; current: boolean; forked: number | null }
 const devicesOf = async (http: PlainHttp): Promise<Shown[]> => (await http.json('devices.list')).items
 const ownOf = async (http: PlainHttp) => (await devicesOf(http)).find(({ current }) => current)
@@ -59,7 +59,7 @@ describe('a machine that continues from an old copy of its data', () => {
     there = await first.serve(['--port', port])
     a = await signIn(there.link)
     await a.json('notes.create', { text: 'written after the copy was made' })
-    await expect.poll(() => notesOf(b), patient).toContain('written after the copy was made')
+    await expect.poll(() => notesOf(b), longPoll).toContain('written after the copy was made')
     await there.stop()
 
     await rm(first.data, { recursive: true })
@@ -73,14 +73,14 @@ describe('a machine that continues from an old copy of its data', () => {
     here = await second.serve()
     b = await signIn(here.link)
 
-    await expect.poll(async () => (await ownOf(a))?.did === old?.did, patient).toBe(false)
+    await expect.poll(async () => (await ownOf(a))?.did === old?.did, longPoll).toBe(false)
     await same(b)
     // each hears at once again what is new, and not at the next half minute
     await expect.poll(async () => (await b.json('nodes.list')).items[0].state, { timeout: 15_000 }).toBe('live')
     for (const one of [a, b]) {
       expect(await notesOf(one)).toContain('written after the copy was made')
       expect(await notesOf(one)).toContain('written by the copy')
-      await expect.poll(() => stateOf(one, old?.did), patient).toBe('forked')
+      await expect.poll(() => stateOf(one, old?.did), longPoll).toBe('forked')
     }
     expect(await stateOf(b, (await ownOf(a))?.did)).toBe('active')
     expect((await a.json('status.get')).warnings.map(({ code }: { code: string }) => code)).not.toContain('device-forked')
@@ -115,7 +115,7 @@ describe('a machine that continues from an old copy of its data', () => {
     await using between = await third.serve()
     c = await signIn(between.link)
     await c.json('notes.create', { text: 'of the third, after its copy' })
-    await expect.poll(() => notesOf(a), patient).toContain('of the third, after its copy')
+    await expect.poll(() => notesOf(a), longPoll).toContain('of the third, after its copy')
     await between.stop()
 
     await rm(third.data, { recursive: true })
@@ -126,7 +126,7 @@ describe('a machine that continues from an old copy of its data', () => {
     for (const n of [1, 2, 3]) await c.json('notes.create', { text: `by the third’s copy ${n}` })
     there = await first.serve(['--port', port])
     a = await signIn(there.link)
-    await expect.poll(async () => (await ownOf(c))?.did === old?.did, patient).toBe(false)
+    await expect.poll(async () => (await ownOf(c))?.did === old?.did, longPoll).toBe(false)
     await same(c)
     await same(b)
     for (const text of ['of the third, after its copy', 'by the third’s copy 1', 'by the third’s copy 3'])
@@ -150,7 +150,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
     here = await second.serve(['--port', port])
     b = await signIn(here.link)
     await b.json('notes.create', { text: 'of the second, after its copy' })
-    await expect.poll(() => notesOf(a), patient).toContain('of the second, after its copy')
+    await expect.poll(() => notesOf(a), longPoll).toContain('of the second, after its copy')
     await here.stop()
     await rm(second.data, { recursive: true })
     await cp(copy, second.data, { recursive: true })
@@ -161,7 +161,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
     there = await first.serve(['--port', new URL(there.origin).port])
     a = await signIn(there.link)
     const warned = async () => (await b.json('status.get')).warnings.map(({ code }: { code: string }) => code)
-    await expect.poll(warned, patient).toContain('device-forked')
+    await expect.poll(warned, longPoll).toContain('device-forked')
     expect((await b.json('notes.create', { text: 'refused' })).code).toBe('event-fork')
     expect((await ownOf(b))?.did).toBe(old?.did)
 
@@ -176,7 +176,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
     expect((await b.json('nodes.list')).items).toHaveLength(1)
     // what is left of the old one can be thrown out; what it wrote stays
     await a.json('devices.revoke', { device: old?.did })
-    for (const one of [a, b]) await expect.poll(() => stateOf(one, old?.did), patient).toBe('revoked')
+    for (const one of [a, b]) await expect.poll(() => stateOf(one, old?.did), longPoll).toBe('revoked')
     for (const one of [a, b]) expect(await notesOf(one)).toContain('by the second’s copy')
     await same(b)
     await here.stop()
@@ -189,7 +189,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
 
 describe('a device that signs two events with the same sequence number', () => {
   it('gets a fork error and loses access, and other devices are notified', async () => {
-    const phone = await letIn(a, remoteDevice(a.account as Did), 'Copied phone', ['read', 'write'])
+    const phone = await authorize(a, remoteDevice(a.account as Did), 'Copied phone', ['read', 'write'])
     const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
     const twin = remoteDevice(a.account as Did, phone.key, phone.make('library.tagged', tag('both')))
     phone.make('library.tagged', tag('one'))
@@ -200,7 +200,7 @@ describe('a device that signs two events with the same sequence number', () => {
     expect((await twin.push(a)).map(({ code }) => code)).toEqual(['event-fork', 'event-fork'])
     for (const one of [phone, twin]) await expect(one.signIn(a)).rejects.toThrow('device-forked')
     for (const http of [a, b]) {
-      await expect.poll(() => stateOf(http, phone.did), patient).toBe('forked')
+      await expect.poll(() => stateOf(http, phone.did), longPoll).toBe('forked')
       expect((await devicesOf(http)).find(({ did }) => did === phone.did)?.forked).toBeGreaterThan(0)
     }
     phone.make('library.tagged', tag('late'))

@@ -6,17 +6,17 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { ownExport } from '../kit/exports/own-export.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 
-let here: Browsed
+let here: SignedInBrowser
 let page: Page
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode()
+  here = await signedInBrowser()
   page = here.page
 })
 afterAll(() => here?.[Symbol.asyncDispose]())
@@ -248,11 +248,11 @@ describe('an import', () => {
     await heading('odd.json').waitFor()
     const [download] = await Promise.all([page.waitForEvent('download'), button('Save report').click()])
     const report = JSON.parse(await readFile(await download.path(), 'utf8'))
-    const told: { code: string; reason: string }[] = [...report.conversations.unreadable, ...report.warnings]
-    expect(new Set(told.map(({ code }) => code))).toEqual(
+    const reported: { code: string; reason: string }[] = [...report.conversations.unreadable, ...report.warnings]
+    expect(new Set(reported.map(({ code }) => code))).toEqual(
       new Set(['no-object', 'no-messages', 'cycle', 'not-json', 'entry-deep', 'orphan', 'windows-1252']),
     )
-    const speak = async (language: string) => {
+    const setLanguage = async (language: string) => {
       await page.evaluate((to) => {
         const kept = JSON.parse(localStorage.getItem('preferences') ?? '{}')
         localStorage.setItem('preferences', JSON.stringify({ ...kept, language: to }))
@@ -261,11 +261,11 @@ describe('an import', () => {
       await expect.poll(() => page.locator('html').getAttribute('lang')).toBe(language)
     }
     const main = page.getByRole('main')
-    await speak('de')
+    await setLanguage('de')
     for (const words of ['Es ist kein Objekt.', 'Seine Nachrichten bilden einen Kreis', 'beginnt einen eigenen Faden'])
       await main.getByText(words).waitFor()
-    const said = ((await main.textContent()) ?? '').toLowerCase()
-    for (const { reason } of told) expect(said).not.toContain(reason.toLowerCase())
+    const output = ((await main.textContent()) ?? '').toLowerCase()
+    for (const { reason } of reported) expect(output).not.toContain(reason.toLowerCase())
     expect(await main.locator('[lang="en"]').count()).toBe(0)
     expect(await axeFindings(page)).toEqual([])
     await page.goto(`${here.node.origin}/import`)
@@ -273,7 +273,7 @@ describe('an import', () => {
     await main.getByText('torn.json #2').waitFor()
     await main.getByText('Es bricht ab, beim Byte').waitFor()
     expect(await main.locator('[lang="en"]').count()).toBe(0)
-    await speak('en')
+    await setLanguage('en')
   })
 
   it('explains why a file is not an export, that nothing changed, and what to do', async () => {

@@ -231,7 +231,7 @@ describe('one data directory', () => {
 describe('the doctor', () => {
   it('names the file, the problem and the remedy for a store that does not open', async () => {
     const data = join(machine.folder, 'broken')
-    const told = async (file: string, damage: (path: string) => Promise<unknown>) => {
+    const reported = async (file: string, damage: (path: string) => Promise<unknown>) => {
       await rm(data, { recursive: true, force: true })
       await cp(machine.data, data, { recursive: true })
       await damage(join(data, file))
@@ -241,9 +241,11 @@ describe('the doctor', () => {
       expect(ran.stdout).toContain(join(data, file))
       return ran.stdout
     }
-    expect(await told('store.db', (path) => truncate(path, 100_000))).toMatch(/is truncated: 100000 bytes.*\n→ .*vivim restore/)
-    expect(await told('keychain.json', (path) => writeFile(path, 'garbage'))).toMatch(/→ .*vivim account recover/)
-    expect(await told('store.db', (path) => rm(path))).toMatch(/is missing/)
+    expect(await reported('store.db', (path) => truncate(path, 100_000))).toMatch(
+      /is truncated: 100000 bytes.*\n→ .*vivim restore/,
+    )
+    expect(await reported('keychain.json', (path) => writeFile(path, 'garbage'))).toMatch(/→ .*vivim account recover/)
+    expect(await reported('store.db', (path) => rm(path))).toMatch(/is missing/)
     // and what is left of it does not become a new store
     const served = await machine.vivim(['serve', '--port', '0'], { data })
     expect([served.code, served.stderr]).toEqual([1, expect.stringMatching(/store\.db is missing.*No new database/)])

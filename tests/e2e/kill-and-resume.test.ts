@@ -30,22 +30,22 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed})`, async () => {
-  const begun: Written[] = []
+  const started: Written[] = []
   const tally = { whileStarting: 0, whileImporting: 0, interrupted: new Set<string>() }
 
   /** Begins the next import by path or upload, without waiting for it. */
   async function beginNext(http: PlainHttp): Promise<void> {
-    const n = begun.length
+    const n = started.length
     const format = formats[n % formats.length] ?? 'chatgpt'
     const written = writeExport(machine.folder, format, { seed: 300 + n, conversations: size })
     if (n % 2 === 0) {
       // over the local socket; the command dies with its node or is left alone
       machine.start(['import', '--json', written.path])
-      await runs(http, begun.length + 1)
+      await runs(http, started.length + 1)
     } else {
       await http.json('imports.upload', { name: basename(written.path) }, { body: createReadStream(written.path) })
     }
-    begun.push(written)
+    started.push(written)
   }
 
   for (let killed = 0; killed < kills; killed++) {
@@ -63,7 +63,7 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
       const http = await signIn(node.link)
       const { items } = await http.json('imports.list', {})
       // what was acknowledged once is there after any kill
-      expect(items.length).toBe(begun.length)
+      expect(items.length).toBe(started.length)
       for (const { id, state } of items) if (state !== 'done') tally.interrupted.add(id)
       if (items.every(({ state }: { state: string }) => state === 'done')) await beginNext(http)
       await after(chance() * lives.ready)
@@ -81,9 +81,9 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
   const node = await machine.serve()
   const http = await signIn(node.link)
   const { items } = await http.json('imports.list', {})
-  expect(items.length).toBe(begun.length)
+  expect(items.length).toBe(started.length)
   for (const [n, { id }] of items.toReversed().entries()) {
-    const { truth, path } = begun[n] as Written
+    const { truth, path } = started[n] as Written
     const { report } = await importEnds(http, id)
     expect(report, path).toMatchObject({
       state: 'done',
@@ -94,8 +94,8 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
     const { total } = await http.json('search.find', { q: `"${await phraseIn(path)}"`, prefix: false })
     expect(total, path).toBe(1)
   }
-  const conversations = begun.reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)
-  const messages = begun.reduce((sum, { truth }) => sum + truth.messages, 0)
+  const conversations = started.reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)
+  const messages = started.reduce((sum, { truth }) => sum + truth.messages, 0)
   expect((await http.json('status.get')).account).toMatchObject({ conversations, messages })
   const listed = await http.all('conversations.list')
   expect(new Set(listed.map(({ id }) => id)).size).toBe(conversations)

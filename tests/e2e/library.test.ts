@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
@@ -38,10 +38,10 @@ const manyConversations = () =>
     }
   })
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async (machine) => {
+  here = await signedInBrowser(async (machine) => {
     const path = join(machine.folder, 'conversations.json')
     await writeFile(path, JSON.stringify(manyConversations()))
     await machine.done(['import', path])
@@ -165,7 +165,7 @@ describe('the library', () => {
 
   it('sends changes in the order they were made, even on a slow connection', async () => {
     const page = await open()
-    const { promise: held, resolve: letGo } = Promise.withResolvers<void>()
+    const { promise: held, resolve: release } = Promise.withResolvers<void>()
     const seen: string[] = []
     await page.route('**/api/v1/conversations/*', async (route) => {
       if (route.request().method() !== 'PATCH') return await route.continue()
@@ -179,7 +179,7 @@ describe('the library', () => {
     await page.getByRole('button', { name: 'Undo' }).click()
     await row(page, 'Talk 8').waitFor()
     expect(seen).toEqual(['{"archived":true}'])
-    letGo()
+    release()
     await expect.poll(() => seen).toEqual(['{"archived":true}', '{"archived":false}'])
     await page.unroute('**/api/v1/conversations/*')
     await page.reload()

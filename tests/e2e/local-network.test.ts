@@ -12,7 +12,7 @@ import { chromiumMissing, launchChromiumAt } from '../kit/browser/chromium.ts'
 import { type NetworkPhone, newNetworkPhone } from '../kit/browser/network-phone.ts'
 import { addresses, type Network, networkMissing, newNetwork } from '../kit/network/network.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { followNode, openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -51,9 +51,9 @@ function statusOf(method: string, path: string): number {
 
 describe('a node in the local network', () => {
   it('shows its address for phones, with its root certificate’s fingerprint', async () => {
-    const said = (await machine.done(['tls', 'status', '--json'])).json()
-    expect(said.addresses[0]).toBe(secure())
-    expect(said.certificate).toEqual({ page: plain(), fingerprint: expect.stringMatching(/^([0-9A-F]{2}:){31}[0-9A-F]{2}$/) })
+    const output = (await machine.done(['tls', 'status', '--json'])).json()
+    expect(output.addresses[0]).toBe(secure())
+    expect(output.certificate).toEqual({ page: plain(), fingerprint: expect.stringMatching(/^([0-9A-F]{2}:){31}[0-9A-F]{2}$/) })
     expect(node.output()).toContain(`In your network: ${secure()}`)
   })
 
@@ -122,10 +122,10 @@ describe('a node in the local network', () => {
     await using _running = await other.serve()
     const [here, there] = [other, machine].map((one) => socketClient(socketOf(one), undefined))
     const stateOf = async () => (await here?.call('nodes.list', {}))?.items.map(({ url, state }) => [url, state])
-    await expect.poll(stateOf, patient).toEqual([[secure(), 'live']])
+    await expect.poll(stateOf, longPoll).toEqual([[secure(), 'live']])
     await here?.call('notes.create', { text: 'from the other machine' })
     const notes = async () => (await there?.call('notes.list', {}))?.items.map(({ text }) => text)
-    await expect.poll(notes, patient).toContain('from the other machine')
+    await expect.poll(notes, longPoll).toContain('from the other machine')
   })
 
   it('accepts plain HTTP from a trusted proxy on another machine', async () => {

@@ -2,22 +2,22 @@
 import { expect, it } from 'vitest'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requires } from '../kit/requires.ts'
-import { atOnce, importTalk, notePlace } from '../kit/sync/note-store.ts'
+import { atOnce, importOneMessage, noteStore } from '../kit/sync/note-store.ts'
 
 it('shows the other editor’s text and cursor in a note open on two nodes', async (context) => {
   await requires(context, 'chromium')
   await using first = await newMachine()
   await using second = await newMachine()
-  const conversation = await importTalk(first)
+  const conversation = await importOneMessage(first)
   await first.done(['note', conversation, 'bread'])
   const followed = await first.serve()
   await followNode(second, first, followed.origin)
   const follower = await second.serve()
   await using browser = await launchChromium()
-  const there = await notePlace(await browser.newContext(), followed.link, conversation)
-  const here = await notePlace(await browser.newContext(), follower.link, conversation)
+  const there = await noteStore(await browser.newContext(), followed.link, conversation)
+  const here = await noteStore(await browser.newContext(), follower.link, conversation)
   const places = [there, here]
   const both = (words: string) => expect.poll(() => Promise.all(places.map((place) => place.words()))).toEqual([words, words])
 
@@ -39,5 +39,5 @@ it('shows the other editor’s text and cursor in a note open on two nodes', asy
   await there.field.locator('.cm-other').waitFor({ state: 'detached' })
   await there.page.keyboard.press('Control+Enter')
   const stored = async (machine: typeof first) => (await machine.done(['note', 'list', '--json'])).json().items[0].text
-  await expect.poll(() => Promise.all([first, second].map(stored)), patient).toEqual(Array(2).fill('rye bread and butter'))
+  await expect.poll(() => Promise.all([first, second].map(stored)), longPoll).toEqual(Array(2).fill('rye bread and butter'))
 })

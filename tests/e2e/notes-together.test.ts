@@ -5,24 +5,24 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
-import { atOnce, importTalk, type NotePlace, notePlace } from '../kit/sync/note-store.ts'
+import { atOnce, importOneMessage, type NoteStore, noteStore } from '../kit/sync/note-store.ts'
 
 let machine: Machine
 let node: Serving
 let browser: Browser
 let conversation: string
-let desk: NotePlace
-let phone: NotePlace
+let desk: NoteStore
+let phone: NoteStore
 beforeAll(async () => {
   if (await chromiumMissing()) return
   machine = await newMachine()
-  conversation = await importTalk(machine)
+  conversation = await importOneMessage(machine)
   node = await machine.serve()
   browser = await launchChromium()
-  desk = await notePlace(await browser.newContext({ viewport: { width: 1440, height: 900 } }), node.link, conversation)
+  desk = await noteStore(await browser.newContext({ viewport: { width: 1440, height: 900 } }), node.link, conversation)
   const { link } = (await machine.done(['link', '--json'])).json()
   const small = { viewport: { width: 412, height: 800 }, hasTouch: true, isMobile: true }
-  phone = await notePlace(await browser.newContext(small), link, conversation)
+  phone = await noteStore(await browser.newContext(small), link, conversation)
 })
 afterAll(async () => {
   await browser?.close()

@@ -6,14 +6,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { loseAnswer } from '../kit/browser/intercept.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 import { shortExport } from '../screens/conversations.ts'
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async (machine) => {
+  here = await signedInBrowser(async (machine) => {
     const path = join(machine.folder, 'conversations.json')
     await writeFile(path, shortExport())
     await machine.done(['import', path])

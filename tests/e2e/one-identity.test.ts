@@ -18,7 +18,7 @@ import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
 /** For what other processes have to do first; a busy machine is slow. */
-const patient = { timeout: 60_000 } as const
+const longPoll = { timeout: 60_000 } as const
 const talks = 4
 
 let desktop: Machine
@@ -81,10 +81,10 @@ async function pair(context: BrowserContext, name: string, on: Page, origin: str
   return number
 }
 /** What is said of the connection at the head of a page. */
-const said = (page: Page) => page.locator('header [role=status]').first().textContent()
+const output = (page: Page) => page.locator('header [role=status]').first().textContent()
 const read = (page: Page, origin: string) => page.goto(`${origin}/c/${conversation}`)
 const same = (one: PlainHttp, other: PlainHttp) =>
-  expect.poll(async () => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(other)), patient).toBe(true)
+  expect.poll(async () => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(other)), longPoll).toBe(true)
 const notes = async (http: PlainHttp) => (await http.all('notes.list')).map(({ text }) => text).sort()
 
 describe('one identity', () => {
@@ -93,7 +93,7 @@ describe('one identity', () => {
     const { pairing, link } = await local.call('pairings.create', {})
     const joining = server.done(['device', 'add-node', `${there.origin}${link}`])
     const claimed = async () => (await local.call('pairings.list', {})).items.find((one) => one.pairing === pairing)?.device
-    await expect.poll(claimed, patient).toBeTruthy()
+    await expect.poll(claimed, longPoll).toBeTruthy()
     await local.call('pairings.confirm', { pairing, fingerprint: (await claimed())?.fingerprint ?? '' })
     await joining
     b = await signIn((await server.serve()).link)
@@ -106,7 +106,7 @@ describe('one identity', () => {
       await pair(context, name, screen, there.origin)
     for (const one of [a, b])
       await expect
-        .poll(async () => (await one.json('devices.list')).items.map(({ name }: { name: string }) => name), patient)
+        .poll(async () => (await one.json('devices.list')).items.map(({ name }: { name: string }) => name), longPoll)
         .toEqual(expect.arrayContaining(['Laptop', 'Pocket phone']))
     conversation = (await a.all('conversations.list'))[0].id
   })
@@ -119,19 +119,19 @@ describe('one identity', () => {
       await noteOnFirst(page, `Written on the ${name}`)
       await tagFirst(page, `by ${name}`)
       await tagFirst(page, 'by both')
-      await expect.poll(() => said(page)).toContain('3 changes pending')
+      await expect.poll(() => output(page)).toContain('3 changes pending')
     }
     await b.json('notes.create', { target: conversation, text: 'Written on the server' })
     for (const context of [laptop, phone]) await context.setOffline(false)
 
     const written = ['Written on the laptop', 'Written on the phone', 'Written on the server']
-    for (const one of [a, b]) await expect.poll(() => notes(one), patient).toEqual(written)
+    for (const one of [a, b]) await expect.poll(() => notes(one), longPoll).toEqual(written)
     await same(a, b)
     const { items } = await b.json('tags.list', { target: conversation, within: true })
     expect(items.map((one: { tag: string }) => one.tag).sort()).toEqual(['by both', 'by laptop', 'by phone'])
     // and each of the two shows what the other wrote
     for (const page of Object.values(pages)) {
-      await expect.poll(() => said(page), patient).not.toContain('pending')
+      await expect.poll(() => output(page), longPoll).not.toContain('pending')
       for (const text of written) await page.getByText(text).first().waitFor()
       await page.close()
     }
@@ -142,12 +142,12 @@ describe('one identity', () => {
     await screen.goto(`${there.origin}/settings/devices`)
     await screen.getByRole('button', { name: 'Revoke Pocket phone' }).click()
     await screen.getByRole('alertdialog').getByRole('button', { name: 'Revoke' }).click()
-    await pocket.getByRole('heading', { name: 'This device was revoked' }).waitFor(patient)
+    await pocket.getByRole('heading', { name: 'This device was revoked' }).waitFor(longPoll)
     await pocket.reload()
     await pocket.getByRole('heading', { name: 'Sign in to your node' }).waitFor()
     const state = async () =>
       (await b.json('devices.list')).items.find(({ name }: { name: string }) => name === 'Pocket phone').state
-    await expect.poll(state, patient).toBe('revoked')
+    await expect.poll(state, longPoll).toBe('revoked')
     // what it had written stays
     expect(await notes(b)).toContain('Written on the phone')
     await phone.close()
@@ -167,7 +167,7 @@ describe('one identity', () => {
     await read(away, there.origin)
     await noteOnFirst(away, 'Written away from home')
     await a.json('notes.create', { target: conversation, text: 'After the backup' })
-    await expect.poll(() => notes(b), patient).toContain('After the backup')
+    await expect.poll(() => notes(b), longPoll).toContain('After the backup')
     const { origin } = there
     await desktop[Symbol.asyncDispose]()
 
@@ -178,16 +178,16 @@ describe('one identity', () => {
     expect(await notes(c)).toEqual(['Written on the laptop', 'Written on the phone', 'Written on the server'])
     // Another node answers where the desktop was, and nobody takes it for the same before they were told.
     const followed = async () => (await b.json('nodes.list')).items
-    await expect.poll(async () => (await followed())[0].trouble?.code, patient).toBe('other-node')
+    await expect.poll(async () => (await followed())[0].trouble?.code, longPoll).toBe('other-node')
     const { code } = await socketClient(socketOf(replacement), undefined).call('pairings.create', {})
     await server.done(['device', 'add-node', origin, '--code', code ?? ''])
     // what came after the backup was on the server
-    await expect.poll(() => notes(c), patient).toContain('After the backup')
+    await expect.poll(() => notes(c), longPoll).toContain('After the backup')
     expect(await followed()).toHaveLength(1)
 
     // The laptop is the device that it was, and what it wrote while it was away comes in.
     await laptop.setOffline(false)
-    await away.getByRole('heading', { name: 'A different node is at this address' }).waitFor(patient)
+    await away.getByRole('heading', { name: 'A different node is at this address' }).waitFor(longPoll)
     await away.close()
     const desk = await (await browser.newContext({ locale: 'en' })).newPage()
     await desk.goto(again.link)
@@ -195,14 +195,14 @@ describe('one identity', () => {
     await pair(laptop, 'Laptop', desk, origin)
     const back = await laptop.newPage()
     await back.goto(`${origin}/`)
-    await expect.poll(() => notes(c), patient).toContain('Written away from home')
+    await expect.poll(() => notes(c), longPoll).toContain('Written away from home')
     const named = (await c.json('devices.list')).items.filter(({ name }: { name: string }) => name === 'Laptop')
     expect(named).toMatchObject([{ state: 'active' }])
     await same(c, b)
     await c.json('devices.revoke', { device: lost })
     for (const one of [b, c])
       await expect
-        .poll(async () => (await one.json('devices.list')).items.find(({ did }: { did: string }) => did === lost).state, patient)
+        .poll(async () => (await one.json('devices.list')).items.find(({ did }: { did: string }) => did === lost).state, longPoll)
         .toBe('revoked')
     await same(c, b)
     expect(again.origin).toBe(origin)

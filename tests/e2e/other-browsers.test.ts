@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { firefox, webkit } from '../kit/browser/other-browsers.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -17,7 +17,7 @@ it.for(['webkit', 'firefox'] as const)('pairs, stays paired, reads and receives 
   await using cleanup = new AsyncDisposableStack()
   const tab = await { webkit, firefox }[engine](join(machine.folder, 'home'), cleanup)
   const shows = (text: string) =>
-    expect.poll(() => tab.evaluate('document.body.innerText'), { ...patient, interval: 200 }).toContain(text)
+    expect.poll(() => tab.evaluate('document.body.innerText'), { ...longPoll, interval: 200 }).toContain(text)
   async function click(text: string): Promise<void> {
     await shows(text)
     await tab.evaluate(`[...document.querySelectorAll('a, button')].find((one) => one.innerText.includes('${text}')).click()`)

@@ -7,7 +7,7 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 
@@ -52,12 +52,12 @@ describe('a node with its own certificate authority', () => {
     await Promise.all([confirm(), second.done(['device', 'add-node', link, '--authority', fingerprint])])
     here = await second.serve()
     b = await signIn(here.link)
-    await expect.poll(async () => (await nodeOf()).state, patient).toBe('live')
+    await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
     expect(await nodeOf()).toMatchObject({ url: secure, authority: fingerprint })
     await b.json('notes.create', { text: 'over TLS' })
-    await expect.poll(async () => JSON.stringify(await contentOf(a)) === JSON.stringify(await contentOf(b)), patient).toBe(true)
+    await expect.poll(async () => JSON.stringify(await contentOf(a)) === JSON.stringify(await contentOf(b)), longPoll).toBe(true)
     expect((await contentOf(a)).notes.join()).toContain('over TLS')
-    await expect.poll(async () => (await nodeOf()).behind, patient).toEqual({ here: 0, there: 0 })
+    await expect.poll(async () => (await nodeOf()).behind, longPoll).toEqual({ here: 0, there: 0 })
   })
 
   it('is added by a running node in the same way, and synced immediately on request', async () => {
@@ -65,18 +65,18 @@ describe('a node with its own certificate authority', () => {
     const local = socketClient(socketOf(second), undefined)
     const events = async (authority: string | undefined) => {
       const { link, confirm } = await pairing()
-      const said: string[] = []
+      const output: string[] = []
       for await (const { event, data } of local.events('nodes.add', { url: link, authority })) {
-        said.push(event)
+        output.push(event)
         if (event === 'authority') expect(data.fingerprint).toBe(fingerprint)
         if (event === 'confirm') await confirm()
       }
-      return said
+      return output
     }
     expect(await events(undefined)).toEqual(['authority'])
     // it was let in before, so that nobody is asked again
     expect(await events(fingerprint)).toEqual(['done'])
-    await expect.poll(async () => (await nodeOf()).state, patient).toBe('live')
+    await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
     const port = new URL(secure).port
     await there.stop()
     const off = await second.vivim(['device', 'sync-node', secure, '--json'])

@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { choose, type Hand, keyboard, mouse, touch } from '../kit/browser/input-methods.ts'
+import { choose, type InputMethod, keyboard, mouse, touch } from '../kit/browser/input-methods.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { openPath, type Truth } from '../kit/exports/exports.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
@@ -51,7 +51,7 @@ const link = (page: Page, name: string | RegExp): Locator => page.getByRole('lin
 const button = (page: Page, name: string | RegExp): Locator => page.getByRole('button', { name })
 const place = (page: Page, name: string): Locator =>
   page.getByRole('navigation', { name: 'Main navigation' }).getByRole('link', { name, exact: true })
-const said = (page: Page, words: string): Locator => page.getByRole('article').filter({ hasText: words })
+const withText = (page: Page, words: string): Locator => page.getByRole('article').filter({ hasText: words })
 /** Watches for the bar and the figures of an import: on a busy machine both may be gone before they are asked for. */
 const watchProgress = (page: Page, name: string) =>
   page.evaluateHandle((label) => {
@@ -80,28 +80,30 @@ interface Ways {
 }
 
 /** By what there is to see and press: mouse and touch. */
-const pointed = (hand: Hand, find: Ways['find']): Ways => ({
+const pointed = (method: InputMethod, find: Ways['find']): Ways => ({
   find,
   async switchBranch(page, words) {
-    const other = said(page, words).getByRole('group', { name: 'Versions of this message' }).locator('[aria-disabled="false"]')
-    await hand.press(other)
+    const other = withText(page, words)
+      .getByRole('group', { name: 'Versions of this message' })
+      .locator('[aria-disabled="false"]')
+    await method.press(other)
   },
   async remark(page, words, note, tag) {
     const menu = async (entry: string) => {
-      await hand.press(said(page, words).getByRole('button', { name: /^Message options/ }))
-      await hand.press(page.getByRole('menuitem', { name: entry }))
+      await method.press(withText(page, words).getByRole('button', { name: /^Message options/ }))
+      await method.press(page.getByRole('menuitem', { name: entry }))
     }
     await menu('Add a note')
-    await hand.write(page.getByRole('textbox', { name: 'Your note' }), note)
-    await hand.press(button(page, 'Save'))
+    await method.write(page.getByRole('textbox', { name: 'Your note' }), note)
+    await method.press(button(page, 'Save'))
     await menu('Add a tag')
-    await hand.write(page.getByRole('combobox', { name: 'Your tag' }), tag)
+    await method.write(page.getByRole('combobox', { name: 'Your tag' }), tag)
     await page.keyboard.press('Enter')
   },
   async toExport(page) {
-    await hand.press(button(page, 'Profile and settings'))
-    await hand.press(page.getByRole('banner').getByRole('link', { name: 'Settings' }))
-    await hand.press(page.getByRole('main').getByRole('link', { name: 'Storage' }))
+    await method.press(button(page, 'Profile and settings'))
+    await method.press(page.getByRole('banner').getByRole('link', { name: 'Settings' }))
+    await method.press(page.getByRole('main').getByRole('link', { name: 'Storage' }))
   },
 })
 
@@ -125,7 +127,7 @@ const byKeys: Ways = {
     await page.keyboard.press('Enter')
   },
   async switchBranch(page, words) {
-    const second = await said(page, words).getByText('Version 2 of 2').count()
+    const second = await withText(page, words).getByText('Version 2 of 2').count()
     await page.keyboard.press(second ? 'Alt+ArrowLeft' : 'Alt+ArrowRight')
   },
   async remark(page, _, note, tag) {
@@ -152,15 +154,15 @@ const byKeys: Ways = {
 }
 
 describe('the journey from the sign-in link to the same library on another node', () => {
-  const inputs: [Hand, Ways][] = [[touch, byTouch]]
+  const inputs: [InputMethod, Ways][] = [[touch, byTouch]]
   // The tests of each screen already use the mouse and the keyboard.
   if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
-  it.each(inputs)('works by $name', async (hand, ways) => {
+  it.each(inputs)('works by $name', async (method, ways) => {
     const { chatgpt, claude, sessions, answers } = brought
     await using first = await newMachine()
     await using second = await newMachine()
     const [here, there] = await Promise.all([first.serve(), second.serve()])
-    const context = await browser.newContext(hand.context)
+    const context = await browser.newContext(method.context)
     // Where a browser cannot ask for a place the file is offered as a download.
     await context.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
     const page = await context.newPage()
@@ -168,66 +170,66 @@ describe('the journey from the sign-in link to the same library on another node'
     // in, and through the first run
     await page.goto(here.link)
     await heading(page, 'Welcome to VIVIM').waitFor()
-    await hand.press(button(page, 'Continue'))
+    await method.press(button(page, 'Continue'))
     const progress = await watchProgress(page, basename(chatgpt.path))
-    await choose(page, hand, 'Choose files', [chatgpt.path, claude.path])
+    await choose(page, method, 'Choose files', [chatgpt.path, claude.path])
     await past(page, chatgpt.path).waitFor()
     await past(page, claude.path).waitFor()
     expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
-    await hand.press(button(page, 'Continue'))
+    await method.press(button(page, 'Continue'))
     await heading(page, 'Keep it safe').waitFor()
-    await hand.press(button(page, 'Continue'))
-    await hand.press(button(page, 'Open your library'))
+    await method.press(button(page, 'Continue'))
+    await method.press(button(page, 'Open your library'))
 
     // a folder, and the reports
-    await hand.press(place(page, 'Library'))
-    await hand.press(link(page, /^Import/).first())
+    await method.press(place(page, 'Library'))
+    await method.press(link(page, /^Import/).first())
     await heading(page, 'Import').waitFor()
-    await choose(page, hand, 'Choose a folder', sessions.path)
+    await choose(page, method, 'Choose a folder', sessions.path)
     await past(page, sessions.path).waitFor()
     for (const { path, truth } of [sessions, chatgpt, claude]) {
-      await hand.press(past(page, path))
+      await method.press(past(page, path))
       await heading(page, basename(path)).waitFor()
       await reads(page, truth)
-      await hand.press(link(page, 'All imports'))
+      await method.press(link(page, 'All imports'))
     }
 
     // a phrase, in its place
     await ways.find(page, answers.older)
     await page.waitForURL(/\/c\/[a-z2-7]{26}\?unit=[a-z2-7-]+-\d+(&leaf=[a-z2-7-]+)?$/)
-    await said(page, answers.older).and(page.locator(':focus')).waitFor()
-    expect(await inSight(said(page, answers.older))).toBe(true)
+    await withText(page, answers.older).and(page.locator(':focus')).waitFor()
+    expect(await inSight(withText(page, answers.older))).toBe(true)
     await ways.switchBranch(page, answers.older)
-    await said(page, answers.newer).and(page.locator(':focus')).waitFor()
-    await expect.poll(() => said(page, answers.older).count()).toBe(0)
+    await withText(page, answers.newer).and(page.locator(':focus')).waitFor()
+    await expect.poll(() => withText(page, answers.older).count()).toBe(0)
     await ways.remark(page, answers.newer, 'Worth a second look', 'to keep')
-    await said(page, answers.newer).getByText('Worth a second look').waitFor()
-    await said(page, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
+    await withText(page, answers.newer).getByText('Worth a second look').waitFor()
+    await withText(page, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
 
     // all of it out
     await ways.toExport(page)
     await heading(page, 'Storage').waitFor()
     const [download] = await Promise.all([
       page.waitForEvent('download'),
-      hand.press(page.getByRole('button', { name: 'Export everything' })),
+      method.press(page.getByRole('button', { name: 'Export everything' })),
     ])
     const whole = join(first.folder, download.suggestedFilename())
     await download.saveAs(whole)
     await page.getByText('File saved:').waitFor()
 
     // and into an empty node
-    const other = await (await browser.newContext(hand.context)).newPage()
+    const other = await (await browser.newContext(method.context)).newPage()
     await other.goto(there.link)
-    await hand.press(button(other, 'Skip the introduction'))
-    await hand.press(place(other, 'Library'))
-    await hand.press(link(other, /^Import/).first())
-    await choose(other, hand, 'Choose files', whole)
-    await hand.press(past(other, whole))
+    await method.press(button(other, 'Skip the introduction'))
+    await method.press(place(other, 'Library'))
+    await method.press(link(other, /^Import/).first())
+    await choose(other, method, 'Choose files', whole)
+    await method.press(past(other, whole))
     const all = [chatgpt, claude, sessions].reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)
     await other.getByText(`${all.toLocaleString('en')} conversations are new.`).waitFor()
     await ways.find(other, answers.newer)
-    await said(other, answers.newer).getByText('Worth a second look').waitFor()
-    await said(other, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
+    await withText(other, answers.newer).getByText('Worth a second look').waitFor()
+    await withText(other, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
     expect(await libraryOf(second)).toEqual(await libraryOf(first))
     await context.close()
     await other.context().close()

@@ -9,7 +9,7 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium, launchChromiumAt } from '../kit/browser/chromium.ts'
 import { makeDevice, noteOnFirst, openHeld } from '../kit/browser/phone.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
-import { importTalks, notesOn } from '../kit/exports/sample-conversations.ts'
+import { importSamples, notesOn } from '../kit/exports/sample-conversations.ts'
 import { recordingProxy } from '../kit/network/recording-proxy.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { loopbackRelay } from '../kit/nodes/peer-nodes.ts'
@@ -34,7 +34,7 @@ async function importOnPhone(page: Page, origin: string, machine: Machine, title
 it('hides pairing, sign-in, content, events and files from a proxy, which cannot replay a request', async () => {
   await using stack = new AsyncDisposableStack()
   const machine = stack.use(await newMachine())
-  const ids = await importTalks(machine)
+  const ids = await importSamples(machine)
   const node = await machine.serve()
   const http = await signIn(node.link)
   const proxy = stack.use(await recordingProxy(node.origin))
@@ -117,7 +117,7 @@ it.for(['directly', 'through a relay'])(
     if (process.platform !== 'linux' || process.arch !== 'x64') leaveOut(test, 'needs the packaged Chromium')
     await using stack = new AsyncDisposableStack()
     const machine = stack.use(await newMachine())
-    const ids = await importTalks(machine)
+    const ids = await importSamples(machine)
     const tcp = '/ip4/127.0.0.1/tcp/0'
     const webRtc = `/ip4/127.0.0.1/udp/${await freeUdpPort()}/webrtc-direct`
     const relay = path === 'directly' ? undefined : stack.use(await loopbackRelay({ p2pListen: [tcp, webRtc] }))

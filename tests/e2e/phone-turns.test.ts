@@ -6,7 +6,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
 import { makeDevice, noteOnFirst, openHeld } from '../kit/browser/phone.ts'
-import { importTalks, notesOn } from '../kit/exports/sample-conversations.ts'
+import { importSamples, notesOn } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
@@ -19,7 +19,7 @@ let moon: string
 beforeAll(async () => {
   if (await chromiumMissing()) return
   machine = await newMachine()
-  moon = (await importTalks(machine)).moon
+  moon = (await importSamples(machine)).moon
   node = await machine.serve()
   http = await signIn(node.link)
   browser = await launchChromium()
@@ -87,7 +87,7 @@ describe('a newly paired phone', () => {
 describe('a phone whose node went back to an older copy of its store', () => {
   it('resends the changes that the node lost', async () => {
     const other = await newMachine()
-    const { moon } = await importTalks(other)
+    const { moon } = await importSamples(other)
     const first = await other.serve()
     const { origin } = first
     const port = new URL(origin).port

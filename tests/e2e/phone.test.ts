@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
 import { loseAnswer } from '../kit/browser/intercept.ts'
 import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
-import { importTalks, notesOn as notesOnIt, type Talk } from '../kit/exports/sample-conversations.ts'
+import { importSamples, notesOn as notesOnIt, type SampleConversation } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
@@ -13,11 +13,11 @@ let node: Serving
 let http: PlainHttp
 let browser: Browser
 let context: BrowserContext
-let ids: Awaited<ReturnType<typeof importTalks>>
+let ids: Awaited<ReturnType<typeof importSamples>>
 beforeAll(async () => {
   if (await chromiumMissing()) return
   machine = await newMachine()
-  ids = await importTalks(machine)
+  ids = await importSamples(machine)
   node = await machine.serve()
   http = await signIn(node.link)
   browser = await launchChromium()
@@ -30,8 +30,8 @@ afterAll(async () => {
 })
 beforeEach((test) => requires(test, 'chromium'))
 
-const notesOn = (key: Talk): Promise<string[]> => notesOnIt(http, ids[key])
-const tagsOn = async (key: Talk): Promise<string[]> =>
+const notesOn = (key: SampleConversation): Promise<string[]> => notesOnIt(http, ids[key])
+const tagsOn = async (key: SampleConversation): Promise<string[]> =>
   (await http.json('tags.list', { target: ids[key], within: true })).items.map(({ tag }: { tag: string }) => tag).sort()
 
 /** Whether a page brings what is to be held just now. */

@@ -56,11 +56,11 @@ afterAll(async () => {
 beforeEach(async (test) => {
   requires(test, 'chromium')
   await page.goto(`${node.origin}/c/${conversation}`)
-  await said('Which soil?').waitFor()
+  await withText('Which soil?').waitFor()
 })
 
 const button = (name: string | RegExp): Locator => page.getByRole('button', { name })
-const said = (words: string): Locator => page.getByRole('article').filter({ hasText: words })
+const withText = (words: string): Locator => page.getByRole('article').filter({ hasText: words })
 const field = (): Locator => page.getByRole('combobox', { name: 'Your tag' })
 const spoken = (words: string): Locator => page.getByRole('status').filter({ hasText: words })
 /** Waits until an element has the keys. */
@@ -77,15 +77,15 @@ const confirm = (name: string): Promise<void> => page.getByRole('alertdialog').g
 
 describe('a tag', () => {
   it('is announced when added and removed, and returns focus to its target', async () => {
-    await said('Which soil?').focus()
+    await withText('Which soil?').focus()
     await page.keyboard.press('t')
     await field().fill('earth')
     await page.keyboard.press('Enter')
     await spoken('Tagged').waitFor()
-    await hasKeys(said('Which soil?'))
+    await hasKeys(withText('Which soil?'))
     await button('Remove tag “earth”').press('Enter')
     await spoken('Tag removed').waitFor()
-    await hasKeys(said('Which soil?'))
+    await hasKeys(withText('Which soil?'))
 
     await take('Add a tag')
     await field().fill('garden')
@@ -118,7 +118,7 @@ describe('a tag', () => {
       if (route.request().method() === 'GET') return await route.continue()
       await route.fulfill({ status: 507, json: { code: 'storage-full' } })
     })
-    await said('Which soil?').focus()
+    await withText('Which soil?').focus()
     await page.keyboard.press('t')
     await field().fill('refused')
     await page.keyboard.press('Enter')
@@ -128,7 +128,7 @@ describe('a tag', () => {
   })
 
   it('on a selection returns focus to the toolbar, which returns it to the conversation', async () => {
-    await said('Which soil?').focus()
+    await withText('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })
     await bar.getByRole('button', { name: 'Tag', exact: true }).press('Enter')
@@ -136,7 +136,7 @@ describe('a tag', () => {
     await hasKeys(bar.getByRole('button', { name: 'Tag', exact: true }))
     await bar.getByRole('button', { name: 'Clear selection' }).press('Enter')
     await bar.waitFor({ state: 'detached' })
-    await hasKeys(said('Which soil?'))
+    await hasKeys(withText('Which soil?'))
   })
 })
 
@@ -157,19 +157,19 @@ describe('a note', () => {
 
 describe('the user’s edit of a unit', () => {
   it('is discarded only after confirmation', async () => {
-    await said('Which soil?').focus()
+    await withText('Which soil?').focus()
     await page.keyboard.press('e')
     await page.getByRole('textbox', { name: 'Your version' }).fill('Which soil for peas?')
     await page.keyboard.press('Control+Enter')
-    await said('Which soil for peas?').waitFor()
+    await withText('Which soil for peas?').waitFor()
     await button('Revert to original').press('Enter')
     await confirm('Cancel')
     await page.getByRole('alertdialog').waitFor({ state: 'detached' })
-    await said('Which soil for peas?').waitFor()
+    await withText('Which soil for peas?').waitFor()
     await button('Revert to original').press('Enter')
     await confirm('Revert to original')
     await page.getByText('Edited by you').waitFor({ state: 'detached' })
-    await hasKeys(said('Which soil?'))
+    await hasKeys(withText('Which soil?'))
   })
 })
 
@@ -186,20 +186,20 @@ describe('a dialog opened from the menu', () => {
 
 describe('a branch', () => {
   it('reopens at the last reading position, not at its newest message', async () => {
-    await said('Beans.').waitFor()
-    await said('Loam holds water.').focus()
+    await withText('Beans.').waitFor()
+    await withText('Loam holds water.').focus()
     await page.keyboard.press('Alt+ArrowLeft')
-    await said('Sand.').waitFor()
-    await hasKeys(said('Sand.'))
+    await withText('Sand.').waitFor()
+    await hasKeys(withText('Sand.'))
     await page.keyboard.press('Alt+ArrowRight')
-    await said('Beans.').waitFor()
-    expect(await said('Peas.').count()).toBe(0)
+    await withText('Beans.').waitFor()
+    expect(await withText('Peas.').count()).toBe(0)
   })
 })
 
 describe('when printed', () => {
   it('footnote and source numbers appear in the text, and source URLs are visible', async () => {
-    await said('Loam holds water.').waitFor()
+    await withText('Loam holds water.').waitFor()
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await page.emulateMedia({ media: 'print' })
     const paper = page.locator('[data-print="ready"]')

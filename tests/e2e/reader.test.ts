@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { holdBack } from '../kit/browser/intercept.ts'
+import { delayRequests } from '../kit/browser/intercept.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
@@ -82,14 +82,14 @@ afterAll(async () => {
 beforeEach((test) => requires(test, 'chromium'))
 
 const button = (name: string | RegExp): Locator => page.getByRole('button', { name })
-const said = (words: string | RegExp): Locator => page.getByRole('article').filter({ hasText: words })
+const withText = (words: string | RegExp): Locator => page.getByRole('article').filter({ hasText: words })
 const open = async (key: string, rest = ''): Promise<void> => {
   await page.goto(`${node.origin}/c/${ids[key]}${rest}`)
   await page.getByRole('heading', { level: 1, name: `About ${key}` }).waitFor()
 }
 /** The id of the unit that holds words. */
 const unitOf = async (words: string): Promise<string> => {
-  const id = await said(words).first().getAttribute('id')
+  const id = await withText(words).first().getAttribute('id')
   return (id ?? '').replace('unit-', '')
 }
 const focusedText = (): Promise<string> => page.evaluate(() => document.activeElement?.textContent ?? '')
@@ -98,7 +98,7 @@ const eventually = <T>(look: () => Promise<T>, wanted: T): Promise<void> => expe
 const status = (): Locator => page.getByRole('search').getByRole('status')
 /** Whether an element is where a person sees it. */
 const inSight = (words: string): Promise<boolean> =>
-  said(words)
+  withText(words)
     .first()
     .evaluate((element) => {
       const { top, bottom } = element.getBoundingClientRect()
@@ -113,13 +113,13 @@ const scrollTo = (share: number): Promise<void> =>
 describe('the reader', () => {
   it('shows the conversation with secondary content collapsed, and hidden messages only on request', async () => {
     await open('bread')
-    await said('Why does my dough').waitFor()
+    await withText('Why does my dough').waitFor()
     await expect.poll(() => page.getByText('You are a baker.').count()).toBe(0)
     const fold = button(/2 intermediate steps/)
     await expect.poll(() => page.getByText('6.4').count()).toBe(0)
     await fold.focus()
     await page.keyboard.press('Enter')
-    await said('6.4').first().waitFor()
+    await withText('6.4').first().waitFor()
     await expect.poll(() => fold.evaluate((element) => element === document.activeElement)).toBe(true)
     await button('Conversation options').click()
     await page.getByRole('menuitemcheckbox', { name: 'Show hidden messages' }).click()
@@ -145,16 +145,16 @@ describe('the reader', () => {
     await open('nothing')
     await page.evaluate(() => dispatchEvent(new Event('offline')))
     await page.getByRole('link', { name: /^About bread/ }).click()
-    await said('Why does my dough').waitFor()
+    await withText('Why does my dough').waitFor()
   })
 
   it('passes axe with its panel open and with units selected', async () => {
     await open('bread')
-    await said('Rye takes more').waitFor()
+    await withText('Rye takes more').waitFor()
     await button('Outline and notes').click()
     await page.getByRole('tab', { name: 'Outline' }).waitFor()
-    await said('Rye takes more').hover()
-    await said('Rye takes more').getByRole('checkbox').click()
+    await withText('Rye takes more').hover()
+    await withText('Rye takes more').getByRole('checkbox').click()
     expect(await axeFindings(page)).toEqual([])
     await button('Outline and notes').click()
   })
@@ -164,10 +164,10 @@ describe('navigation', () => {
   it('opens at the unit in the URL, on any branch, and keeps content out of the URL', async () => {
     await open('bread')
     await button('Previous version').click()
-    await said('Use less yeast.').waitFor()
+    await withText('Use less yeast.').waitFor()
     const unit = await unitOf('Use less yeast.')
     await open('bread', `?unit=${unit}`)
-    await said('Use less yeast.').waitFor()
+    await withText('Use less yeast.').waitFor()
     await eventually(async () => (await focusedText()).includes('Use less yeast.'), true)
     await expect.poll(() => page.url()).toMatch(/\/c\/[a-z2-7]{26}\?unit=[a-z2-7-]+-0&leaf=[a-z2-7-]+$/)
     await expect.poll(() => page.title()).toBe('VIVIM')
@@ -175,24 +175,24 @@ describe('navigation', () => {
 
   it('switches branches in place, by mouse and by keyboard', async () => {
     await open('bread')
-    const question = said('Why does my dough')
-    await said('Rye takes more').waitFor()
+    const question = withText('Why does my dough')
+    await withText('Rye takes more').waitFor()
     const before = await question.boundingBox()
     await button('Previous version').click()
-    await said('Use less yeast.').waitFor()
+    await withText('Use less yeast.').waitFor()
     await eventually(async () => (await question.boundingBox())?.y, before?.y)
     await expect.poll(() => page.url()).toContain('?leaf=')
     await eventually(async () => (await focusedText()).includes('Use less yeast.'), true)
     await page.keyboard.press('Alt+ArrowRight')
-    await said('Lower the hydration').waitFor()
+    await withText('Lower the hydration').waitFor()
     await page.getByText('Version 2 of 2').waitFor({ state: 'attached' })
   })
 
   it('loses no key press while a unit is loading', async () => {
     await open('long')
-    await said('Question 0').waitFor()
-    const release = await holdBack(page, /\/units\?/)
-    await said('Question 0').focus()
+    await withText('Question 0').waitFor()
+    const release = await delayRequests(page, /\/units\?/)
+    await withText('Question 0').focus()
     for (const key of ['End', 'k', 'ArrowUp']) await page.keyboard.press(key)
     await release()
     await eventually(async () => (await focusedText()).includes('threefour'), true)
@@ -218,10 +218,10 @@ describe('navigation', () => {
 
   it('shifts nothing above the units while the scroll target is loading', async () => {
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
     const head = page.locator('[data-head]')
     const height = (await head.boundingBox())?.height
-    const release = await holdBack(page, /\/units\?/)
+    const release = await delayRequests(page, /\/units\?/)
     await scrollTo(0.6)
     await expect.poll(() => page.getByRole('feed').getAttribute('aria-busy')).toBe('true')
     expect((await head.boundingBox())?.height).toBe(height)
@@ -232,9 +232,9 @@ describe('navigation', () => {
 
   it('scrolls through thousands of units, and restores the position on return', async () => {
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
     await scrollTo(1)
-    await said(`Last words ${turns * 2 - 1}.`).waitFor()
+    await withText(`Last words ${turns * 2 - 1}.`).waitFor()
     await expect.poll(() => page.getByRole('article').count()).toBeLessThan(100)
     // Left as soon as there is something to read, while more is on its way. Until rows adjoin, they are being laid out.
     const leave = (share: number) =>
@@ -276,10 +276,10 @@ describe('navigation', () => {
 
   it('keeps the position after a reload, and resets it when opened again', async () => {
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
     const list = page.getByRole('group', { name: 'Messages' })
     /** The first unit that begins on the screen, and where in pixels; once everything on the screen is there. */
-    const stands = () =>
+    const current = () =>
       list.evaluate((box) => {
         const edge = box.getBoundingClientRect()
         const rows = [...box.querySelectorAll('[data-index]')].map((row) => ({ row, at: row.getBoundingClientRect() }))
@@ -288,19 +288,19 @@ describe('navigation', () => {
         if (!first || seen.some(({ row }) => row.tagName !== 'ARTICLE')) return undefined
         return { row: first.row.id, top: first.at.top - edge.top }
       })
-    let left: Awaited<ReturnType<typeof stands>>
-    const standsAsLeft = async () => {
-      const now = await stands()
+    let left: Awaited<ReturnType<typeof current>>
+    const isAtSavedPosition = async () => {
+      const now = await current()
       return now !== undefined && now.row === left?.row && Math.abs(now.top - left.top) <= 2
     }
     await list.evaluate((box) => {
       box.scrollTop = 0.4 * box.scrollHeight
     })
-    await eventually(() => said('Question 0').count(), 0)
+    await eventually(() => withText('Question 0').count(), 0)
     // Until it comes to rest.
     await eventually(async () => {
-      const same = await standsAsLeft()
-      left = await stands()
+      const same = await isAtSavedPosition()
+      left = await current()
       return same
     }, true)
     // Where it stood as it went, by the page itself: what is seen a moment before may still move.
@@ -318,20 +318,20 @@ describe('navigation', () => {
     await page.reload()
     left = await page.evaluate(() => JSON.parse(sessionStorage.getItem('left') ?? ''))
     await page.evaluate(() => sessionStorage.removeItem('left'))
-    await eventually(standsAsLeft, true)
+    await eventually(isAtSavedPosition, true)
     const kept = await page.evaluate(() => JSON.stringify({ ...sessionStorage }))
     expect(kept).toContain(ids['long'])
     expect(kept).not.toMatch(/question|answer|about/i)
 
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
   })
 })
 
 describe('find in conversation', () => {
   it('finds and highlights matches regardless of case and accents, forwards and backwards', async () => {
     await open('bread')
-    await said('Why does').waitFor()
+    await withText('Why does').waitFor()
     await page.keyboard.press('Control+f')
     await page.keyboard.type('hydration')
     await eventually(() => status().textContent(), '1 of 3')
@@ -368,7 +368,7 @@ describe('find in conversation', () => {
 
   it('reaches matches that were never rendered', async () => {
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
     await page.keyboard.press('Control+f')
     await page.keyboard.type('let five = 1401')
     await eventually(() => status().textContent(), '1 of 1')
@@ -379,7 +379,7 @@ describe('find in conversation', () => {
 describe('selected units', () => {
   it('are selected, extended and copied by keyboard, exactly as written', async () => {
     await open('bread')
-    await said('Why does').waitFor()
+    await withText('Why does').waitFor()
     await page.getByRole('group', { name: 'Messages' }).focus()
     for (const key of ['j', 'j', 'x', 'Shift+J', 'Shift+J']) await page.keyboard.press(key)
     await page.getByText('3 selected').waitFor()
@@ -392,8 +392,8 @@ describe('selected units', () => {
 
   it('are selected from the margin, as a range with Shift, and saved as a file', async () => {
     await open('bread')
-    const box = (words: string) => said(words).first().getByRole('checkbox')
-    await said('Why does').hover()
+    const box = (words: string) => withText(words).first().getByRole('checkbox')
+    await withText('Why does').hover()
     await box('Why does').click()
     await box('Lower the').click({ modifiers: ['Shift'] })
     await page.getByText('3 selected').waitFor()
@@ -409,17 +409,17 @@ describe('selected units', () => {
 describe('user annotations', () => {
   it('notes on a unit and a message, tags, a title and a star persist after a reload', async () => {
     await open('bread')
-    await said('Rye takes more').waitFor()
-    await said('Rye takes more').focus()
+    await withText('Rye takes more').waitFor()
+    await withText('Rye takes more').focus()
     await page.keyboard.press('n')
     await page.getByRole('textbox', { name: 'Your note' }).fill('Try this on Sunday')
     await page.keyboard.press('Control+Enter')
-    await said('Rye takes more').getByText('Try this on Sunday').waitFor()
+    await withText('Rye takes more').getByText('Try this on Sunday').waitFor()
     await eventually(() => page.evaluate(() => document.activeElement?.tagName), 'ARTICLE')
     await page.keyboard.press('t')
     await page.getByRole('combobox', { name: 'Your tag' }).fill('rye')
     await page.keyboard.press('Enter')
-    await said('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('rye').waitFor()
+    await withText('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('rye').waitFor()
     await page.keyboard.press('F2')
     await page.getByRole('textbox', { name: 'Title' }).fill('My bread')
     await page.keyboard.press('Enter')
@@ -428,15 +428,15 @@ describe('user annotations', () => {
     await button('Remove star').waitFor()
 
     await page.reload()
-    await said('Rye takes more').getByText('Try this on Sunday').waitFor()
-    await said('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('rye').waitFor()
+    await withText('Rye takes more').getByText('Try this on Sunday').waitFor()
+    await withText('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('rye').waitFor()
     await button('Remove star').waitFor()
 
-    await said('Rye takes more').getByText('Try this on Sunday').hover()
+    await withText('Rye takes more').getByText('Try this on Sunday').hover()
     await button('Edit this note').click()
     await page.getByRole('textbox', { name: 'Your note' }).fill('Try this on Monday')
     await button('Save').click()
-    await said('Rye takes more').getByText('Try this on Monday').waitFor()
+    await withText('Rye takes more').getByText('Try this on Monday').waitFor()
     await button('Delete this note').click()
     await page.getByRole('alertdialog').getByRole('button', { name: 'Delete this note' }).click()
     await eventually(() => page.getByText('Try this on Monday').count(), 0)
@@ -450,17 +450,17 @@ describe('user annotations', () => {
 
   it('does not take focus back after a note is saved', async () => {
     await open('bread')
-    await said('Rye takes more').focus()
+    await withText('Rye takes more').focus()
     await page.keyboard.press('n')
     await page.getByRole('textbox', { name: 'Your note' }).fill('Saved slowly')
-    const release = await holdBack(page, /\/api\/v1\/notes/)
+    const release = await delayRequests(page, /\/api\/v1\/notes/)
     await page.keyboard.press('Control+Enter')
-    await said('Rye takes more')
+    await withText('Rye takes more')
       .getByRole('button', { name: /^Message options/ })
       .click()
     await page.getByRole('menuitem').first().waitFor()
     await release()
-    await said('Rye takes more').getByText('Saved slowly').waitFor()
+    await withText('Rye takes more').getByText('Saved slowly').waitFor()
     await page.getByRole('textbox', { name: 'Your note' }).waitFor({ state: 'detached' })
     expect(await page.getByRole('menu').count()).toBe(1)
     expect(await page.evaluate(() => document.activeElement?.closest('[role="menu"]') !== null)).toBe(true)
@@ -469,25 +469,25 @@ describe('user annotations', () => {
 
   it('keeps a new field open while the previous field’s note is being saved', async () => {
     await open('bread')
-    await said('Rye takes more').focus()
+    await withText('Rye takes more').focus()
     await page.keyboard.press('n')
     await page.getByRole('textbox', { name: 'Your note' }).fill('Saved behind a tag')
-    const release = await holdBack(page, /\/api\/v1\/notes/)
+    const release = await delayRequests(page, /\/api\/v1\/notes/)
     await page.keyboard.press('Control+Enter')
-    await said('Rye takes more').focus()
+    await withText('Rye takes more').focus()
     await page.keyboard.press('t')
     const field = page.getByRole('combobox', { name: 'Your tag' })
     await field.fill('meanwhile')
     await release()
-    await said('Rye takes more').getByText('Saved behind a tag').waitFor()
+    await withText('Rye takes more').getByText('Saved behind a tag').waitFor()
     await page.keyboard.press('Enter')
-    await said('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('meanwhile').waitFor()
+    await withText('Rye takes more').getByRole('list', { name: 'Tags' }).getByText('meanwhile').waitFor()
     await field.waitFor({ state: 'detached' })
   })
 
   it('prints a fully loaded conversation with the browser’s own print command too', async () => {
     await open('bread')
-    await said('Rye takes more').waitFor()
+    await withText('Rye takes more').waitFor()
     const paper = page.locator('[data-print="ready"]')
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await expect.poll(() => paper.textContent()).toContain('Rye takes more')
@@ -495,7 +495,7 @@ describe('user annotations', () => {
     await paper.waitFor({ state: 'detached' })
 
     await open('long')
-    await said('Question 0').waitFor()
+    await withText('Question 0').waitFor()
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await page.emulateMedia({ media: 'print' })
     await page.getByText('Only the visible content is printed. Choose “Print …” in the conversation’s menu').waitFor()

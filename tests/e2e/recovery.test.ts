@@ -11,10 +11,10 @@ import { verifyRecord } from '../../node-core/features/identity/account-record.t
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
-import { carry } from '../kit/sync/copy-events.ts'
+import { copyEvents } from '../kit/sync/copy-events.ts'
 
 let old: Machine
 let empty: Machine
@@ -51,7 +51,7 @@ describe('an empty machine', () => {
     await using here = await empty.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]
     expect(b.account).toBe(a.account)
-    expect(await carry(a, b)).toEqual({ refused: [], equal: true })
+    expect(await copyEvents(a, b)).toEqual({ refused: [], equal: true })
     const whole = await contentOf(a)
     expect(Object.keys(whole.conversations).length).toBe(5)
     expect(await contentOf(b)).toEqual(whole)
@@ -63,7 +63,7 @@ describe('an empty machine', () => {
     expect((await b.json('search.find', { q: title.split(' ')[0] })).total).toBeGreaterThan(0)
     await b.json('notes.create', { target: conversation, text: 'written on the new machine' })
     await a.json('tags.add', { target: conversation, tag: 'given on the old one' })
-    expect(await carry(a, b)).toEqual({ refused: [], equal: true })
+    expect(await copyEvents(a, b)).toEqual({ refused: [], equal: true })
     expect(await contentOf(b)).toEqual(await contentOf(a))
     expect((await contentOf(a)).notes.join()).toContain('written on the new machine')
     // the words are known to the person, who just typed them
@@ -91,7 +91,7 @@ describe('an empty machine', () => {
     // what the machine wrote before it was stolen stays
     expect((await contentOf(b)).notes).toEqual(noted)
     expect(Object.keys((await contentOf(b)).conversations).length).toBe(5)
-    expect(await carry(a, b)).toMatchObject({ equal: true })
+    expect(await copyEvents(a, b)).toMatchObject({ equal: true })
     const { warnings } = await a.json('status.get')
     expect(warnings.map(({ code }: { code: string }) => code)).toContain('device-revoked')
     expect((await a.ask('notes.create', { text: 'nowhere' })).status).toBe(403)
@@ -102,12 +102,12 @@ describe('an empty machine', () => {
     await old.done(['account', 'recover', '--phrase-file', again])
     await using back = await old.serve()
     const c = await signIn(back.link)
-    expect(await carry(c, b)).toEqual({ refused: [], equal: true })
+    expect(await copyEvents(c, b)).toEqual({ refused: [], equal: true })
     const states = async (of: PlainHttp) => (await of.json('devices.list')).items.map(({ state }: { state: string }) => state)
     expect((await states(b)).sort()).toEqual((await states(c)).sort())
     expect((await states(c)).sort()).toEqual(['active', 'active', 'revoked'])
     await c.json('notes.create', { text: 'from the device that it is now' })
-    await carry(c, b)
+    await copyEvents(c, b)
     expect((await contentOf(b)).notes.join()).toContain('from the device that it is now')
 
     // to others the account is proved by its new root, where its owner wants to be found
@@ -145,7 +145,7 @@ describe('an empty machine', () => {
 
     await followNode(third, empty, there.origin)
     const same = async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a))
-    await expect.poll(same, patient).toBe(true)
+    await expect.poll(same, longPoll).toBe(true)
     const { conversations, notes } = await contentOf(b)
     expect(conversations).toMatchObject(before.conversations)
     expect(Object.keys(conversations).length).toBe(7)
@@ -157,7 +157,7 @@ describe('an empty machine', () => {
     }
     expect((await b.json('status.get')).warnings).toEqual([])
     await b.json('notes.create', { text: 'and afterwards' })
-    await expect.poll(async () => (await contentOf(a)).notes.join(), patient).toContain('and afterwards')
+    await expect.poll(async () => (await contentOf(a)).notes.join(), longPoll).toContain('and afterwards')
     await here.stop()
     expect((await third.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   }, 180_000)

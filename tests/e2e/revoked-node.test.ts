@@ -5,22 +5,28 @@ import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
-import { answerAddNode } from '../kit/browser/mock-add-node.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { mockAddNode } from '../kit/browser/mock-add-node.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
-  if (!(await chromiumMissing())) here = await browseNode()
+  if (!(await chromiumMissing())) here = await signedInBrowser()
 })
 afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
 const url = 'https://vivim.example.org/#pair=x'
 const added: OtherNode = {
-  ...{ id: 'a'.repeat(26), url: 'https://vivim.example.org', added: 0, authority: null },
+  id: 'a'.repeat(26),
+  url: 'https://vivim.example.org',
+  added: 0,
+  authority: null,
   instance: 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did,
-  ...{ state: 'starting', lastSynced: null, behind: null, trouble: null },
+  state: 'starting',
+  lastSynced: null,
+  behind: null,
+  trouble: null,
 }
 const focused = (page: Page) => page.evaluate(() => document.activeElement?.textContent)
 
@@ -30,7 +36,7 @@ describe('a machine whose device was revoked', () => {
     { answer: 'Discard changes', changes: 'leave' },
   ])('asks whether its changes are the user’s, by keyboard alone: $answer', async ({ answer, changes }) => {
     const page = await here.context.newPage()
-    const asked = await answerAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
+    const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
     await page.goto(`${here.node.origin}/settings/devices`)
     await page.getByRole('button', { name: 'Add a node' }).press('Enter')
     await page.getByLabel('Pairing link or address').fill(url)

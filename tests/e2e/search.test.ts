@@ -5,8 +5,8 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
-import { holdBack } from '../kit/browser/intercept.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { delayRequests } from '../kit/browser/intercept.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { requires } from '../kit/requires.ts'
 
 const day = 86_400_000
@@ -38,10 +38,10 @@ const talks = [
   talk(131, 'The shed', ['Where is the ladder?', 'In the shed.']),
 ]
 
-let here: Browsed
+let here: SignedInBrowser
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode(async (machine) => {
+  here = await signedInBrowser(async (machine) => {
     const path = join(machine.folder, 'conversations.json')
     await writeFile(path, JSON.stringify(talks))
     await machine.done(['import', path])
@@ -140,7 +140,7 @@ describe('the palette', () => {
 
   it('receives text typed while it was loading, and the page receives none of it', async () => {
     const page = await here.context.newPage()
-    const letGo = await holdBack(page, /\/palette-[^/]*\.js$/)
+    const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
     const input = page.getByRole('combobox', { name: 'Search or type a command' })
     await page.locator('[data-conversation]').first().focus()
@@ -154,7 +154,7 @@ describe('the palette', () => {
     await page.keyboard.press('Backspace')
     await page.keyboard.type('ans')
     expect(await input.count()).toBe(0)
-    await letGo()
+    await release()
     await expect.poll(() => input.inputValue()).toBe('beans')
     await page.keyboard.type(' in')
     await expect.poll(() => input.inputValue()).toBe('beans in')
@@ -166,14 +166,14 @@ describe('the palette', () => {
 
   it('also keeps an Enter pressed while it is loading', async () => {
     const page = await here.context.newPage()
-    const letGo = await holdBack(page, /\/palette-[^/]*\.js$/)
+    const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
     await page.locator('[data-conversation]').first().focus()
     await page.keyboard.press('Control+k')
     await page.keyboard.type('hazel')
     await page.keyboard.press('Enter')
     expect(new URL(page.url()).pathname).toBe('/')
-    await letGo()
+    await release()
     await page.waitForURL(/\/c\/\w+\?unit=[\w-]+/)
     await page.getByRole('heading', { name: 'A trellis for beans' }).first().waitFor()
     await page.close()
@@ -261,7 +261,7 @@ describe('search', () => {
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()
     await results(page).first().waitFor()
-    const release = await holdBack(page, /\/api\/.*cursor/)
+    const release = await delayRequests(page, /\/api\/.*cursor/)
     await page.keyboard.press('ArrowDown')
     for (let at = 0; at < 45; at++) await page.keyboard.press('j')
     await page.keyboard.press('k')

@@ -8,7 +8,7 @@ import { openZip } from '../../node-core/features/imports/reading/zip.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { goInside } from '../kit/browser/push-route.ts'
+import { pushRoute } from '../kit/browser/push-route.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
@@ -198,7 +198,7 @@ describe('settings', () => {
   })
 
   it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('pass axe: %s', async (path) => {
-    await goInside(page, path)
+    await pushRoute(page, path)
     await page.locator('h1').first().waitFor()
     await expect.poll(() => page.getByText('Loading …').count()).toBe(0)
     expect(await axeFindings(page)).toEqual([])

@@ -9,7 +9,7 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { followNode, openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 
@@ -37,13 +37,13 @@ it('a machine recovered after a root replacement gets everything back once the o
   await followNode(second, lost, first.origin)
   await using there = await second.serve()
   const a = await signIn(there.link)
-  await expect.poll(() => a.all('conversations.list'), patient).toHaveLength(4)
+  await expect.poll(() => a.all('conversations.list'), longPoll).toHaveLength(4)
   const backups = join(lost.folder, 'backups')
   await lost.done(['backup', backups])
   const kept = (await local(second).call('account.get', {})).device.did
   await lost.done(['account', 'succeed', '--keep', kept, '--yes', '--phrase-file', words])
   await (await signIn(first.link)).json('notes.create', { text: 'after the succession' })
-  await expect.poll(async () => (await contentOf(a)).notes.join(), patient).toContain('after the succession')
+  await expect.poll(async () => (await contentOf(a)).notes.join(), longPoll).toContain('after the succession')
   await first.stop()
 
   await fresh.done(['account', 'recover', '--phrase-file', words])
@@ -67,7 +67,7 @@ it('a machine recovered after a root replacement gets everything back once the o
   await second.done(['account', 'root', '--warm', '--phrase-file', words])
   await followNode(fresh, second, there.origin)
   const same = async (one: PlainHttp) => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(a))
-  await expect.poll(() => same(b), patient).toBe(true)
+  await expect.poll(() => same(b), longPoll).toBe(true)
 
   // and a machine with a backup of before, which cannot know of it either
   await restored.done(['restore', backups, '--phrase-file', words])
@@ -75,8 +75,8 @@ it('a machine recovered after a root replacement gets everything back once the o
   const c = await signIn(back.link)
   await c.json('notes.create', { text: 'on the restored one' })
   await followNode(restored, second, there.origin)
-  await expect.poll(() => same(c), patient).toBe(true)
-  await expect.poll(() => same(b), patient).toBe(true)
+  await expect.poll(() => same(c), longPoll).toBe(true)
+  await expect.poll(() => same(b), longPoll).toBe(true)
   const { conversations, notes } = await contentOf(c)
   expect(Object.keys(conversations)).toHaveLength(4)
   expect(notes).toHaveLength(3)

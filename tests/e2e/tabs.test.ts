@@ -7,15 +7,15 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest'
 import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
-import { type Browsed, browseNode } from '../kit/browser/signed-in.ts'
+import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { requires } from '../kit/requires.ts'
 
-let here: Browsed
+let here: SignedInBrowser
 let first: Page
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  here = await browseNode()
+  here = await signedInBrowser()
   first = here.page
   await first.getByRole('button', { name: 'Skip the introduction' }).click()
 })

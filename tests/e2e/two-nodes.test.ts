@@ -18,7 +18,7 @@ import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { followNode, openPairing, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 
@@ -58,7 +58,7 @@ async function bytesOf({ data }: Machine): Promise<number> {
   return sizes.reduce((sum, size) => sum + size, 0)
 }
 const same = () =>
-  expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), patient).toBe(true)
+  expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
 
 describe('a second node', () => {
   it('gets nothing without a pairing, or with a made-up one', async () => {
@@ -81,7 +81,7 @@ describe('a second node', () => {
     await same()
     for (const one of [a, b])
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(['active', 'active'])
-    await expect.poll(async () => (await nodeOf()).state, patient).toBe('live')
+    await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
     const follower = (await a.json('devices.list')).items.find(({ current }: { current: boolean }) => !current)
     expect(follower.lastSynced).toBeGreaterThan(0)
     expect((await b.json('status.get')).nodes).toMatchObject([{ url: there.origin, state: 'live', trouble: null }])
@@ -107,27 +107,30 @@ describe('a second node', () => {
   it('shrinks, as the first one does, when something large is deleted', async () => {
     const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
-      ...{ id: `m${n}`, parent: n === 0 ? null : `m${n - 1}`, role: 'user', time: n },
+      id: `m${n}`,
+      parent: n === 0 ? null : `m${n - 1}`,
+      role: 'user',
+      time: n,
       parts: [{ type: 'text', text }],
     }))
     const talk = { key: 'large', title: 'Something large', created: 1000, messages }
     const before = await Promise.all([first, second].map(bytesOf))
     await first.done(['import', await writeOwnExport(first.folder, talk)])
     const titled = async (http: PlainHttp) => (await http.all('conversations.list')).find(({ title }) => title === talk.title)
-    await expect.poll(async () => (await titled(b))?.messages, patient).toBe(messages.length)
+    await expect.poll(async () => (await titled(b))?.messages, longPoll).toBe(messages.length)
     const grown = await Promise.all([first, second].map(bytesOf))
     const large = 4 * 1024 * 1024
     for (const [n, size] of grown.entries()) expect(size - (before[n] ?? 0)).toBeGreaterThan(large)
     await b.json('conversations.delete', { conversation: (await titled(b)).id })
     const given = async () => (await Promise.all([first, second].map(bytesOf))).map((size, n) => (grown[n] ?? 0) - size > large)
-    await expect.poll(given, patient).toEqual([true, true])
+    await expect.poll(given, longPoll).toEqual([true, true])
     await same()
   })
 
   it('resumes after either node was down', async () => {
     await there.stop()
     await b.json('notes.create', { text: 'while the first was gone' })
-    await expect.poll(async () => (await nodeOf()).state, patient).toBe('trouble')
+    await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('trouble')
     expect((await nodeOf()).trouble).toMatchObject({ code: 'unavailable', text: expect.stringContaining('cannot be reached') })
     there = await first.serve(['--port', new URL(there.origin).port])
     a = await signIn(there.link)
@@ -150,7 +153,7 @@ describe('a second node', () => {
     expect((await b.json('nodes.list')).items).toEqual([])
     const back = await pairing()
     await second.done(['device', 'add-node', there.origin, '--code', back.code])
-    await expect.poll(async () => (await nodeOf()).state, patient).toBe('live')
+    await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
   })
 
   it('resumes an interrupted pairing', async () => {
@@ -158,7 +161,9 @@ describe('a second node', () => {
     const directory = join(first.folder, 'cut-off')
     const cut = new AbortController()
     const parts = {
-      ...{ keychain: new MemoryKeychain(), clock: systemClock, random: systemRandom },
+      keychain: new MemoryKeychain(),
+      clock: systemClock,
+      random: systemRandom,
       device: { name: 'cut off', kind: 'server' as const },
       wait: () => new Promise<void>((resolve) => setImmediate(resolve)),
       agree: async () => false,
@@ -194,11 +199,11 @@ describe('a second node', () => {
     const c = await signIn(served.link)
     const { code, confirm } = await pairing()
     await Promise.all([confirm(), third.done(['device', 'add-node', there.origin, '--code', code])])
-    await expect.poll(async () => JSON.stringify(await contentOf(c)) === JSON.stringify(await contentOf(a)), patient).toBe(true)
+    await expect.poll(async () => JSON.stringify(await contentOf(c)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
     await c.json('notes.create', { text: 'written on the third' })
     // it goes to the first, and from there to the second
     await same()
-    await expect.poll(async () => (await contentOf(b)).notes.join(), patient).toContain('written on the third')
+    await expect.poll(async () => (await contentOf(b)).notes.join(), longPoll).toContain('written on the third')
     for (const one of [a, b, c])
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(Array(4).fill('active'))
   })
@@ -208,7 +213,7 @@ describe('a second node', () => {
     const own = (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current).did
     expect(items.map(({ did }: { did: string }) => did)).toContain(own)
     await a.json('devices.revoke', { device: own })
-    await expect.poll(async () => (await nodeOf()).trouble?.code, patient).toMatch(/device-revoked|event-revoked/)
+    await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
   it('asks what to do with the changes written meanwhile, before it takes a new key', async () => {
@@ -223,7 +228,7 @@ describe('a second node', () => {
     await same()
     expect((await contentOf(a)).notes.join()).toContain('written while it was lost')
     await a.json('devices.revoke', { device: (await b.json('account.get')).device.did })
-    await expect.poll(async () => (await nodeOf()).trouble?.code, patient).toMatch(/device-revoked|event-revoked/)
+    await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
   it('becomes a new device when it is paired again', async () => {
@@ -247,10 +252,10 @@ describe('a second node', () => {
     const c = await signIn(served.link)
     await followNode(third, first, there.origin)
     const followed = async (): Promise<OtherNode> => (await c.json('nodes.list')).items[0]
-    await expect.poll(async () => (await followed()).state, patient).toBe('live')
+    await expect.poll(async () => (await followed()).state, longPoll).toBe('live')
     const stolen = (await a.json('devices.list')).items.find(({ current }: { current: boolean }) => current).did
     await c.json('devices.revoke', { device: stolen })
-    await expect.poll(async () => (await followed()).trouble?.code, patient).toBe('node-revoked')
+    await expect.poll(async () => (await followed()).trouble?.code, longPoll).toBe('node-revoked')
     await c.json('notes.create', { text: 'not for a thief' })
     expect(await c.json('nodes.sync', { node: (await followed()).id })).toMatchObject({ trouble: { code: 'node-revoked' } })
     expect((await contentOf(a)).notes.join()).not.toContain('not for a thief')

@@ -27,7 +27,7 @@ afterAll(() => machine?.[Symbol.asyncDispose]())
 
 /** The report's numbers in the truth's words. */
 // biome-ignore lint/suspicious/noExplicitAny: a report as it came.
-const told = ({ conversations, messages, attachments }: any) => ({
+const reported = ({ conversations, messages, attachments }: any) => ({
   conversations: conversations.imported + conversations.updated + conversations.unchanged,
   messages: messages.total,
   branchMessages: messages.branches,
@@ -35,9 +35,9 @@ const told = ({ conversations, messages, attachments }: any) => ({
   images: attachments.stored + attachments.missing,
   unreadableConversations: conversations.unreadableTotal,
 })
-const wanted = (truth: Truth, told: { conversations: number }) => ({
+const wanted = (truth: Truth, reported: { conversations: number }) => ({
   // Gemini keeps no conversations, so its truth does not count them
-  conversations: truth.conversations ?? told.conversations,
+  conversations: truth.conversations ?? reported.conversations,
   messages: truth.messages,
   branchMessages: truth.branchMessages,
   hiddenMessages: truth.hiddenMessages,
@@ -66,7 +66,7 @@ describe('the whole path', () => {
     }
     expect(report.state, JSON.stringify(report.error)).toBe('done')
     expect(report.format).toBe(truth.format)
-    expect(told(report)).toEqual(wanted(truth, told(report)))
+    expect(reported(report)).toEqual(wanted(truth, reported(report)))
     expect(report.messages.added).toBe(truth.messages)
     expect(report.attachments.stored).toBe(/^chatgpt(?!-json)/.test(format) ? truth.images : 0)
     expect(await http.json('imports.report', { import: report.id })).toEqual(report)

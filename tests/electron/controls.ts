@@ -25,7 +25,7 @@ import { notifications, trays } from './api/tray.ts'
 import { pack } from './browser/clone.ts'
 import type { Page } from './browser/page.ts'
 import { userData } from './paths.ts'
-import { begun, chromiumAt, records, utilities } from './state.ts'
+import { chromiumAt, records, startedAt, utilities } from './state.ts'
 
 /** One item of a menu, as a person would see it. */
 export interface ShownItem {
@@ -86,9 +86,9 @@ const notificationOf = (place: number) => {
   return found
 }
 
-export const drives = {
+export const controls = {
   /** When the app's first line was run, in milliseconds since 1970. */
-  begun: () => begun,
+  startedAt: () => startedAt,
   /** Milliseconds that the stand-in's browser took to start, which Electron has in it. */
   browserTook: async (): Promise<number> => (await chromiumAt(userData)).took,
   endpoint: async (): Promise<string> => (await chromiumAt(userData)).endpoint,
@@ -245,7 +245,7 @@ export const drives = {
 /** What of a dialog's options can be shown elsewhere. */
 const plain = (options: unknown): unknown =>
   options && typeof options === 'object' ? { ...options, signal: undefined } : options
-export type Drives = typeof drives
+export type Controls = typeof controls
 
 const pathOf = (image: unknown): string | null => {
   if (typeof image === 'string') return image

@@ -1,8 +1,8 @@
 /** The channel on which a test drives the app: one call, one answer. */
 import { pack, unpack } from './browser/clone.ts'
-import { drives } from './controls.ts'
+import { controls } from './controls.ts'
 
-const table: Readonly<Record<string, (...args: never[]) => unknown>> = drives
+const table: Readonly<Record<string, (...args: never[]) => unknown>> = controls
 
 process.on('message', (message: { standIn?: number; name?: string; args?: string }) => {
   const { standIn: id, name = '', args = '[]' } = message

@@ -1,6 +1,6 @@
 // @ts-check
 // The first module in the real Electron's main process (`electron -r inside.cjs APP`): what a test can see of the app there
-// and do to it, by the names of `drives.ts`. `launch-electron.ts` starts it; JavaScript, because Electron reads it as it is.
+// and do to it, by the names of `controls.ts`. `launch-electron.ts` starts it; JavaScript, because Electron reads it as it is.
 'use strict'
 const { connect } = require('node:net')
 const { createInterface } = require('node:readline')
@@ -8,11 +8,11 @@ const { setTimeout } = require('node:timers/promises')
 const { app, BrowserWindow, Menu, powerMonitor, safeStorage } = require('electron')
 const { answers, asked, context, notifications, records, replace, shortcuts, trays } = require('./in-front.cjs')
 
-/** @typedef {import('./controls.ts').Drives} Drives */
+/** @typedef {import('./controls.ts').Controls} Drives */
 /** @typedef {import('./controls.ts').ShownItem} ShownItem */
 
 /** When the app's first line is run. */
-const begun = performance.timeOrigin + performance.now()
+const startedAt = performance.timeOrigin + performance.now()
 /** @type {{ port: number, storage: string, languages: string[], script?: string }} */
 const given = JSON.parse(process.env['VIVIM_DRIVEN'] ?? '')
 delete process.env['VIVIM_DRIVEN']
@@ -86,8 +86,8 @@ const modeOf = (/** @type {Electron.BrowserWindow} */ window) =>
   window.isFullScreen() ? 'fullscreen' : window.isMaximized() ? 'maximized' : window.isMinimized() ? 'minimized' : 'normal'
 
 /** @satisfies {{ [Name in keyof Drives]?: (...args: Parameters<Drives[Name]>) => unknown }} */
-const drives = {
-  begun: () => begun,
+const controls = {
+  startedAt: () => startedAt,
   // Electron's browser is part of the app.
   browserTook: () => 0,
   windows: () =>
@@ -168,16 +168,16 @@ const drives = {
   pressShortcut: (accelerator) => shortcuts.get(accelerator)?.(),
 }
 
-// One line is one message: first the names of all drives, then an answer for each call.
+// One line is one message: first the names of all controls, then an answer for each call.
 const channel = connect(given.port, '127.0.0.1')
 const say = (/** @type {object} */ message) => channel.write(`${JSON.stringify(message)}\n`)
-say({ drives: Object.keys(drives) })
+say({ controls: Object.keys(controls) })
 const lines = createInterface(channel)
 lines.on('line', async (line) => {
   const { id, name, args } = JSON.parse(line)
   try {
     if (name === 'quit') app.quit()
-    else say({ id, value: await Reflect.get(drives, name)(...args) })
+    else say({ id, value: await Reflect.get(controls, name)(...args) })
   } catch (error) {
     say({ id, error: String(error) })
   }

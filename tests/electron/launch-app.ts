@@ -5,7 +5,7 @@
  *     await using app = await launchApp()
  *     const page = await app.firstWindow()             // Playwright's page of the first window
  *     await page.getByRole('navigation').waitFor()
- *     await app.drive.clickMenu(['File', 'New window']) // what has no page is driven: `drives.ts` lists all of it
+ *     await app.drive.clickMenu(['File', 'New window']) // what has no page is driven: `controls.ts` lists all of it
  *     await expect.poll(async () => (await app.windows()).length).toBe(2)
  *
  * What only the stand-in can drive: `if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')`.
@@ -66,7 +66,7 @@ export async function launchApp(options: LaunchOptions = {}): Promise<LaunchedAp
 function launcherOf(running: Running, again: (args: readonly string[]) => Promise<Running>): Omit<Launcher, 'kind'> {
   const { process: main, drive } = running
   const ended = exitOf(main)
-  void ended.then(running.letGo)
+  void ended.then(running.detach)
   const windows = async () => Promise.all((await drive.windows()).map(({ target }) => running.pageOf(target)))
   const nodePid = async () => (await drive.utilities())[0]?.pid
   return {
@@ -80,7 +80,7 @@ function launcherOf(running: Running, again: (args: readonly string[]) => Promis
       const first = await until(async () => (await drive.windows())[0])
       return await running.pageOf(first.target)
     },
-    rescan: running.letGo,
+    rescan: running.detach,
     async urlOf(page) {
       const { hostname, pathname, search, hash } = new URL(page.url())
       return hostname.endsWith('.localhost')
@@ -111,7 +111,7 @@ function launcherOf(running: Running, again: (args: readonly string[]) => Promis
       const timer = setTimeout(() => main.kill('SIGKILL'), 60_000)
       await ended
       clearTimeout(timer)
-      await running.letGo()
+      await running.detach()
     },
   }
 }

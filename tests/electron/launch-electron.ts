@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url'
 import { electronBinary } from '../../resources/scripts/electron-binary.mjs'
 import { type Start, standIn } from './launch.ts'
 import { pagesAt } from './pages.ts'
-import { type Answer, drivenBy, type Running, start, until } from './remote-controls.ts'
+import { type Answer, type Running, remoteControls, start, until } from './remote-controls.ts'
 
 const inside = join(import.meta.dirname, 'inside.cjs')
 
@@ -55,7 +55,7 @@ export async function startElectron(options: Start): Promise<Running> {
   })
   const { child, output } = started
   let channel: Socket | undefined
-  const { drive, answered } = drivenBy(started, (call) => void channel?.write(`${JSON.stringify(call)}\n`))
+  const { drive, answered } = remoteControls(started, (call) => void channel?.write(`${JSON.stringify(call)}\n`))
   const names = await new Promise<readonly string[]>((resolve, reject) => {
     child.once('error', reject)
     // A second instance may end before it says anything.
@@ -66,8 +66,8 @@ export async function startElectron(options: Start): Promise<Running> {
       // It breaks where the app is killed.
       for (const one of [socket, lines]) one.on('error', () => undefined)
       lines.on('line', (line) => {
-        const message: Answer | { drives: readonly string[] } = JSON.parse(line)
-        if ('drives' in message) resolve(message.drives)
+        const message: Answer | { controls: readonly string[] } = JSON.parse(line)
+        if ('controls' in message) resolve(message.controls)
         else answered(message)
       })
     })
@@ -75,12 +75,14 @@ export async function startElectron(options: Start): Promise<Running> {
   server.close()
   const pages = pagesAt({ endpoint: () => until(async () => listening.exec(output())?.[1]), output, bare: true })
   return {
-    ...{ process: child, drive, output },
+    process: child,
+    drive,
+    output,
     ...pages,
     async crash({ id }) {
       await drive.crashRenderer(id)
       // What is connected to a page that crashed never sees the next one of the same window.
-      await pages.letGo()
+      await pages.detach()
     },
     can: (what) => names.includes(what) && what !== program.lacks,
     quit: () => void channel?.write('{"name":"quit"}\n'),

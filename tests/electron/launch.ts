@@ -5,8 +5,8 @@ import { compileCache } from '../kit/compile-cache.ts'
 import { soak } from '../kit/soak.ts'
 import { pack, unpack } from './browser/clone.ts'
 import { pagesAt } from './pages.ts'
-import { passageTo } from './port-forward.ts'
-import { drivenBy, type Running, start, until } from './remote-controls.ts'
+import { forwardPort } from './port-forward.ts'
+import { type Running, remoteControls, start, until } from './remote-controls.ts'
 import type { Setup } from './state.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -52,19 +52,21 @@ export async function startStandIn(options: Start): Promise<Running> {
   const [program = '', ...words] = place?.(line) ?? line
   const started = start(program, words, { cwd: folder, env, ipc: true })
   const { child, output } = started
-  const { drive, answered } = drivenBy(started, ({ id, name, args: given }) => {
+  const { drive, answered } = remoteControls(started, ({ id, name, args: given }) => {
     // An app that hears no more has ended, or will have.
     child.send({ standIn: id, name, args: pack(given) }, () => undefined)
   })
   const endpoint = async () => {
     const url = await drive.endpoint()
-    return place ? await passageTo(url, place) : url
+    return place ? await forwardPort(url, place) : url
   }
   child.on('message', ({ standIn: id = -1, value, error }: { standIn?: number; value?: string; error?: string }) =>
     answered({ id, value: unpack(value ?? 'null'), ...(error !== undefined && { error }) }),
   )
   return {
-    ...{ process: child, drive, output },
+    process: child,
+    drive,
+    output,
     can: () => true,
     // A page that is on its way elsewhere leaves the process that is told to end: it is told again.
     crash: async ({ target }) =>

@@ -1,7 +1,7 @@
 /** What a test gets of the desktop app, whichever launcher it was launched by. */
 import type { Page } from 'playwright-core'
-import type { Drives } from './controls.ts'
-import type { Driven } from './remote-controls.ts'
+import type { Controls } from './controls.ts'
+import type { RemoteControls } from './remote-controls.ts'
 import type { Setup } from './state.ts'
 
 export interface LaunchOptions {
@@ -45,9 +45,9 @@ export interface Place {
 export interface LaunchedApp extends AsyncDisposable, Place {
   readonly kind: 'electron' | 'stand-in'
   /** Whether this launcher can drive that. */
-  can(what: keyof Drives): boolean
+  can(what: keyof Controls): boolean
   /** What has no page: see `drives.ts`. */
-  readonly drive: Driven
+  readonly drive: RemoteControls
   /** The page of the oldest window, as soon as there is one. */
   firstWindow(): Promise<Page>
   /** The pages of the windows that are open, the oldest first, hidden ones included. */

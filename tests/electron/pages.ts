@@ -5,7 +5,7 @@ export interface Pages {
   /** The page of a window, by the browser's name for it. */
   pageOf(target: string): Promise<Page>
   /** Lets go of the browser, which ends with the app. */
-  letGo(): Promise<void>
+  detach(): Promise<void>
 }
 
 export interface PagesOptions {
@@ -18,27 +18,27 @@ export interface PagesOptions {
 }
 
 /** Half of it is too little for a busy machine, in milliseconds. */
-const patience = 60_000
+const timeoutMs = 60_000
 
 export function pagesAt({ endpoint, output, bare = false }: PagesOptions): Pages {
   let browser: Browser | undefined
   const connect = async () => {
-    browser ??= await chromium.connectOverCDP(await endpoint(), { timeout: patience, noDefaults: bare }).catch((cause) => {
+    browser ??= await chromium.connectOverCDP(await endpoint(), { timeout: timeoutMs, noDefaults: bare }).catch((cause) => {
       throw new Error(`The app’s browser does not answer:\n${output()}`, { cause })
     })
-    browser.contexts()[0]?.setDefaultTimeout(patience)
+    browser.contexts()[0]?.setDefaultTimeout(timeoutMs)
     return browser
   }
   return {
     async pageOf(target) {
-      for (const until = performance.now() + patience; performance.now() < until; ) {
+      for (const until = performance.now() + timeoutMs; performance.now() < until; ) {
         for (const context of (await connect()).contexts())
           for (const page of context.pages()) if ((await targetOf(page, bare)) === target) return page
         await new Promise((resolve) => setTimeout(resolve, 20))
       }
       throw new Error(`The window’s page did not come:\n${output()}`)
     },
-    async letGo() {
+    async detach() {
       await browser?.close().catch(() => undefined)
       browser = undefined
     },

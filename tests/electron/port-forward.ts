@@ -10,7 +10,7 @@ process.stdin.pipe(there).pipe(process.stdout)
 there.on('error', () => undefined).on('close', () => process.exit())`
 
 /** Answers the address by which `url` is reached from here; it lasts as long as the test's process. */
-export async function passageTo(url: string, place: NonNullable<LaunchOptions['place']>): Promise<string> {
+export async function forwardPort(url: string, place: NonNullable<LaunchOptions['place']>): Promise<string> {
   const [program = '', ...args] = place([process.execPath, '-e', script(new URL(url).port)])
   const server = createServer((socket) => {
     const { stdin, stdout } = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] })

@@ -1,17 +1,19 @@
 /** Drives of an app that runs in another process: each call is a message to it, and has one answer. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import type { Drives } from './controls.ts'
+import type { Controls } from './controls.ts'
 import type { Pages } from './pages.ts'
 
 /** Every drive, asked over a channel. */
-export type Driven = { [Name in keyof Drives]: (...args: Parameters<Drives[Name]>) => Promise<Awaited<ReturnType<Drives[Name]>>> }
+export type RemoteControls = {
+  [Name in keyof Controls]: (...args: Parameters<Controls[Name]>) => Promise<Awaited<ReturnType<Controls[Name]>>>
+}
 
 /** An app that was started for a test. */
 export interface Running extends Pages {
   readonly process: ChildProcess
-  readonly drive: Driven
+  readonly drive: RemoteControls
   /** Whether it can be driven to do that. */
-  can(what: keyof Drives): boolean
+  can(what: keyof Controls): boolean
   /** Ends the process of a window's page as a crash would. */
   crash(window: { readonly id: number; readonly target: string }): Promise<void>
   /** Asks it to quit. */
@@ -51,10 +53,10 @@ export interface Answer {
 }
 
 /** @param send sends a call on its way to the app */
-export function drivenBy(
+export function remoteControls(
   { child, output }: ReturnType<typeof start>,
   send: (call: { id: number; name: string; args: unknown[] }) => void,
-): { drive: Driven; answered(answer: Answer): void } {
+): { drive: RemoteControls; answered(answer: Answer): void } {
   let last = 0
   const waiting = new Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>()
   const ended = () => new Error(`The app ended with ${child.signalCode ?? child.exitCode}:\n${output()}`)
@@ -71,7 +73,7 @@ export function drivenBy(
     })
   return {
     // Every name is asked for over the channel; the type says which there are.
-    drive: new Proxy({} as Driven, {
+    drive: new Proxy({} as RemoteControls, {
       get: (_, name) => (typeof name === 'string' && name !== 'then' ? (...args: unknown[]) => ask(name, args) : undefined),
     }),
     answered({ id, value, error }) {

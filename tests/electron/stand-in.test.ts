@@ -32,7 +32,7 @@ beforeAll(async () => {
 afterAll(async () => {
   if (!app) return
   app.process.kill('SIGKILL')
-  await app.letGo()
+  await app.detach()
   await rm(folder, { recursive: true, force: true, maxRetries: 5 })
 })
 beforeEach((test) => requires(test, 'desktop'))
@@ -40,7 +40,7 @@ beforeEach((test) => requires(test, 'desktop'))
 // biome-ignore lint/suspicious/noExplicitAny: the trial's own interface.
 type Trial = any
 /** What the app has noted of this kind, without its name. */
-const heard = async (what: string): Promise<unknown[]> => {
+const received = async (what: string): Promise<unknown[]> => {
   const answer = await app.drive.forge(1, null, 'heard', [])
   if ('error' in answer) throw new Error(answer.error)
   return (unpack(answer.text) as unknown[][]).filter(([name]) => name === what).map(([, value]) => value)
@@ -50,7 +50,7 @@ describe('a window', () => {
   it('loads a page at the app’s URL, and is shown after its first paint', async () => {
     const [window] = await app.drive.windows()
     expect(window).toMatchObject({ url: 'try://host/start?a=1', title: 'Trial', visible: true, focused: true })
-    expect(await heard('request')).toContain('try://host/start?a=1')
+    expect(await received('request')).toContain('try://host/start?a=1')
   })
 
   it('has the position and size that the app sets', async (test) => {
@@ -101,7 +101,7 @@ describe('a window', () => {
     await expect(page.evaluate(() => (globalThis as Trial).trial.ask('fail'))).rejects.toThrow(
       "Error invoking remote method 'ask': Error: on purpose",
     )
-    const told = await page.evaluate(
+    const reported = await page.evaluate(
       () =>
         new Promise<unknown[]>((resolve) => {
           const { trial } = globalThis as Trial
@@ -112,7 +112,7 @@ describe('a window', () => {
           trial.say('hello')
         }),
     )
-    expect(told).toEqual(['hello', 2, 3])
+    expect(reported).toEqual(['hello', 2, 3])
   })
 
   it('streams, sends bodies, and tells the handler when the page goes away', async () => {
@@ -125,7 +125,7 @@ describe('a window', () => {
       return [new TextDecoder().decode(first?.value), (await echo.text()).length, echo.headers.get('x-origin')]
     })
     expect(seen).toEqual(['first', 300_000, 'try://host'])
-    await expect.poll(() => heard('aborted')).toHaveLength(1)
+    await expect.poll(() => received('aborted')).toHaveLength(1)
   })
 
   it('asks the app before any permission is granted', async () => {
@@ -136,11 +136,11 @@ describe('a window', () => {
   it('has a context menu', async () => {
     await page.locator('#name').selectText()
     await page.locator('#name').click({ button: 'right' })
-    await expect.poll(() => heard('context-menu')).toHaveLength(1)
+    await expect.poll(() => received('context-menu')).toHaveLength(1)
     expect((await app.drive.contextMenu())?.map(({ label }) => label)).toEqual(['Look', 'Select All'])
     await app.drive.clickContextMenu(['Look'])
     expect(await app.drive.contextMenu()).toBeNull()
-    expect(await heard('looked')).toHaveLength(1)
+    expect(await received('looked')).toHaveLength(1)
   })
 
   it('provides the paths of chosen or dropped files', async () => {
@@ -172,7 +172,7 @@ describe('a window', () => {
   // The last on this page: soon after an address of a scheme that it does not know, Chromium lets no input reach it.
   it('lets the app block navigation and decide what new windows open', async () => {
     await page.evaluate(() => location.assign('https://example.org/away'))
-    await expect.poll(() => heard('will-navigate')).toContain('https://example.org/away')
+    await expect.poll(() => received('will-navigate')).toContain('https://example.org/away')
     await page.click('#out')
     // In a process of its own: DevTools hold a new page's process, and the stand-in may close it before they let go.
     await page.evaluate(() => void window.open('https://example.org/open', '_blank', 'noopener'))
@@ -181,7 +181,7 @@ describe('a window', () => {
       .poll(async () => (await opened()).map(({ details }) => details))
       .toEqual(['https://example.org/x', 'https://example.org/open'])
     await page.evaluate(() => location.assign('try://host/elsewhere'))
-    await expect.poll(() => heard('will-navigate')).toContain('try://host/elsewhere')
+    await expect.poll(() => received('will-navigate')).toContain('try://host/elsewhere')
     expect(await page.evaluate(() => location.pathname)).toBe('/start')
     expect(
       page
@@ -205,27 +205,27 @@ describe('features outside a page', () => {
     const { drive } = app
     expect((await drive.menu())?.[0]?.items?.[0]).toMatchObject({ label: 'New', accelerator: 'CmdOrCtrl+N', enabled: true })
     await drive.clickMenu(['View', 'Wide'])
-    expect(await heard('wide')).toEqual([false])
+    expect(await received('wide')).toEqual([false])
     await drive.clickMenu(['File', 'new'])
     await expect.poll(() => drive.windows()).toHaveLength(2)
     await drive.clickTray(0, 'click')
-    expect(await heard('tray')).toHaveLength(1)
+    expect(await received('tray')).toHaveLength(1)
     await drive.clickTrayMenu(0, ['Ask'])
     expect(await drive.dialogs()).toMatchObject([{ kind: 'showMessageBox', options: { buttons: ['Yes', 'No'] } }])
     await drive.answerDialog({ response: 1, checkboxChecked: false })
     await expect.poll(() => drive.notifications()).toMatchObject([{ title: 'Answered', body: '1' }])
     await drive.clickNotification(0)
-    expect(await heard('notification')).toHaveLength(1)
+    expect(await received('notification')).toHaveLength(1)
     await drive.pressShortcut('CommandOrControl+Shift+K')
-    expect(await heard('shortcut')).toHaveLength(1)
+    expect(await received('shortcut')).toHaveLength(1)
     await expect(drive.clickMenu(['File', 'Old'])).rejects.toThrow('The menu has no “File → Old”: New, Quit')
   })
 
   it('a utility process receives early messages, and its exit is reported', async () => {
-    await expect.poll(() => heard('child')).toEqual([{ got: { early: true }, args: ['one'], at: new Date(7) }])
+    await expect.poll(() => received('child')).toEqual([{ got: { early: true }, args: ['one'], at: new Date(7) }])
     const pid = (await app.drive.utilities())[0]?.pid ?? 0
     process.kill(pid, 'SIGKILL')
-    await expect.poll(() => heard('child ended')).toEqual([9])
+    await expect.poll(() => received('child ended')).toEqual([9])
   })
 
   it('the app runs as a single instance, and quits on request', async () => {
@@ -233,7 +233,7 @@ describe('features outside a page', () => {
     await new Promise((resolve) => second.process.once('exit', resolve))
     // Chromium puts what begins with “-” before the rest.
     const handed = [`--user-data-dir=${folder}`, '--hand-over', join(import.meta.dirname, 'trial.child.ts')]
-    await expect.poll(() => heard('second')).toEqual([handed])
+    await expect.poll(() => received('second')).toEqual([handed])
     await app.drive.closeWindow(2)
     await expect.poll(() => app.drive.windows()).toHaveLength(1)
     const ended = new Promise((resolve) => app.process.once('exit', resolve))

@@ -22,7 +22,7 @@ delete process.env[variable]
 export const given = setup.parse(JSON.parse(text))
 
 /** When the app's first line is run: these modules are loaded before it. Milliseconds since 1970. */
-export const begun = performance.timeOrigin + performance.now()
+export const startedAt = performance.timeOrigin + performance.now()
 
 /** Something that the app asked of the system. */
 export interface Noted {

@@ -37,8 +37,8 @@ const page = `<!doctype html><title>Trial</title><h1>Trial</h1><input id=name va
   <a id=out href="https://example.org/x" target=_blank>out</a><iframe srcdoc="<p>inner</p>"></iframe>`
 
 protocol.registerSchemesAsPrivileged([{ scheme: 'try', privileges: { standard: true, secure: true } }])
-const heard: unknown[] = []
-const note = (...what: unknown[]) => void heard.push(what)
+const received: unknown[] = []
+const note = (...what: unknown[]) => void received.push(what)
 if (app.requestSingleInstanceLock()) void run()
 else app.quit()
 
@@ -84,7 +84,7 @@ async function run(): Promise<void> {
     if (args[0] === 'fail') throw new Error('on purpose')
     return { args, url: event.senderFrame?.url, outermost: event.senderFrame?.parent === null }
   })
-  ipcMain.handle('heard', () => heard)
+  ipcMain.handle('heard', () => received)
   ipcMain.on('say', (event, text) => event.sender.send('tell', text, new Uint8Array([1, 2]), undefined))
   Menu.setApplicationMenu(
     Menu.buildFromTemplate([

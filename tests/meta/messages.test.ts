@@ -67,7 +67,7 @@ function unsaid(message: string, locale: string): string[] {
 }
 
 /** Strings of the page's code, and patterns of those that are put together. */
-function saidInCode(): { exact: Set<string>; patterns: RegExp[] } {
+function usedInCode(): { exact: Set<string>; patterns: RegExp[] } {
   const exact = new Set<string>()
   const patterns: RegExp[] = []
   const files = globSync(['renderer/**/*.{ts,tsx}', 'node-core/{view,render,features/sharing/file}/**/*.ts'], {
@@ -110,14 +110,14 @@ describe('the message catalogues', () => {
   })
 
   it('contain no unused message', () => {
-    const { exact, patterns } = saidInCode()
+    const { exact, patterns } = usedInCode()
     const unused = Object.keys(english).filter((id) => !exact.has(id) && !patterns.some((pattern) => pattern.test(id)))
     expect(unused).toEqual([])
   })
 
   it('have a message for exactly the catalogued errors', () => {
-    const said = Object.keys(english).filter((id) => id.startsWith('error.'))
-    expect(said.sort()).toEqual(
+    const output = Object.keys(english).filter((id) => id.startsWith('error.'))
+    expect(output.sort()).toEqual(
       Object.keys(catalogue)
         .map((code) => `error.${code}`)
         .sort(),
@@ -126,8 +126,8 @@ describe('the message catalogues', () => {
 
   it('have a message for exactly the import reasons, with all their parameters', () => {
     const prefix = 'imports.reason.'
-    const said = Object.keys(english).filter((id) => id.startsWith(prefix))
-    expect(said.sort()).toEqual(
+    const output = Object.keys(english).filter((id) => id.startsWith(prefix))
+    expect(output.sort()).toEqual(
       Object.keys(importReasons)
         .map((code) => prefix + code)
         .sort(),

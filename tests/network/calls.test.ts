@@ -8,8 +8,8 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import {
   befriend,
   launchWithDevices,
+  longPoll,
   newCallNetwork,
-  patient,
   recordConnections,
   seesAndHears,
   startCoturn,
@@ -78,7 +78,7 @@ it('shows presence to the circle that was chosen in Settings', async () => {
       await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
       await page.goto(`${node.origin}/settings/presence`)
       await page.getByRole('checkbox', { name: 'Friends' }).check()
-      await expect.poll(async () => (await [ada, bo][index]?.call('presence.settings', {}))?.circles, patient).toHaveLength(1)
+      await expect.poll(async () => (await [ada, bo][index]?.call('presence.settings', {}))?.circles, longPoll).toHaveLength(1)
     }),
   )
   expect(await axeFindings(ada.page)).toEqual([])

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 
 async function nodeProcess(handle: string) {
@@ -14,7 +14,9 @@ async function nodeProcess(handle: string) {
   const { call } = socketClient(socketOf(machine), undefined)
   await call('profile.set', { handle })
   return {
-    ...{ machine, host, call },
+    machine,
+    host,
+    call,
     output: () => serving.output(),
     pending: async () => (await call('delivery.status', {})).pending,
     kill: () => serving.kill(),
@@ -36,7 +38,7 @@ it('loses no share and shows none twice when either node is killed', async () =>
     await bob.call('delivery.invite', {}),
   ]
   await bob.call('people.follow', { who: link })
-  await expect.poll(async () => (await bob.pending()) + (await alice.pending()), patient).toBe(0)
+  await expect.poll(async () => (await bob.pending()) + (await alice.pending()), longPoll).toBe(0)
   const { id: conversation } = await alice.call('library.capture', { text: 'How do tides work?' })
   const feed = async () => (await bob.call('feed.list', { limit: 100 })).items.map(({ id }) => id).sort()
   const shared: string[] = []
@@ -49,11 +51,11 @@ it('loses no share and shows none twice when either node is killed', async () =>
       shared.push((await alice.call('shares.create', { items: [conversation], policy: { people: [toBob] } })).id)
     await bob.start()
     await alice.call('delivery.retry', {})
-    await expect.poll(async () => (await feed()).length, { ...patient, interval: 1 }).toBeGreaterThan(before)
+    await expect.poll(async () => (await feed()).length, { ...longPoll, interval: 1 }).toBeGreaterThan(before)
     await victim.kill()
     await victim.start()
     await alice.call('delivery.retry', {})
-    await expect.poll(alice.pending, patient).toBe(0)
+    await expect.poll(alice.pending, longPoll).toBe(0)
     expect(await feed()).toEqual(shared.toSorted())
   }
   expect((await alice.machine.done(['delivery'])).stdout).toBe('0 pending, 0 failed\n')

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, it } from 'vitest'
 import { txtLookup } from '../../node-core/adapters/web/dns.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requires } from '../kit/requires.ts'
 import { echo, messagingNode } from '../kit/social/messaging.ts'
 
@@ -26,7 +26,7 @@ it('finds an account by its domain’s TXT record in dnsmasq', async (context) =
     { stdio: 'ignore' },
   )
   const txt = txtLookup([`127.0.0.1:${port}`])
-  await expect.poll(() => txt('_vivim_pds.bob.example'), patient).toHaveLength(2)
+  await expect.poll(() => txt('_vivim_pds.bob.example'), longPoll).toHaveLength(2)
 
   await using alice = await messagingNode({ handle: 'alice', outbound: { txt } })
   expect(await alice.resolve('bob.example')).toEqual({ id: bob.did })

@@ -111,7 +111,9 @@ describe('behind a tunnel', () => {
     const config = readConfig({ data: alice.data, port: 0, roles: ['edge'], edgeOrigin: origin, ...settings })
     const edge = await startEdge(config, { info() {}, error() {} }, clock)
     return {
-      ...{ tunnel, clock, origin },
+      tunnel,
+      clock,
+      origin,
       get: (path: string, init?: RequestInit) => read(edge.url + path, init),
       async [Symbol.asyncDispose]() {
         await edge[Symbol.asyncDispose]()

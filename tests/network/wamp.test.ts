@@ -29,8 +29,14 @@ afterAll(async () => {
 it.each(['JSONSerializer', 'MsgpackSerializer'])('serves autobahn with its %s', async (name) => {
   const serializer = new autobahn.serializer[name]()
   const connection = new autobahn.Connection({
-    ...{ url, realm: 'vivim', authmethods: ['ticket'], authid: 'test', max_retries: 0, onchallenge: () => token },
-    ...{ serializers: [serializer], protocols: [`wamp.2.${serializer.SERIALIZER_ID}`] },
+    url,
+    realm: 'vivim',
+    authmethods: ['ticket'],
+    authid: 'test',
+    max_retries: 0,
+    onchallenge: () => token,
+    serializers: [serializer],
+    protocols: [`wamp.2.${serializer.SERIALIZER_ID}`],
   })
   const closed = new Promise((resolve) => Object.assign(connection, { onclose: resolve }))
   await new Promise((onopen) => Object.assign(connection, { onopen }).open())
@@ -51,8 +57,13 @@ it.each(['JSONSerializer', 'MsgpackSerializer'])('serves autobahn with its %s', 
 
 it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))('serves wampy with its %s', async (_, Serializer) => {
   const wampy = new Wampy(url, {
-    ...{ realm: 'vivim', authid: 'test', authmethods: ['ticket'], onChallenge: () => token, autoReconnect: false },
-    ...{ ws: WebSocket as never, serializer: new Serializer() },
+    realm: 'vivim',
+    authid: 'test',
+    authmethods: ['ticket'],
+    onChallenge: () => token,
+    autoReconnect: false,
+    ws: WebSocket as never,
+    serializer: new Serializer(),
   })
   await wampy.connect()
   const events: unknown[] = []
@@ -118,7 +129,7 @@ it('applies the token’s scopes, resumes a topic, and ends the session when the
   expect(await client.send(34, 10, subscription)).toEqual([35, 10])
   await publish(ada, 'While away')
   await client.send(32, 11, { _last_event_id: eventId }, 'vivim.activity')
-  await expect.poll(() => JSON.stringify(client.said)).toContain('While away')
+  await expect.poll(() => JSON.stringify(client.received)).toContain('While away')
 
   await ada.call('tokens.revoke', { token: created.id })
   expect(await client.closed).toEqual({ code: 4401, reason: 'session-expired' })

@@ -2,14 +2,21 @@
 import type { Page } from 'playwright-core'
 import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
-import { answerAddNode } from '../kit/browser/mock-add-node.ts'
+import { mockAddNode } from '../kit/browser/mock-add-node.ts'
 import type { Stage } from './nodes.ts'
 import { at, type Scene, withoutWatching } from './scene.ts'
 
 const instance = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const node = (id: string, url: string, more: Partial<OtherNode>): OtherNode => ({
-  ...{ id: `${id.repeat(25)}a`, url, instance, added: 0, authority: null },
-  ...{ state: 'live', lastSynced: Date.now() - 5000, behind: { here: 0, there: 0 }, trouble: null },
+  id: `${id.repeat(25)}a`,
+  url,
+  instance,
+  added: 0,
+  authority: null,
+  state: 'live',
+  lastSynced: Date.now() - 5000,
+  behind: { here: 0, there: 0 },
+  trouble: null,
   ...more,
 })
 const every = (): OtherNode[] => [
@@ -35,9 +42,9 @@ const listed = async (page: Page, stage: Stage): Promise<void> => {
 }
 /** Asks for one more, which is answered like that. */
 const adding =
-  (answer: Parameters<typeof answerAddNode>[1]) =>
+  (answer: Parameters<typeof mockAddNode>[1]) =>
   async (page: Page): Promise<void> => {
-    await answerAddNode(page, answer)
+    await mockAddNode(page, answer)
     await page.locator('#main').getByRole('button').last().click()
     await page.getByRole('dialog').getByRole('textbox').first().fill('https://vivim.example.org/#pair=x')
     await page.keyboard.press('Enter')

@@ -47,9 +47,9 @@ export interface Stage {
 const summaries = z.object({ items: z.array(z.object({ id: z.string(), title: z.string().nullable() })) })
 const runs = z.object({ items: z.array(z.object({ id: z.string(), state: z.string() })) })
 const messages = 100_000
-const longTalk = 2500
+const longConversation = 2500
 /** Conversations of the sample. */
-const sampleTalks = 6
+const sampleConversations = 6
 
 export interface Stages extends AsyncDisposable {
   get(name: NodeName): Promise<Stage>
@@ -87,7 +87,7 @@ export async function openStages(): Promise<Stages> {
       once('phone', async () => {
         const own = await stranger()
         await makeDevice(own, node.origin, await http())
-        await (await openHeld(own, node.origin, sampleTalks)).close()
+        await (await openHeld(own, node.origin, sampleConversations)).close()
         return own
       })
     const forked = () =>
@@ -119,7 +119,7 @@ export async function openStages(): Promise<Stages> {
         await page.close()
         return own
       })
-    if (name === 'full') await importText('claude.json', hardExport(longTalk))
+    if (name === 'full') await importText('claude.json', hardExport(longConversation))
     if (name === 'one') await importText('claude.json', shortExport())
     if (name === 'sample') await addSample(node, await context.newPage())
     const source = name === 'sample' ? 'vivim' : 'claude'

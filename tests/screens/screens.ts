@@ -19,7 +19,7 @@ const sizes = [
 const themes = ['light', 'dark'] as const
 const phone = 390
 /** For a scene to come about, in milliseconds. */
-const patience = 15_000
+const timeoutMs = 15_000
 /** A screen is no longer than that in a picture, in pixels. */
 const tallest = 3000
 
@@ -84,7 +84,7 @@ async function below(page: Page): Promise<number> {
 async function open(scene: Scene, { context, ...others }: Stage): Promise<Page> {
   const own = scene.browser ? others[scene.browser]() : context
   const page = await (await own).newPage()
-  page.setDefaultTimeout(patience)
+  page.setDefaultTimeout(timeoutMs)
   const preferences = JSON.stringify({ welcomed: true, devicesSeen: Number.MAX_SAFE_INTEGER, ...scene.preferences })
   // Frames without storage are not asked.
   await page.addInitScript((text) => window === window.top && localStorage.setItem('preferences', text), preferences)

@@ -8,7 +8,7 @@ import { toRequest } from '../../node-core/contract/http/request.ts'
 import { addressOf, type Capability, capabilities, type Method } from '../../node-core/contract/method.ts'
 import { tokenLifetime } from '../../node-core/features/sessions/tokens.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
-import { type Door, openDoor } from '../kit/nodes/http-server.ts'
+import { type HttpServer, startHttpServer } from '../kit/nodes/http-server.ts'
 import { openLive } from '../kit/nodes/live.ts'
 
 /** Who may: anyone, a session that may read, write or administrate, any session, or the node's own user alone. */
@@ -394,11 +394,11 @@ const who: LiveChannel = {
   open: (link) => ({ receive: () => link.send({ account: link.caller.account }) }),
 }
 
-let door: Door
+let server: HttpServer
 beforeAll(async () => {
-  door = await openDoor({ live: [who] })
+  server = await startHttpServer({ live: [who] })
 })
-afterAll(() => door[Symbol.asyncDispose]())
+afterAll(() => server[Symbol.asyncDispose]())
 
 describe('access control', () => {
   it('has a row for every method', () => {
@@ -408,7 +408,7 @@ describe('access control', () => {
   it.each(Object.entries<Method>(api))('admits only the listed callers to %s', async (name, method) => {
     const { path, options } = requestFor(name, method)
     const who = table[name]
-    const [a, b] = door.accounts
+    const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     const reachedBy = async (answer: Promise<{ status: number; text: string }>) => {
       const { status, text } = await answer
@@ -417,13 +417,13 @@ describe('access control', () => {
       return reached.account
     }
     const session = async (account: typeof a, granted: readonly Capability[]) =>
-      reachedBy(door.ask(path, { ...options, token: (await door.signIn(account, granted)).accessToken }))
+      reachedBy(server.ask(path, { ...options, token: (await server.signIn(account, granted)).accessToken }))
     const aboutNode = method.scope === 'node'
 
     // Nobody, and somebody with a token that is none.
     const open = who === 'anyone'
-    expect(await reachedBy(door.ask(path, options))).toBe(open ? null : 401)
-    expect(await reachedBy(door.ask(path, { ...options, token: 'a.b.c' }))).toBe(open ? null : 401)
+    expect(await reachedBy(server.ask(path, options))).toBe(open ? null : 401)
+    expect(await reachedBy(server.ask(path, { ...options, token: 'a.b.c' }))).toBe(open ? null : 401)
 
     // A session of A reaches A, one of B reaches B, and nothing in the request can change that.
     const header = { ...options.headers, 'vivim-account': b }
@@ -431,8 +431,8 @@ describe('access control', () => {
       const full = await session(account, capabilities)
       expect(full).toBe(who === 'own user' ? 403 : open ? null : account)
     }
-    const { accessToken } = await door.signIn(a)
-    expect(await reachedBy(door.ask(path, { ...options, token: accessToken, headers: header }))).toBe(
+    const { accessToken } = await server.signIn(a)
+    expect(await reachedBy(server.ask(path, { ...options, token: accessToken, headers: header }))).toBe(
       who === 'own user' ? 403 : open ? null : a,
     )
 
@@ -444,31 +444,33 @@ describe('access control', () => {
 
     // A device, by what its grant gives at this moment: taken back, it is nobody, with a token in time or not.
     const key = generateKeyPairSync('ed25519').privateKey
-    const device = await door.signInDevice(a, ['read', 'write', 'share'], key)
-    const asDevice = () => reachedBy(door.ask(path, { ...options, headers: header, token: device.accessToken }))
+    const device = await server.signInDevice(a, ['read', 'write', 'share'], key)
+    const asDevice = () => reachedBy(server.ask(path, { ...options, headers: header, token: device.accessToken }))
     const deviceMay = who === 'any session' || who === 'read' || who === 'write' || who === 'share'
     const refused = open ? null : 403
     expect(await asDevice()).toBe(deviceMay ? a : refused)
-    door.grants.set(device.device, [])
+    server.grants.set(device.device, [])
     expect(await asDevice()).toBe(who === 'any session' ? a : refused)
-    door.grants.delete(device.device)
+    server.grants.delete(device.device)
     expect(await asDevice()).toBe(open ? null : 401)
 
     // A session that has ended.
-    const ended = await door.signIn(a)
-    await door.sessions.end(a, ended.session)
-    expect(await reachedBy(door.ask(path, { ...options, token: ended.accessToken }))).toBe(open ? null : 401)
+    const ended = await server.signIn(a)
+    await server.sessions.end(a, ended.session)
+    expect(await reachedBy(server.ask(path, { ...options, token: ended.accessToken }))).toBe(open ? null : 401)
 
     // A token that is too old.
-    const old = await door.signIn(a)
-    door.clock.advance(tokenLifetime)
-    expect(await reachedBy(door.ask(path, { ...options, token: old.accessToken }))).toBe(open ? null : 401)
+    const old = await server.signIn(a)
+    server.clock.advance(tokenLifetime)
+    expect(await reachedBy(server.ask(path, { ...options, token: old.accessToken }))).toBe(open ? null : 401)
 
     // The node's own user, who must say which account where there are several.
-    expect(await reachedBy(door.askLocal(path, { ...options, headers: header }))).toBe(aboutNode ? null : b)
-    expect(await reachedBy(door.askLocal(path, options))).toBe(aboutNode ? null : 400)
+    expect(await reachedBy(server.askLocal(path, { ...options, headers: header }))).toBe(aboutNode ? null : b)
+    expect(await reachedBy(server.askLocal(path, options))).toBe(aboutNode ? null : 400)
     expect(
-      await reachedBy(door.askLocal(path, { ...options, headers: { ...options.headers, 'vivim-account': door.nodeKey.did } })),
+      await reachedBy(
+        server.askLocal(path, { ...options, headers: { ...options.headers, 'vivim-account': server.nodeKey.did } }),
+      ),
     ).toBe(aboutNode ? null : 404)
 
     // Other verbs on the same address are no way in.
@@ -481,18 +483,18 @@ describe('access control', () => {
       (other) => other.callers === 'open' && addressOf(other).path === addressOf(method).path,
     )
     for (const verb of ['PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'].filter((one) => !verbs.has(one))) {
-      const { status } = await door.ask(path, { method: verb })
+      const { status } = await server.ask(path, { method: verb })
       expect(status, verb).toBe(openAddress ? 405 : 401)
     }
   })
 
   it('admits only the listed callers to the WebSocket', async () => {
-    const [a, b] = door.accounts
+    const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     /** As whom a token is connected; a code where it is not, or may not say anything. */
     const reached = async (token?: string): Promise<string> => {
       try {
-        using live = await openLive(door.port, { ...(token === undefined ? {} : { token }), headers: { 'vivim-account': b } })
+        using live = await openLive(server.port, { ...(token === undefined ? {} : { token }), headers: { 'vivim-account': b } })
         live.send('who', {})
         const { payload } = await live.next()
         return payload.account ?? payload.code
@@ -500,38 +502,38 @@ describe('access control', () => {
         return (error as { code: string }).code
       }
     }
-    const granted = async (...list: Capability[]) => (await door.signIn(a, list)).accessToken
+    const granted = async (...list: Capability[]) => (await server.signIn(a, list)).accessToken
     expect(await reached()).toBe('unauthenticated')
     expect(await reached('a.b.c')).toBe('unauthenticated')
     for (const one of capabilities) expect(await reached(await granted(one)), one).toBe(one === 'read' ? a : 'forbidden')
     expect(await reached(await granted())).toBe('forbidden')
-    expect(await reached((await door.signIn(b)).accessToken)).toBe(b)
+    expect(await reached((await server.signIn(b)).accessToken)).toBe(b)
 
-    const device = await door.signInDevice(a, ['read'])
+    const device = await server.signInDevice(a, ['read'])
     expect(await reached(device.accessToken)).toBe(a)
-    door.grants.set(device.device, [])
+    server.grants.set(device.device, [])
     expect(await reached(device.accessToken)).toBe('forbidden')
-    door.grants.delete(device.device)
+    server.grants.delete(device.device)
     expect(await reached(device.accessToken)).toBe('session-expired')
 
-    const ended = await door.signIn(a)
-    await door.sessions.end(a, ended.session)
+    const ended = await server.signIn(a)
+    await server.sessions.end(a, ended.session)
     expect(await reached(ended.accessToken)).toBe('session-expired')
     const old = await granted('read')
-    door.clock.advance(tokenLifetime)
+    server.clock.advance(tokenLifetime)
     expect(await reached(old)).toBe('unauthenticated')
     // the own user's socket has no connections to offer
     const upgrade = { 'connection': 'Upgrade', 'upgrade': 'websocket', 'sec-websocket-version': '13', 'vivim-account': a }
-    expect((await door.askLocal(livePath, { headers: { ...upgrade, 'sec-websocket-key': 'A'.repeat(22) } })).status).toBe(404)
+    expect((await server.askLocal(livePath, { headers: { ...upgrade, 'sec-websocket-key': 'A'.repeat(22) } })).status).toBe(404)
   })
 
   // what stands beside the methods tells everybody the same, whoever asks
   it.each(Object.entries(openRoutes))('serves %s without a session', async (_name, { path }) => {
-    const [a, b] = door.accounts
+    const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     const of = path.replace('{did}', a)
-    const tokens = [undefined, 'a.b.c', (await door.signIn(a)).accessToken, (await door.signIn(b)).accessToken]
-    const answers = await Promise.all(tokens.map((token) => door.ask(of, token === undefined ? {} : { token })))
+    const tokens = [undefined, 'a.b.c', (await server.signIn(a)).accessToken, (await server.signIn(b)).accessToken]
+    const answers = await Promise.all(tokens.map((token) => server.ask(of, token === undefined ? {} : { token })))
     // figures move on with each request
     const seen = answers.map(({ status, text }) => ({ status, text: path === openRoutes.metrics.path ? '' : text }))
     expect(new Set(seen.map((one) => JSON.stringify(one))).size).toBe(1)

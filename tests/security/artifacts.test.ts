@@ -43,7 +43,7 @@ afterAll(async () => {
 beforeEach((test) => requires(test, 'chromium'))
 
 /** Shows `text` as the page does, and waits until the frame says “done” (or, where nothing in it runs, has shown it). */
-async function show(kind: 'live' | 'still', text: string): Promise<{ page: Page; frame: Frame; said: string[] }> {
+async function show(kind: 'live' | 'still', text: string): Promise<{ page: Page; frame: Frame; output: string[] }> {
   arrived = []
   const page = await browser.newPage()
   page.on('dialog', (dialog) => {
@@ -56,11 +56,11 @@ async function show(kind: 'live' | 'still', text: string): Promise<{ page: Page;
   await page.evaluate(
     async ([address, markup]) => {
       document.title = 'the secret title'
-      const said: string[] = []
-      Object.assign(window, { said, secret: 'of the library' })
+      const output: string[] = []
+      Object.assign(window, { output, secret: 'of the library' })
       const done = new Promise<void>((resolve) =>
         addEventListener('message', ({ data }) => {
-          said.push(String(data))
+          output.push(String(data))
           if (data === 'done') resolve()
         }),
       )
@@ -80,7 +80,7 @@ async function show(kind: 'live' | 'still', text: string): Promise<{ page: Page;
   )
   const frame = page.frames()[1]
   if (!frame) throw new Error('The frame is not there.')
-  return { page, frame, said: await page.evaluate(() => (window as unknown as { said: string[] }).said) }
+  return { page, frame, output: await page.evaluate(() => (window as unknown as { output: string[] }).output) }
 }
 
 /** Waits until the browser has had time for whatever it was told to do: a second page of the same browser loads twice. */
@@ -139,10 +139,10 @@ const servers = `{ iceServers: [{ urls: world.stun }, { urls: world.turn, userna
 
 describe('a running artifact', () => {
   it('cannot reach the network', async () => {
-    const { page, said } = await show('live', program(everyWayOut.replaceAll('ORIGIN', JSON.stringify(node.origin))))
+    const { page, output } = await show('live', program(everyWayOut.replaceAll('ORIGIN', JSON.stringify(node.origin))))
     await settled()
     expect(arrived).toEqual([])
-    expect(said.filter((line) => line !== 'done' && !line.endsWith(' refused'))).toEqual([])
+    expect(output.filter((line) => line !== 'done' && !line.endsWith(' refused'))).toEqual([])
     await page.close()
   })
 
@@ -191,7 +191,7 @@ describe('a running artifact', () => {
   })
 
   it('cannot read the host page', async () => {
-    const { page, said } = await show(
+    const { page, output } = await show(
       'live',
       program(`
         await attempt('parent', () => parent.secret)
@@ -208,7 +208,7 @@ describe('a running artifact', () => {
         tell('origin ' + origin)
       `),
     )
-    expect(said.filter((line) => !line.endsWith(' refused'))).toEqual(['origin null', 'done'])
+    expect(output.filter((line) => !line.endsWith(' refused'))).toEqual(['origin null', 'done'])
     await page.close()
   })
 
@@ -227,7 +227,7 @@ describe('a running artifact', () => {
 
 describe('an artifact that is only displayed', () => {
   it('runs no script and makes no request', async () => {
-    const { page, frame, said } = await show(
+    const { page, frame, output } = await show(
       'still',
       `${program(`tell('ran')`)}<p id="last">last</p>
        <img src="${world.http}/i" onerror="parent.postMessage('ran', '*')"><svg onload="parent.postMessage('ran', '*')"><set onbegin="parent.postMessage('ran', '*')"/></svg>
@@ -242,8 +242,8 @@ describe('an artifact that is only displayed', () => {
     for (const id of ['away', 'program', 'send']) await frame.locator(`#${id}`).click()
     await settled()
     expect(arrived).toEqual([])
-    expect(await page.evaluate(() => (window as unknown as { said: string[] }).said)).toEqual([])
-    expect(said).toEqual([])
+    expect(await page.evaluate(() => (window as unknown as { output: string[] }).output)).toEqual([])
+    expect(output).toEqual([])
     expect(await frame.locator('#shown').textContent()).toBe('here')
     await page.close()
   })

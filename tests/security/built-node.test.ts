@@ -166,9 +166,9 @@ describe('the built node', () => {
     await expect(signIn(node.origin + link)).rejects.toThrow('link-invalid')
     expect((await other.ask('notes.create', { text: 'x' })).status).toBe(403)
     const ended = (async () => {
-      const heard: string[] = []
-      for await (const { event } of other.events('events.stream', { lastEventId: '0' })) heard.push(event)
-      return heard
+      const received: string[] = []
+      for await (const { event } of other.events('events.stream', { lastEventId: '0' })) received.push(event)
+      return received
     })()
     const { items } = await http.json('sessions.list')
     const theirs = items.find(({ capabilities }: { capabilities: string[] }) => capabilities.length === 1)

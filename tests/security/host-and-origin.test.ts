@@ -3,19 +3,19 @@ import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
-import { type Door, openDoor } from '../kit/nodes/http-server.ts'
+import { type HttpServer, startHttpServer } from '../kit/nodes/http-server.ts'
 
-let door: Door
+let server: HttpServer
 let token: string
 beforeAll(async () => {
-  door = await openDoor()
-  const [account] = door.accounts
+  server = await startHttpServer()
+  const [account] = server.accounts
   if (!account) throw new Error('an account is needed')
-  token = (await door.signIn(account)).accessToken
+  token = (await server.signIn(account)).accessToken
 })
-afterAll(() => door[Symbol.asyncDispose]())
+afterAll(() => server[Symbol.asyncDispose]())
 
-const doors: [string, string][] = [
+const endpoints: [string, string][] = [
   ['GET', '/'],
   ['GET', '/.well-known/did.json'],
   ['GET', '/metrics'],
@@ -27,30 +27,30 @@ const doors: [string, string][] = [
   }),
 ]
 
-describe.each(doors)('%s %s', (method, path) => {
+describe.each(endpoints)('%s %s', (method, path) => {
   it.each(['evil.example', 'localhost.evil.example', '127.0.0.1', 'evil.example:4747'])('refuses the host %s', async (host) => {
-    const answer = await door.ask(path, { method, token, headers: { host } })
+    const answer = await server.ask(path, { method, token, headers: { host } })
     expect(answer.json()).toMatchObject({ status: 421, code: 'foreign-host' })
-    expect((await door.askLocal(path, { method, headers: { host } })).status).toBe(421)
+    expect((await server.askLocal(path, { method, headers: { host } })).status).toBe(421)
   })
   it.each(['http://evil.example', 'null', 'file://', 'https://localhost'])('refuses pages of %s', async (origin) => {
-    const answer = await door.ask(path, { method, token, headers: { origin } })
+    const answer = await server.ask(path, { method, token, headers: { origin } })
     expect(answer.json()).toMatchObject({ status: 403, code: 'foreign-origin' })
     expect(answer.headers['access-control-allow-origin']).toBeUndefined()
-    expect((await door.askLocal(path, { method, headers: { origin } })).status).toBe(403)
+    expect((await server.askLocal(path, { method, headers: { origin } })).status).toBe(403)
   })
 })
 
 it.each(['/healthz', '/readyz'])('answers the probe %s under any host, but not for other sites’ pages', async (path) => {
-  expect((await door.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
-  expect((await door.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
+  expect((await server.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
+  expect((await server.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
 })
 
 it('accepts requests from its own page', async () => {
-  const origin = `http://127.0.0.1:${door.port}`
-  expect((await door.ask('/api/v1/account', { token, headers: { origin } })).status).toBe(200)
+  const origin = `http://127.0.0.1:${server.port}`
+  expect((await server.ask('/api/v1/account', { token, headers: { origin } })).status).toBe(200)
   expect(
-    (await door.ask('/api/v1/account', { token, headers: { host: 'node.example.org', origin: 'https://node.example.org' } }))
+    (await server.ask('/api/v1/account', { token, headers: { host: 'node.example.org', origin: 'https://node.example.org' } }))
       .status,
   ).toBe(200)
 })
@@ -59,7 +59,7 @@ it('refuses a request without a host, and one that names two', async () => {
   const raw = (head: string) =>
     new Promise<string>((resolve, reject) => {
       let text = ''
-      const socket = connect(door.port, '127.0.0.1', () =>
+      const socket = connect(server.port, '127.0.0.1', () =>
         socket.write(`${head}\r\nConnection: close\r\nAuthorization: Bearer ${token}\r\n\r\n`),
       )
       socket
@@ -72,7 +72,7 @@ it('refuses a request without a host, and one that names two', async () => {
   expect(await raw('GET /api/v1/account HTTP/1.0')).toMatch(/^HTTP\/1\.1 421/)
   expect(await raw('GET /api/v1/account HTTP/1.1')).toMatch(/^HTTP\/1\.1 400/)
   expect(await raw(`GET http://evil.example/api/v1/account HTTP/1.1\r\nHost: evil.example`)).toMatch(/^HTTP\/1\.1 4\d\d/)
-  expect(await raw(`GET /api/v1/account HTTP/1.1\r\nHost: evil.example\r\nHost: 127.0.0.1:${door.port}`)).toMatch(
+  expect(await raw(`GET /api/v1/account HTTP/1.1\r\nHost: evil.example\r\nHost: 127.0.0.1:${server.port}`)).toMatch(
     /^HTTP\/1\.1 4\d\d/,
   )
 })

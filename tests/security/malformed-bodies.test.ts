@@ -4,21 +4,21 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
-import { type Door, openDoor } from '../kit/nodes/http-server.ts'
+import { type HttpServer, startHttpServer } from '../kit/nodes/http-server.ts'
 
-let door: Door
+let server: HttpServer
 let token: string
 const unhandled: unknown[] = []
 const note = (error: unknown) => void unhandled.push(error)
 beforeAll(async () => {
   process.on('unhandledRejection', note)
-  door = await openDoor()
-  const [account] = door.accounts
+  server = await startHttpServer()
+  const [account] = server.accounts
   if (!account) throw new Error('an account is needed')
-  token = (await door.signIn(account)).accessToken
+  token = (await server.signIn(account)).accessToken
 })
 afterAll(async () => {
-  await door[Symbol.asyncDispose]()
+  await server[Symbol.asyncDispose]()
   process.off('unhandledRejection', note)
   expect(unhandled).toEqual([])
 })
@@ -47,12 +47,12 @@ describe.each(bodied)('%s', (_name, method) => {
     const { verb, path } = addressOf(method)
     const message = `${'a'.repeat(26)}`
     const address = path.replaceAll(/\{\w+\}/g, message)
-    const [account] = door.accounts
+    const [account] = server.accounts
     const headers = { 'content-type': 'application/json', 'vivim-account': account }
     // Over the user's own socket nothing stops a body before it is read.
     for (const answer of [
-      await door.askLocal(address, { method: verb, body, headers }),
-      await door.ask(address, { method: verb, body, token, headers }),
+      await server.askLocal(address, { method: verb, body, headers }),
+      await server.ask(address, { method: verb, body, token, headers }),
     ]) {
       expect(answer.status).toBeLessThan(500)
       if (answer.status !== 200) expect(answer.headers['content-type']).toBe('application/problem+json')
@@ -66,7 +66,7 @@ it('survives arbitrary bytes, as a body and instead of HTTP', async () => {
       fc.uint8Array({ maxLength: 300 }),
       fc.constantFrom('application/json', 'application/json; charset=utf-16', 'text/plain', 'application/cbor', '\u00ff'),
       async (body, type) => {
-        const answer = await door.ask('/api/v1/auth/link', { method: 'POST', body, headers: { 'content-type': type } })
+        const answer = await server.ask('/api/v1/auth/link', { method: 'POST', body, headers: { 'content-type': type } })
         expect(answer.status).toBeGreaterThanOrEqual(400)
         expect(answer.status).toBeLessThan(500)
       },
@@ -78,7 +78,7 @@ it('survives arbitrary bytes, as a body and instead of HTTP', async () => {
       fc.uint8Array({ minLength: 1, maxLength: 300 }),
       (bytes) =>
         new Promise<void>((resolve) => {
-          const socket = connect(door.port, '127.0.0.1', () => socket.end(bytes))
+          const socket = connect(server.port, '127.0.0.1', () => socket.end(bytes))
           socket
             .on('data', () => {})
             .on('error', () => {})
@@ -87,22 +87,22 @@ it('survives arbitrary bytes, as a body and instead of HTTP', async () => {
     ),
     { numRuns: 60 },
   )
-  expect((await door.ask('/healthz')).status).toBe(200)
+  expect((await server.ask('/healthz')).status).toBe(200)
 })
 
 it('rejects an oversized body from any caller', async () => {
-  const answer = await door
+  const answer = await server
     .askLocal('/api/v1/auth/link', { method: 'POST', body: `"${'x'.repeat(2_000_000)}"` })
     .catch((error: { code?: string }) => ({ status: error.code }))
   expect([413, 'ECONNRESET', 'EPIPE']).toContain(answer.status)
 })
 
 it('rejects a closed account’s tokens immediately', async () => {
-  const [, account] = door.accounts
+  const [, account] = server.accounts
   if (!account) throw new Error('a second account is needed')
-  const { accessToken } = await door.signIn(account)
-  expect((await door.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
-  await door.sessions.endAccount(account)
-  expect((await door.ask('/api/v1/account', { token: accessToken })).json()).toMatchObject({ code: 'session-expired' })
-  expect((await door.ask('/api/v1/account', { token })).status).toBe(200)
+  const { accessToken } = await server.signIn(account)
+  expect((await server.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
+  await server.sessions.endAccount(account)
+  expect((await server.ask('/api/v1/account', { token: accessToken })).json()).toMatchObject({ code: 'session-expired' })
+  expect((await server.ask('/api/v1/account', { token })).status).toBe(200)
 })

@@ -245,10 +245,10 @@ describe('another account’s ids', () => {
 
     // hints that something changed come to whom it changed for
     const leaving = new AbortController()
-    const heard: string[] = []
+    const received: string[] = []
     const listening = (async () => {
       for await (const { data } of b.events('events.stream', { lastEventId: '0' }, { signal: leaving.signal })) {
-        heard.push(...data.types)
+        received.push(...data.types)
         if (data.types.includes('library.note-written')) break
       }
     })()
@@ -267,7 +267,7 @@ describe('another account’s ids', () => {
     const { events } = await b.json('sync.exchange')
     for (const stream of streams) expect((await stream.next()).value.data.events).toEqual(events.slice(-1))
     leaving.abort()
-    expect(heard).toEqual(['account.created', 'device.granted', 'library.note-written'])
+    expect(received).toEqual(['account.created', 'device.granted', 'library.note-written'])
   })
 
   it('allow neither reads nor writes through sync', async () => {

@@ -124,13 +124,13 @@ describe('a pairing', () => {
 
   it('notifies every other page that a device was authorized', async () => {
     const leaving = new AbortController()
-    const heard = Promise.withResolvers<void>()
+    const received = Promise.withResolvers<void>()
     const listening = (async () => {
       for await (const { data } of owner.events('events.stream', {}, { signal: leaving.signal }))
-        if (data.types.includes('device.granted')) return heard.resolve()
-    })().catch(heard.reject)
+        if (data.types.includes('device.granted')) return received.resolve()
+    })().catch(received.reject)
     await paired('Loud')
-    await heard.promise
+    await received.promise
     leaving.abort()
     await listening
   })

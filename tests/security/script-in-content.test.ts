@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { goInside } from '../kit/browser/push-route.ts'
+import { pushRoute } from '../kit/browser/push-route.ts'
 import { hostileFormats, hostileLine, hostileText, writeHostileExport } from '../kit/exports/hostile.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
@@ -163,8 +163,11 @@ function files() {
     { id: 'file-png', name: hostileLine(world), mime_type: 'image/png' },
   ]
   const content = { content_type: 'text', parts: ['Three files.'] }
-  const said = { id: 'u', author: { role: 'user' }, create_time: 1, content, metadata: { attachments }, recipient: 'all' }
-  const mapping = { r: { id: 'r', parent: null, children: ['u'] }, u: { id: 'u', parent: 'r', children: [], message: said } }
+  const makeMessage = { id: 'u', author: { role: 'user' }, create_time: 1, content, metadata: { attachments }, recipient: 'all' }
+  const mapping = {
+    r: { id: 'r', parent: null, children: ['u'] },
+    u: { id: 'u', parent: 'r', children: [], message: makeMessage },
+  }
   return {
     'conversations.json': [
       { id: 'g', conversation_id: 'g', title: hostileLine(world), create_time: 1, current_node: 'u', mapping },
@@ -198,7 +201,7 @@ it('runs no script from any import format, in any field', async () => {
     seen.set(source, before + 1)
     // Two of each source, and those that this test wrote itself.
     if (before >= 2 && !title?.startsWith('<img')) continue
-    await goInside(page, `/c/${id}`)
+    await pushRoute(page, `/c/${id}`)
     await page.locator('article').first().waitFor()
     // Everything that is folded is opened.
     await page.evaluate(unfold)
@@ -293,7 +296,7 @@ it('runs no script in import reports, or in names shown by filters, pickers, dev
   const addresses = await reports.evaluateAll((links) => links.map((link) => link.getAttribute('href')))
   expect(addresses.length).toBeGreaterThanOrEqual(13)
   for (const address of addresses) {
-    await goInside(page, address ?? '')
+    await pushRoute(page, address ?? '')
     await shows('Statistics')
   }
   await page.goto(`${node.origin}/`)
@@ -306,10 +309,10 @@ it('runs no script in import reports, or in names shown by filters, pickers, dev
   const { items } = await ask<{ items: { did: string }[] }>('/devices')
   for (const { did } of items) await ask(`/devices/${did}`, { name: hostileLine(world) }, 'PATCH')
   for (const section of ['sessions', 'devices']) {
-    await goInside(page, `/settings/${section}`)
+    await pushRoute(page, `/settings/${section}`)
     await shows('onerror=')
   }
-  await goInside(page, '/settings/storage')
+  await pushRoute(page, '/settings/storage')
   await page.getByRole('button', { name: 'Custom export …' }).click()
   for (const name of ['Tag', 'Model', 'Project']) {
     await page.getByRole('combobox', { name }).click()

@@ -4,28 +4,28 @@ import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { sessionHandlers } from '../../node-core/features/sessions/index.ts'
-import { type Door, newDid, openDoor } from '../kit/nodes/http-server.ts'
+import { type HttpServer, newDid, startHttpServer } from '../kit/nodes/http-server.ts'
 
-let door: Door
+let server: HttpServer
 const { privateKey: deviceKey } = generateKeyPairSync('ed25519')
 const hostOf = () => ({ device: didOf(deviceKey), deviceKey })
 beforeAll(async () => {
-  door = await openDoor()
+  server = await startHttpServer()
 })
-afterAll(() => door[Symbol.asyncDispose]())
+afterAll(() => server[Symbol.asyncDispose]())
 
 const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
 
 describe('the HTTP server', () => {
   it('refuses tokens that the node did not issue', async () => {
-    const [account] = door.accounts
+    const [account] = server.accounts
     if (!account) throw new Error('an account is needed')
-    const { accessToken } = await door.signIn(account)
-    const stranger = await openDoor({ accounts: [account] })
+    const { accessToken } = await server.signIn(account)
+    const stranger = await startHttpServer({ accounts: [account] })
     const foreign = (await stranger.signIn(account)).accessToken
     await stranger[Symbol.asyncDispose]()
     const [header, payload, signature] = accessToken.split('.')
-    const other = encode({ ...JSON.parse(Buffer.from(payload ?? '', 'base64url').toString()), sub: door.accounts[1] })
+    const other = encode({ ...JSON.parse(Buffer.from(payload ?? '', 'base64url').toString()), sub: server.accounts[1] })
     const tokens = [
       foreign,
       `${encode({ alg: 'none', typ: 'at+jwt' })}.${payload}.`,
@@ -33,19 +33,19 @@ describe('the HTTP server', () => {
       `${header}.${payload}.`,
       `${header}.${payload}`,
     ]
-    for (const token of tokens) expect((await door.ask('/api/v1/account', { token })).status).toBe(401)
+    for (const token of tokens) expect((await server.ask('/api/v1/account', { token })).status).toBe(401)
     for (const authorization of [`Basic ${accessToken}`, accessToken, `Bearer  ${accessToken} x`, 'Bearer', '']) {
-      expect((await door.ask('/api/v1/account', { headers: { authorization } })).status, authorization.slice(0, 10)).toBe(401)
+      expect((await server.ask('/api/v1/account', { headers: { authorization } })).status, authorization.slice(0, 10)).toBe(401)
     }
     // Only the header counts: an address ends in logs and histories.
-    expect((await door.ask(`/api/v1/account?access_token=${accessToken}`)).status).toBe(401)
-    expect((await door.ask('/api/v1/account', { headers: { cookie: `token=${accessToken}` } })).status).toBe(401)
-    expect((await door.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
+    expect((await server.ask(`/api/v1/account?access_token=${accessToken}`)).status).toBe(401)
+    expect((await server.ask('/api/v1/account', { headers: { cookie: `token=${accessToken}` } })).status).toBe(401)
+    expect((await server.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
   })
 
   it('accepts a link or a challenge only once, and only for its own purpose', async () => {
-    const { sessions, nodeKey } = door
-    await using real = await openDoor({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
+    const { sessions, nodeKey } = server
+    await using real = await startHttpServer({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const secret = sessions.createLink(newDid(), ['read']).link.slice('/#link='.length)
@@ -66,8 +66,8 @@ describe('the HTTP server', () => {
   })
 
   it('accepts a device only with its own key, and a refresh token only once', async () => {
-    const { sessions, nodeKey, grants } = door
-    await using real = await openDoor({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
+    const { sessions, nodeKey, grants } = server
+    await using real = await startHttpServer({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const device = didOf(publicKey)

@@ -178,7 +178,7 @@ describe('the updater', () => {
     const sha512 = createHash('sha512').update(beta).digest('base64')
     answers['/beta-linux.json'] = serve(signed({ channel: 'beta', version: '3.0.0', files: [{ ...file, sha512 }] }))
     answers['/beta.AppImage'] = serve(beta)
-    const begun = new Promise<void>((resolve) => {
+    const started = new Promise<void>((resolve) => {
       answers[`/${name}`] = (response) => {
         response.write(program.subarray(0, 1000))
         resolve()
@@ -188,7 +188,7 @@ describe('the updater', () => {
     if (!older || !newer) throw new Error('nothing was offered')
     const stop = new AbortController()
     const first = engine.load(older, () => undefined, stop.signal)
-    await begun
+    await started
     stop.abort()
     const second = engine.load(newer, () => undefined, unending)
     await expect(first).rejects.toThrow()

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { defineMessage, Parked } from '../../node-core/network/delivery/index.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { settled } from '../kit/nodes/social-node.ts'
 import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
 
@@ -64,12 +64,12 @@ it('reports a parked message as on its way, until the recipient can open it', as
     .update((batch) => alice.delivery.send(batch, alice.did, locked, 'key', [bob.did]))
   await alice.send('later', bob.did)
   const state = async () => (await alice.delivery.outstanding(alice.did, [id])).get(bob.did)?.state
-  await expect.poll(state, patient).toBe('on-its-way')
+  await expect.poll(state, longPoll).toBe('on-its-way')
   await settled(alice)
   expect(bob.received).toEqual(['later'])
   hasKey = true
   bob.delivery.unpark(bob.did, 'key')
-  await expect.poll(state, patient).toBeUndefined()
+  await expect.poll(state, longPoll).toBeUndefined()
 })
 
 it('keeps messages across restarts while the recipient is down, except cancelled ones', async () => {
@@ -77,7 +77,7 @@ it('keeps messages across restarts while the recipient is down, except cancelled
   await alice.send('kept', bob.did)
   const id = await alice.send('cancelled', bob.did)
   await expect
-    .poll(async () => (await alice.status()).items[0], patient)
+    .poll(async () => (await alice.status()).items[0], longPoll)
     .toMatchObject({ id, state: 'pending', error: 'peer-unreachable' })
   await alice.context.records(alice.did).update((batch) => alice.delivery.cancel(batch, id))
   await alice.stop()
@@ -112,7 +112,7 @@ it('binds statements to their kind, and wrapped keys to their associated data', 
 it('tells contacts when the public URL changes', async () => {
   const url = alice.url.replace('127.0.0.1', 'localhost')
   alice.delivery.setPublicUrl(url)
-  await expect.poll(async () => (await bob.delivery.contact(bob.did, alice.did))?.urls, patient).toEqual([url])
+  await expect.poll(async () => (await bob.delivery.contact(bob.did, alice.did))?.urls, longPoll).toEqual([url])
   expect(await bob.delivery.request(bob.did, alice.did, echo, 'moved')).toBe('moved')
   expect(await bob.delivery.verifiedHost(bob.did, alice.did)).toBe(new URL(url).host)
 })

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { toText } from '../../node-core/network/delivery/encoding.ts'
 import type { Contact } from '../../node-core/network/delivery/index.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
 import { stranger } from '../kit/social/strangers.ts'
 
@@ -46,7 +46,7 @@ it('neither sends nor serves anything without a public URL or a network mode', a
   node.delivery.setPublicUrl(undefined)
   const { account } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
   const id = await node.send('waits', account)
-  await expect.poll(async () => (await node.status()).items, patient).toMatchObject([{ state: 'pending', error: 'network-off' }])
+  await expect.poll(async () => (await node.status()).items, longPoll).toMatchObject([{ state: 'pending', error: 'network-off' }])
   for (const who of ['bob@good.example', 'good.example', stranger().card.account])
     expect(await codeOf(node.resolve(who))).toBe('network-off')
   for (const path of ['', `/contacts/${node.did}`]) expect((await fetch(`${node.url}/.well-known/vivim${path}`)).status).toBe(404)

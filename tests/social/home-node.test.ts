@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { settled } from '../kit/nodes/social-node.ts'
 import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
 
@@ -38,7 +38,7 @@ afterAll(() => Promise.all([laptop, server, bob].map((node) => node.close())))
 
 const homes = () => Promise.all([laptop, server].map(({ delivery, did }) => delivery.isHome(did)))
 const knownToBob = () => bob.delivery.contact(bob.did, laptop.did)
-const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownToBob())?.urls, patient).toEqual([node.url])
+const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownToBob())?.urls, longPoll).toEqual([node.url])
 /** Without deduplication, a message that was sent again would show. */
 const forgetSeen = () => bob.context.writer.execute([{ sql: 'DELETE FROM delivery_seen', parameters: [] }])
 
@@ -60,8 +60,8 @@ it('keeps both keys that two nodes create apart, and redirects senders to the on
   await activate(server)
   await laptop.start()
   server.node.syncNow()
-  await expect.poll(homes, patient).toEqual([false, true])
-  await expect.poll(() => server.delivery.open(server.did, '', sealed), patient).toHaveLength(1)
+  await expect.poll(homes, longPoll).toEqual([false, true])
+  await expect.poll(() => server.delivery.open(server.did, '', sealed), longPoll).toHaveLength(1)
   await bob.send('to the old address', laptop.did)
   await settled(bob)
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
@@ -80,7 +80,7 @@ it('sends another node’s messages from the home node, and lets a promoted node
   await settled(laptop)
   await pointsAt(laptop)
   await server.start()
-  await expect.poll(homes, patient).toEqual([true, false])
+  await expect.poll(homes, longPoll).toEqual([true, false])
   expect(bob.received.splice(0)).toEqual(['history', 'waiting'])
 })
 
@@ -89,7 +89,7 @@ it('rotates the key when a device is revoked, and contacts then refuse that devi
   const before = await knownToBob()
   await server.stop()
   await laptop.call('devices.revoke', { device })
-  await expect.poll(async () => (await knownToBob())?.key, patient).not.toEqual(before?.key)
+  await expect.poll(async () => (await knownToBob())?.key, longPoll).not.toEqual(before?.key)
   await bob.resolve(await laptop.invite())
   await laptop.stop()
   await server.start()
@@ -128,7 +128,7 @@ it('takes over after a restore without resending history, and shuts out the lost
     )
   expect(await check()).toBe('valid')
   await restored.call('account.succeed', { phrase, keep: [] })
-  await expect.poll(check, patient).toBe('proof-invalid')
+  await expect.poll(check, longPoll).toBe('proof-invalid')
   await bob.send('welcome back', laptop.did)
   await settled(bob)
   expect(restored.received).toEqual(['welcome back'])

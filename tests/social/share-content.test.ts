@@ -11,19 +11,19 @@ import { publish } from '../kit/social/feed.ts'
 const ada = await socialNode({ handle: 'ada' })
 afterAll(() => ada.close())
 
-const said = (role: string, text: string, more = {}) => ({ role, parts: [{ type: 'text', text }], ...more })
+const makeMessage = (role: string, text: string, more = {}) => ({ role, parts: [{ type: 'text', text }], ...more })
 const rollback = { lines: [{ type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 1 } }] }
 /** A Codex session as release 0.1.0 stored it: injected text as the user's, and a rolled-back turn in line. */
 const messages = [
-  said('user', '# AGENTS.md instructions for /home/mirela\n\n<INSTRUCTIONS>\n\nPayroll is secret\n\n</INSTRUCTIONS>'),
-  said('user', 'Add a schedule\n\n<system-reminder>\nBe brief\n\nand kind\n</system-reminder>'),
-  said('assistant', 'It runs at dawn.', { model: 'ft:gpt-4o:acme:secret-project' }),
-  said('user', '<user_shell_command>\nrhubarb\n</user_shell_command>'),
-  said('tool', '<bash-stdout>leeks</bash-stdout>'),
-  said('user', 'Skip rainy days'),
-  said('assistant', 'Uses the barometer.', { extra: rollback }),
-  said('user', 'Print it'),
-  said('assistant', 'Remembered: hernia', { hidden: true }),
+  makeMessage('user', '# AGENTS.md instructions for /home/mirela\n\n<INSTRUCTIONS>\n\nPayroll is secret\n\n</INSTRUCTIONS>'),
+  makeMessage('user', 'Add a schedule\n\n<system-reminder>\nBe brief\n\nand kind\n</system-reminder>'),
+  makeMessage('assistant', 'It runs at dawn.', { model: 'ft:gpt-4o:acme:secret-project' }),
+  makeMessage('user', '<user_shell_command>\nrhubarb\n</user_shell_command>'),
+  makeMessage('tool', '<bash-stdout>leeks</bash-stdout>'),
+  makeMessage('user', 'Skip rainy days'),
+  makeMessage('assistant', 'Uses the barometer.', { extra: rollback }),
+  makeMessage('user', 'Print it'),
+  makeMessage('assistant', 'Remembered: hernia', { hidden: true }),
   {
     role: 'assistant',
     parts: [

@@ -190,8 +190,12 @@ it('converges on the stricter policy after two devices edit it offline', async (
   const share = await publish(ada, 'Two devices', { people: [bo.did] })
   const { pairing, link } = await ada.call('pairings.create', {})
   const deps = {
-    ...{ clock: systemClock, random: systemRandom, device: { name: 'second', kind: 'desktop' as const } },
-    ...{ wait: () => setTimeout(50), agree: async () => false, onProgress() {} },
+    clock: systemClock,
+    random: systemRandom,
+    device: { name: 'second', kind: 'desktop' as const },
+    wait: () => setTimeout(50),
+    agree: async () => false,
+    onProgress() {},
     onFingerprint: (fingerprint: string) => void ada.call('pairings.confirm', { pairing, fingerprint }),
   }
   await using second = await socialNode({

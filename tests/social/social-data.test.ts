@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
@@ -37,7 +37,7 @@ async function expectBobsData(node: SocialNode): Promise<void> {
   expect(await feedIds(node)).toEqual(expect.arrayContaining([shared, own]))
   expect(await replyTexts(node, shared)).toContain('More marmalade')
   await expect
-    .poll(async () => (await node.client().download('people.avatar', { person: bob.did })).size, patient)
+    .poll(async () => (await node.client().download('people.avatar', { person: bob.did })).size, longPoll)
     .toBeGreaterThan(0)
 }
 
@@ -75,12 +75,12 @@ it('syncs to a second node, whose replies go out through the home node', async (
   })
   await expectBobsData(second)
   await second.call('feed.reply', { id: shared, text: 'From my laptop' })
-  await expect.poll(() => replyTexts(alice, shared), patient).toContain('From my laptop')
+  await expect.poll(() => replyTexts(alice, shared), longPoll).toContain('From my laptop')
 
   const later = await publish(alice, 'Soon gone', { people: [bob.did] })
-  await expect.poll(() => feedIds(second), patient).toContain(later)
+  await expect.poll(() => feedIds(second), longPoll).toContain(later)
   await alice.call('shares.revoke', { share: later })
-  await expect.poll(() => feedIds(second), patient).not.toContain(later)
+  await expect.poll(() => feedIds(second), longPoll).not.toContain(later)
 })
 
 it('survives a backup and restore', async () => {

@@ -98,8 +98,8 @@ it('disconnects a slow reader and the sender of an oversized frame, while anothe
   for (let counter = 0; counter < 9000; counter += 500) {
     for (let index = 0; index < 500; index++)
       ada.context.pubsub.publish(`presence/${ada.did}`, { event: 'presence', data: { counter: counter + index, circles } })
-    while (healthy.said.length < 500) await once(healthy.socket, 'message')
-    expect(healthy.said.splice(0).at(-1)?.payload.counter).toBe(counter + 499)
+    while (healthy.received.length < 500) await once(healthy.socket, 'message')
+    expect(healthy.received.splice(0).at(-1)?.payload.counter).toBe(counter + 499)
   }
   slow.socket.resume()
   expect(await slow.closed).toEqual({ code: 4503, reason: 'connection-behind' })

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
 import { findProgram } from '../kit/programs.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
@@ -77,11 +77,11 @@ it.for([
   await using ada = await person('ada')
   await using bo = await person('bo')
   await bo.call('people.follow', { who: await ada.invite() })
-  await vi.waitUntil(async () => (await ada.call('people.list', { relation: 'followers' })).items.length > 0, patient)
+  await vi.waitUntil(async () => (await ada.call('people.list', { relation: 'followers' })).items.length > 0, longPoll)
 
   await ask(ada, first, 'Walnuts ripen in October.', 'When do walnuts ripen?')
   await ada.machine.done(['share', '--last', '--public', '--yes'])
-  const post = await vi.waitUntil(async () => (await bo.call('feed.list', {})).items[0], patient)
+  const post = await vi.waitUntil(async () => (await bo.call('feed.list', {})).items[0], longPoll)
 
   await bo.machine.done(['setup', second, '--yes'])
   const session = (await bo.machine.done(['continue', post.id, '--in', second, '--json'])).json()

@@ -10,7 +10,7 @@ import { authorityAt, trustOnly } from '../../node-core/adapters/peer-http/autho
 import { httpPeer } from '../../node-core/adapters/peer-http/transport.ts'
 import { commandOptions } from '../../node-core/app/command-options.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { patient } from '../kit/nodes/paired-nodes.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
@@ -24,7 +24,7 @@ beforeAll(async () => {
   Object.assign(machine.environment, { VIVIM_PORT: '0', VIVIM_LOCAL_TLS: 'true', VIVIM_PASSPHRASE_FILE: machine.passphraseFile })
   const { stdout, stderr } = machine.start(['serve', '--no-link'], { passphraseFile: null })
   for (const stream of [stdout, stderr]) stream?.on('data', (text) => (output += text))
-  await vi.waitFor(() => expect(output).toContain('Write down your recovery phrase'), patient)
+  await vi.waitFor(() => expect(output).toContain('Write down your recovery phrase'), longPoll)
   const link = (await machine.done(['link'])).stdout.trim()
   origin = new URL(link).origin
   http = await signIn(link)

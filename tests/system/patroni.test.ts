@@ -32,10 +32,17 @@ it('creates the database, and promotes the synchronous replica when the primary 
       logFile: join(folder, `${name}.log`),
       user,
       env: {
-        ...{ HOME: folder, PATRONI_NAME: name, PATRONI_ETCD3_HOSTS: etcd.address, DATABASE_PASSWORD: password },
-        ...{ PATRONI_SUPERUSER_PASSWORD: 'admin', PATRONI_REPLICATION_PASSWORD: 'admin', PATRONI_RESTAPI_PASSWORD: 'admin' },
-        ...{ PATRONI_RESTAPI_LISTEN: `127.0.0.1:${apiPort}`, PATRONI_RESTAPI_CONNECT_ADDRESS: `127.0.0.1:${apiPort}` },
-        ...{ PATRONI_POSTGRESQL_LISTEN: `127.0.0.1:${port}`, PATRONI_POSTGRESQL_CONNECT_ADDRESS: `127.0.0.1:${port}` },
+        HOME: folder,
+        PATRONI_NAME: name,
+        PATRONI_ETCD3_HOSTS: etcd.address,
+        DATABASE_PASSWORD: password,
+        PATRONI_SUPERUSER_PASSWORD: 'admin',
+        PATRONI_REPLICATION_PASSWORD: 'admin',
+        PATRONI_RESTAPI_PASSWORD: 'admin',
+        PATRONI_RESTAPI_LISTEN: `127.0.0.1:${apiPort}`,
+        PATRONI_RESTAPI_CONNECT_ADDRESS: `127.0.0.1:${apiPort}`,
+        PATRONI_POSTGRESQL_LISTEN: `127.0.0.1:${port}`,
+        PATRONI_POSTGRESQL_CONNECT_ADDRESS: `127.0.0.1:${port}`,
         PATRONI_RESTAPI_USERNAME: 'patroni',
         PATRONI_POSTGRESQL_DATA_DIR: join(folder, name),
         PATRONI_POSTGRESQL_PGPASS: join(folder, `${name}.pgpass`),
@@ -53,7 +60,9 @@ it('creates the database, and promotes the synchronous replica when the primary 
   const replicas = await Promise.all([member('second'), member('third')])
   const members = [first, ...replicas]
   const proxy = await startProxy({
-    ...{ folder, port: await freePort(), nodePorts: [] },
+    folder,
+    port: await freePort(),
+    nodePorts: [],
     postgresPorts: members.map(({ port }) => port),
     patroniPorts: members.map(({ apiPort }) => apiPort),
   })

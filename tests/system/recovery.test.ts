@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { followNode, patient } from '../kit/nodes/paired-nodes.ts'
+import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 
 const local = (machine: Machine) => socketClient(socketOf(machine), undefined)
@@ -29,8 +29,8 @@ it('keeps what a node wrote before it learned of its revocation and of a deletio
   await laptop.done(['account', 'recover', '--changes', 'bring', ...(await phraseOption(home))])
   await laptop.serve()
   for (const { call } of [local(home), local(laptop)]) {
-    await expect.poll(() => call('conversations.list', {}), patient).toMatchObject({ items: [{ title: 'walnut' }] })
-    await expect.poll(() => call('notes.list', {}), patient).toMatchObject({ items: [{ text: 'hazel', target: null }] })
+    await expect.poll(() => call('conversations.list', {}), longPoll).toMatchObject({ items: [{ title: 'walnut' }] })
+    await expect.poll(() => call('notes.list', {}), longPoll).toMatchObject({ items: [{ text: 'hazel', target: null }] })
   }
 })
 

@@ -28,7 +28,7 @@ async function open(): Promise<RedisAdapters> {
   opened.push(adapters)
   return adapters
 }
-const patient = { timeout: 20_000 }
+const longPoll = { timeout: 20_000 }
 
 pubSubSuite('Redis, in one process', async () => (await open()).pubsub)
 pubSubSuite('Redis, between processes', async () => ({
@@ -58,10 +58,10 @@ it('resumes after a restart, including subscriptions made during the outage', as
       first.pubsub.publish('old', 'old')
       startedDuringOutage.pubsub.publish('new', 'new')
       return [...received].sort()
-    }, patient)
+    }, longPoll)
     .toEqual(['local', 'new', 'old'])
   await first.presence.put('outage', 'k', { counter: 2, value: 'online' }, 60_000)
-  await expect.poll(async () => (await second.presence.get('outage', 'k'))?.value, patient).toBe('online')
+  await expect.poll(async () => (await second.presence.get('outage', 'k'))?.value, longPoll).toBe('online')
   // One report for each of the six connections.
   expect(errors).toHaveLength(6)
 })
@@ -77,7 +77,7 @@ it('keeps a topic that is left and joined again at once', async () => {
     .poll(() => {
       first.pubsub.publish('again', 1)
       return received.size
-    }, patient)
+    }, longPoll)
     .toBe(1)
 })
 
@@ -88,7 +88,7 @@ it('stops waiting for a server that hangs, and uses it again afterwards', async 
   expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()
   redis.service.resume()
   // The second hit was never sent.
-  await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, patient).toBe(2)
+  await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, longPoll).toBe(2)
 })
 
 it('limits an address across processes, and in each process while Redis is down', async () => {
@@ -118,7 +118,7 @@ it('shares presence through a server in cluster mode', async () => {
   await using server = await startRedis(['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())])
   const admin = await createClient({ url: server.url }).connect()
   await admin.sendCommand(['CLUSTER', 'ADDSLOTSRANGE', '0', '16383'])
-  await expect.poll(() => admin.sendCommand(['CLUSTER', 'INFO']), patient).toContain('cluster_state:ok')
+  await expect.poll(() => admin.sendCommand(['CLUSTER', 'INFO']), longPoll).toContain('cluster_state:ok')
   admin.destroy()
   using first = await openRedis(server.url, (error) => errors.push(error))
   using second = await openRedis(server.url, (error) => errors.push(error))

@@ -163,7 +163,7 @@ class FsBlobs implements Blobs {
     }
   }
 
-  async sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, goOn = () => true): Promise<number> {
+  async sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, shouldContinue = () => true): Promise<number> {
     const keys = this.#keys(account)
     const kept = new Set<string>()
     for (const id of keep) kept.add(nameOf(keys, digestOfBlob(id)))
@@ -176,7 +176,7 @@ class FsBlobs implements Blobs {
         const path = join(folder, part, name)
         const put = await stat(path).catch(unlessMissing)
         if (!put || put.mtimeMs >= before) continue
-        if (!goOn()) return removed
+        if (!shouldContinue()) return removed
         await rm(path, { force: true })
         here++
       }

@@ -54,10 +54,10 @@ export class MemoryBlobs implements Blobs {
     this.#accounts.get(account)?.delete(id)
   }
 
-  async sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, goOn = () => true): Promise<number> {
+  async sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, shouldContinue = () => true): Promise<number> {
     let removed = 0
     for (const id of [...(this.#accounts.get(account)?.keys() ?? [])]) {
-      if (!goOn()) break
+      if (!shouldContinue()) break
       if (keep.has(id) || (this.#times.get(`${account}/${id}`) ?? 0) >= before) continue
       await this.delete(account, id)
       removed++

@@ -97,12 +97,12 @@ export function openS3Blobs({ keys, random, ...options }: S3BlobsOptions): Blobs
       }
     },
     delete: async (account, id) => await bucket.delete(locate(account, id).key),
-    async sweep(account, keep, before, goOn = () => true) {
+    async sweep(account, keep, before, shouldContinue = () => true) {
       const kept = new Set([...keep].map((id) => locate(account, id).key))
       let removed = 0
       for await (const { key, modified } of bucket.list(prefixOf(account))) {
         if (kept.has(key) || !(modified < before)) continue
-        if (!goOn()) break
+        if (!shouldContinue()) break
         // The blob may have been stored again since it was listed.
         const current = await bucket.stat(key)
         if (!current || !(current.modified < before)) continue

@@ -54,10 +54,8 @@ export async function authorityAt(origin: string, signal: AbortSignal): Promise<
       reject(cause instanceof VivimError ? cause : connectionError(cause, signal))
     }
     // Verification is off because no data is sent. The certificate is only shown to the user for approval.
-    const socket = connect({
-      ...{ host, port: Number(url.port || 443), rejectUnauthorized: false, signal: time },
-      ...(isIP(host) ? {} : { servername: host }),
-    })
+    const options = { host, port: Number(url.port || 443), rejectUnauthorized: false, signal: time }
+    const socket = connect({ ...options, ...(isIP(host) ? {} : { servername: host }) })
     socket.on('error', failed)
     socket.once('secureConnect', () => {
       if (socket.authorized) {

@@ -17,7 +17,7 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await new Promise((resolve) => server.close(resolve))
 })
 
-const heard: { method: string | undefined; url: string | undefined; body: string }[] = []
+const received: { method: string | undefined; url: string | undefined; body: string }[] = []
 const listening = async (server: Server, scheme: string): Promise<string> => {
   servers.push(server.listen(0, '127.0.0.1'))
   await once(server, 'listening')
@@ -26,7 +26,7 @@ const listening = async (server: Server, scheme: string): Promise<string> => {
 const answers: RequestListener = async (request: IncomingMessage, response) => {
   const parts: Uint8Array[] = []
   for await (const part of request) parts.push(part)
-  heard.push({ method: request.method, url: request.url, body: Buffer.concat(parts).toString() })
+  received.push({ method: request.method, url: request.url, body: Buffer.concat(parts).toString() })
   response.setHeader('connection', 'close')
   response.end('{}')
 }
@@ -39,36 +39,36 @@ const secureNode = (by: Root = root, names = ['127.0.0.1'], shows: Root | undefi
 describe('an unknown certificate authority', () => {
   it('blocks requests before any data is sent, until its certificate is supplied', async () => {
     const url = await secureNode()
-    heard.length = 0
+    received.length = 0
     const shown = await httpPeers.authorityAt(url, signal)
     expect(shown?.fingerprint).toBe(root.certificate.fingerprint256)
     await expect(httpPeers.at(url).post('/x', '{"secret":1}', signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
     expect(await httpPeers.at(url, shown?.certificate).post('/x', '{"secret":1}', signal)).toMatchObject({ status: 200 })
-    expect(heard).toEqual([{ method: 'POST', url: '/x', body: '{"secret":1}' }])
+    expect(received).toEqual([{ method: 'POST', url: '/x', body: '{"secret":1}' }])
   })
 
   it('is trusted only for the node that it was supplied for', async () => {
     const [url, foreign] = [await secureNode(), await secureNode(other)]
-    heard.length = 0
+    received.length = 0
     const named = new Uint8Array(root.certificate.raw)
     await expect(httpPeers.at(foreign, named).post('/x', '{}', signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
     await expect(httpPeers.at(foreign).post('/x', '{}', signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
     const live = httpPeers.at(foreign, named).transport(async () => 'token')
     await expect(live.connect(signal)).rejects.toMatchObject({ code: 'certificate-unknown' })
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
   })
 
   it('is not trusted for an address missing from the certificate', async () => {
     const url = await secureNode(root, ['10.0.0.1'])
-    heard.length = 0
+    received.length = 0
     const named = new Uint8Array(root.certificate.raw)
     await expect(httpPeers.at(url, named).post('/x', '{}', signal)).rejects.toMatchObject({
       code: 'certificate-unknown',
       detail: expect.stringContaining('not valid for this address'),
     })
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
   })
 
   it('is not inferred from a chain that omits the root', async () => {
@@ -89,9 +89,9 @@ describe('an unknown certificate authority', () => {
 
   it('is not looked up over plain HTTP, and the lookup fails when the node is unreachable', async () => {
     const url = await listening(createPlainServer(answers), 'http')
-    heard.length = 0
+    received.length = 0
     expect(await httpPeers.authorityAt(url, signal)).toBeUndefined()
-    expect(heard).toEqual([])
+    expect(received).toEqual([])
     await expect(httpPeers.authorityAt(url.replace('http:', 'https:'), signal)).rejects.toMatchObject({ code: 'unavailable' })
     await expect(httpPeers.authorityAt('https://127.0.0.1:1', signal)).rejects.toMatchObject({ code: 'unavailable' })
   })

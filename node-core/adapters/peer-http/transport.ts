@@ -70,7 +70,9 @@ function createRequester(origin: string, authority: Uint8Array | undefined, via?
       if (signal.aborted) return fail(signal.reason)
       const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
       const asking = (secure ? secureRequest : plainRequest)(new URL(path, origin), {
-        ...{ agent, method, signal },
+        agent,
+        method,
+        signal,
         headers: { ...headers, ...length },
       })
       asking.on('error', fail)

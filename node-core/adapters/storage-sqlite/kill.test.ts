@@ -16,14 +16,14 @@ const fixture = fileURLToPath(new URL('./kill.fixture.ts', import.meta.url))
 async function killAfter(directory: string, lines: number): Promise<string[]> {
   const child: ChildProcess = spawn(process.execPath, [fixture, directory], { stdio: ['ignore', 'pipe', 'inherit'] })
   const exited = once(child, 'exit')
-  const said: string[] = []
+  const output: string[] = []
   if (!child.stdout) throw new Error('no output')
   for await (const line of createInterface({ input: child.stdout })) {
-    said.push(line)
-    if (said.length === lines + 1) child.kill('SIGKILL')
+    output.push(line)
+    if (output.length === lines + 1) child.kill('SIGKILL')
   }
   await exited
-  return said
+  return output
 }
 
 describe('a killed writer', () => {
@@ -38,9 +38,9 @@ describe('a killed writer', () => {
     let random = seed
     for (let kill = 0; kill < sized(5, 20); kill++) {
       random = (random * 48271 + 11) % 2147483647
-      const said = await killAfter(directory, random % 60)
-      expect(said[0], `seed ${seed}`).toBe('open')
-      const acknowledged = Number(said.at(-1)) || 0
+      const output = await killAfter(directory, random % 60)
+      expect(output[0], `seed ${seed}`).toBe('open')
+      const acknowledged = Number(output.at(-1)) || 0
       await using storage = await openSqliteStorage({ directory, migrations: rowMigrations })
       expect((await storage.facts()).unclean).toBe(true)
       const batches = await storage.all<{ batch: number; rows: number }>(

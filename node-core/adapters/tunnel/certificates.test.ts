@@ -20,7 +20,11 @@ it('renews in time, backs off after failures, and keeps a valid certificate thro
   const nodeKey = privateKeyOf(random(32))
   const open = () =>
     createCertificates({
-      ...{ path, nodeKey, random, directoryUrl: 'https://ca.test', clock: { ...systemClock, now: () => authority.now } },
+      path,
+      nodeKey,
+      random,
+      directoryUrl: 'https://ca.test',
+      clock: { ...systemClock, now: () => authority.now },
       async order({ hostname }) {
         authority.orders++
         if (authority.refuses) throw new Error('rate limited')

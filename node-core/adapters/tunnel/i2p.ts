@@ -58,8 +58,14 @@ export const i2pProvider =
     }
     watch().catch(() => {})
     const options = {
-      ...{ conf, tunconf, datadir: directory, tunnelsdir: join(directory, 'tunnels.d'), log: 'stdout' },
-      ...{ 'socksproxy.enabled': true, 'socksproxy.address': HOST, 'socksproxy.port': port },
+      conf,
+      tunconf,
+      datadir: directory,
+      tunnelsdir: join(directory, 'tunnels.d'),
+      log: 'stdout',
+      'socksproxy.enabled': true,
+      'socksproxy.address': HOST,
+      'socksproxy.port': port,
       ...Object.fromEntries(UNUSED_SERVICES.map((service) => [`${service}.enabled`, false])),
     }
     try {

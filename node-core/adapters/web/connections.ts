@@ -25,7 +25,10 @@ const pooling = { keepAlive: true, maxFreeSockets: 8, timeout: 20_000 } as const
 export const directDialer: Dialer = async ({ host, port, addresses }, signal) => {
   const pinned = addresses.map((address) => ({ address, family: isIP(address) }))
   const socket = connect({
-    ...{ host, port, noDelay: true, autoSelectFamily: true },
+    host,
+    port,
+    noDelay: true,
+    autoSelectFamily: true,
     lookup: (_host, _options, found) => process.nextTick(found, null, pinned),
   })
   try {

@@ -68,7 +68,10 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
       for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
         seen.add(url.href)
         const response = await exchange(url, {
-          ...{ body, limit, signal, agent: url.protocol === 'https:' ? secure : plain },
+          body,
+          limit,
+          signal,
+          agent: url.protocol === 'https:' ? secure : plain,
           headers: { 'user-agent': userAgent, ...(typeof headers === 'function' ? await headers(url) : headers) },
         })
         const { location } = response.headers

@@ -47,7 +47,11 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
   const link = createLink(cluster.linkKey, store.logger)
   closing.push(() => link.close())
   const residency = createResidency({
-    ...{ store, cluster, host, metrics, onProcesses: link.keepOnly },
+    store,
+    cluster,
+    host,
+    metrics,
+    onProcesses: link.keepOnly,
     async hasWork(account) {
       const { running, waiting } = imports.jobs.counts(account)
       return running + waiting > 0 || (await sync.following.list(account.id)).length > 0
@@ -63,7 +67,11 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
     )
   const router = createRouter({
     ...createAddressing(store, aliases, devices.nodeKey),
-    ...{ link, hold: residency.hold, isServed: host.isServed, runTask: host.runTask, first: store.first.did },
+    link,
+    hold: residency.hold,
+    isServed: host.isServed,
+    runTask: host.runTask,
+    first: store.first.did,
     nodeRoutes: routesOf(({ scope, callers }) => scope === 'node' || callers === 'open'),
     accountRoutes: routesOf(({ callers }) => callers !== 'open'),
     async readPublicly(isRunning, work) {

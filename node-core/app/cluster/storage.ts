@@ -28,7 +28,12 @@ export const openClusterStorage = (
   onUncertainCommit: () => void,
 ): Promise<PostgresStorage> =>
   openPostgresStorage({
-    ...{ url, holder, directory, migrations, extras, onUncertainCommit },
+    url,
+    holder,
+    directory,
+    migrations,
+    extras,
+    onUncertainCommit,
     stallMs: Math.max(leaseMs, MIN_STALL_MS),
     ranges: { chunk: { column: 'id', boundaries: chunkBoundaries }, cached_group: { column: 'sort', boundaries: years } },
   })

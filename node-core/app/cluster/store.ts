@@ -82,7 +82,12 @@ async function connect(config: Config, shared: SharedStore, derive: (purpose: st
   closing.push(() => membership.leave())
 
   return {
-    ...{ shared, keychain, leases, membership, replica, replicaReads },
+    shared,
+    keychain,
+    leases,
+    membership,
+    replica,
+    replicaReads,
     reader: replica ?? primary,
     aliases: createAliases(primary, writer, clock),
     /** Authenticates and encrypts traffic between the processes. */

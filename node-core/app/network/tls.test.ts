@@ -15,7 +15,7 @@ import { localName, machineNames, tlsFromFiles, tlsFromLocalCa } from './tls.ts'
 const owner = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK' as Did
 const setUp = () => {
   const { scheduler, errors, advance } = testScheduler()
-  const heard: TlsPair[] = []
+  const received: TlsPair[] = []
   return {
     clock: fakeClock(),
     random: seededRandom(1),
@@ -23,7 +23,7 @@ const setUp = () => {
     owner,
     name: 'shelf',
     errors,
-    heard,
+    received,
     scheduler,
     /** Runs the next poll to its end. */
     async minute() {
@@ -51,25 +51,25 @@ describe('the node’s own certificate', () => {
   it('is reissued when the machine’s addresses change and before it expires', async () => {
     let names = ['10.0.0.1']
     const tls = await tlsFromLocalCa({ ...at, names: () => names })
-    tls.onChange((pair) => at.heard.push(pair))
+    tls.onChange((pair) => at.received.push(pair))
     await at.minute()
-    expect(at.heard).toEqual([])
+    expect(at.received).toEqual([])
     names = ['10.0.0.1', '192.168.7.8', 'fd00::1']
     await at.minute()
     expect(tls.names).toEqual(names)
-    expect(at.heard.map(namesIn)).toEqual(['IP Address:10.0.0.1, IP Address:192.168.7.8, IP Address:FD00:0:0:0:0:0:0:1'])
+    expect(at.received.map(namesIn)).toEqual(['IP Address:10.0.0.1, IP Address:192.168.7.8, IP Address:FD00:0:0:0:0:0:0:1'])
     at.clock.advance((leafLifetime * 2) / 3 - 60_000)
     await at.minute()
-    expect(at.heard).toHaveLength(1)
+    expect(at.received).toHaveLength(1)
     at.clock.advance(120_000)
     await at.minute()
-    expect(at.heard).toHaveLength(2)
-    expect(tls.pair).toEqual(at.heard[1])
+    expect(at.received).toHaveLength(2)
+    expect(tls.pair).toEqual(at.received[1])
     expect(new X509Certificate(tls.pair.cert).validToDate.getTime()).toBeGreaterThan(at.clock.now() + leafLifetime - 60_000)
     tls.close()
     at.clock.advance(leafLifetime)
     await at.minute()
-    expect(at.heard).toHaveLength(2)
+    expect(at.received).toHaveLength(2)
   })
 
   it('covers only local names that the root may sign', () => {
@@ -103,7 +103,7 @@ describe('a certificate loaded from files', () => {
     const [one, two] = [made(1), made(2)]
     put(one)
     const tls = await tlsFromFiles(paths, at)
-    tls.onChange((pair) => at.heard.push(pair))
+    tls.onChange((pair) => at.received.push(pair))
     expect([tls.pair, tls.root, tls.names]).toEqual([one, undefined, ['n1.local']])
     await at.minute()
     // half of a renewal, nonsense, and nothing
@@ -113,12 +113,12 @@ describe('a certificate loaded from files', () => {
     await at.minute()
     rmSync(paths.cert)
     await at.minute()
-    expect(at.heard).toEqual([])
+    expect(at.received).toEqual([])
     expect(at.errors).toHaveLength(3)
     expect(tls.pair).toEqual(one)
     put(two)
     await at.minute()
-    expect(at.heard).toEqual([two])
+    expect(at.received).toEqual([two])
     expect([tls.pair, tls.names]).toEqual([two, ['n2.local']])
     tls.close()
   })

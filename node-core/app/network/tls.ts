@@ -131,8 +131,8 @@ function pollCertificate(first: TlsPair, scheduler: Scheduler, look: (now: TlsPa
 
 /** A certificate's subject alternative names, normalized as browsers write them. */
 function certificateNames({ cert }: TlsPair): string[] {
-  const said = new X509Certificate(cert).subjectAltName?.split(', ') ?? []
-  return said.flatMap((one) => {
+  const altNames = new X509Certificate(cert).subjectAltName?.split(', ') ?? []
+  return altNames.flatMap((one) => {
     const [, kind, name = ''] = /^(DNS|IP Address):([\w.:*-]+)$/.exec(one) ?? []
     if (kind === undefined) return []
     return isIPv6(name) ? new URL(`https://[${name}]`).hostname.slice(1, -1) : name.toLowerCase()

@@ -145,7 +145,10 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   }
 
   return {
-    ...{ start, runTask, open: ensureOpen, first: store.first.did },
+    start,
+    runTask,
+    open: ensureOpen,
+    first: store.first.did,
     isServed: (did) => served.has(did),
     async create(phrase) {
       await cluster?.membership.ensureValid()

@@ -97,7 +97,11 @@ export async function openStore(
 
   const keyring = createKeyring(random)
   const accountDeps: AccountDeps = {
-    ...{ reader, keychain, clock, random, writer },
+    reader,
+    keychain,
+    clock,
+    random,
+    writer,
     device: { name: config.deviceName, kind: config.deviceKind },
     ...(cluster && { reserveNumber: cluster.leases.acquireNew }),
   }
@@ -125,9 +129,26 @@ export async function openStore(
   const accept: typeof writer.accept = (...call) => writer.accept(...call)
   const write: typeof writer.write = (queries) => writer.write(queries)
   return {
-    ...{ config, logger, keychain, clock, random, after, started },
-    ...{ writer, append, accept, write, reader, transactor: remoteTransactor(reader, writer) },
-    ...{ keyring, keysOf, accountDeps, opened, missing, first, cluster },
+    config,
+    logger,
+    keychain,
+    clock,
+    random,
+    after,
+    started,
+    writer,
+    append,
+    accept,
+    write,
+    reader,
+    transactor: remoteTransactor(reader, writer),
+    keyring,
+    keysOf,
+    accountDeps,
+    opened,
+    missing,
+    first,
+    cluster,
     migrations,
     assertUnlocked,
     accountOf(did: Did): OpenAccount {

@@ -44,7 +44,10 @@ export function createWriter(deps: WriterDeps): Writer {
   const forked = new Set<number>()
   let wroteAt = Number.NEGATIVE_INFINITY
   const accept = createAccept({
-    ...{ storage, projections, clock, onCommit },
+    storage,
+    projections,
+    clock,
+    onCommit,
     wroteAt: () => wroteAt,
     onChains: (account) => log.forget(account),
     onFork: (account) => void forked.add(account),
@@ -107,8 +110,8 @@ export function createWriter(deps: WriterDeps): Writer {
       })
       return log.append(account, sealed, root && { ...root, sealer }, queries)
     },
-    async accept(account, events, makers) {
-      const outcomes = await accept({ account, sealer: keyring.keysOf(account).sealer, makers }, events)
+    async accept(account, events, origin) {
+      const outcomes = await accept({ account, sealer: keyring.keysOf(account).sealer, origin }, events)
       await sayForks(account)
       return outcomes
     },

@@ -131,8 +131,8 @@ function parseStrict(args: readonly string[], options: Options, of = 'vivim') {
 
 /** Converts a `parseArgs` error to a usage message. */
 function usageMessage(cause: unknown, options: Options, of: string): string {
-  const said = cause instanceof Error ? cause.message : ''
-  const given = /'(-[^\s'=,]*)/.exec(said)?.[1] ?? ''
+  const message = cause instanceof Error ? cause.message : ''
+  const given = /'(-[^\s'=,]*)/.exec(message)?.[1] ?? ''
   const name = Object.keys(options).find((one) => given === `--${one}` || given === `-${options[one]?.short}`)
   const option = name === undefined ? undefined : options[name]
   if (option?.type === 'string') return `--${name} takes ${option.takes.what}; nothing was given.`

@@ -3,10 +3,10 @@ import { VivimError } from '../../contract/errors.ts'
 import { fail } from './outcome.ts'
 
 it('prints the error, its detail and the command that gives more information', () => {
-  const said: string[] = []
-  const terminal = { json: false, say: (line: string) => void said.push(line) }
+  const output: string[] = []
+  const terminal = { json: false, say: (line: string) => void output.push(line) }
   expect(fail(new VivimError('storage-corrupt', 'A stored file is damaged.'), terminal)).toBe(1)
-  expect(said).toEqual([
+  expect(output).toEqual([
     'vivim: The database is damaged. Restore it from a backup.',
     'A stored file is damaged.',
     expect.stringContaining('“vivim doctor”'),

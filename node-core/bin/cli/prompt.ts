@@ -24,7 +24,7 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
     const line: string[] = []
     const decoder = new TextDecoder()
     const finish = (settle: () => void) => {
-      input.off('data', hear)
+      input.off('data', onMessage)
       input.off('end', cancel)
       signal?.removeEventListener('abort', cancel)
       input.setRawMode?.(false)
@@ -33,7 +33,7 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
       settle()
     }
     const cancel = () => finish(() => reject(new VivimError('cancelled')))
-    const hear = (chunk: Uint8Array | string) => {
+    const onMessage = (chunk: Uint8Array | string) => {
       const text = (typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true })).replaceAll(escapes, '')
       let rest = ''
       for (const key of text) {
@@ -54,7 +54,7 @@ function ask({ input, errors }: PromptStreams, question: string, echo: boolean, 
     input.setRawMode?.(true)
     errors.write(question)
     signal?.addEventListener('abort', cancel, { once: true })
-    input.on('data', hear)
+    input.on('data', onMessage)
     input.once('end', cancel)
     input.resume()
   })

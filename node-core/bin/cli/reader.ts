@@ -40,8 +40,8 @@ export function createReader(
     return `${line}\n`
   }
   return {
-    add(came) {
-      const { unit, edited } = asEdited?.(came) ?? { unit: came, edited: false }
+    add(received) {
+      const { unit, edited } = asEdited?.(received) ?? { unit: received, edited: false }
       let text = ''
       if (unit.message !== current) {
         current = unit.message

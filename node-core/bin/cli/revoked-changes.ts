@@ -19,10 +19,10 @@ export const changesOption = {
 export async function askAboutRevokedChanges(
   terminal: Terminal,
   count: number,
-  said: string | undefined,
+  heading: string | undefined,
   signal: AbortSignal,
 ): Promise<RevokedChanges> {
-  if (said !== undefined) return revokedChanges.parse(said)
+  if (heading !== undefined) return revokedChanges.parse(heading)
   const what = `This machine’s device was revoked. Your other devices reject ${pluralize(count, 'change')} made here.`
   if (!terminal.interactive)
     throw new VivimError('bad-request', `${what} Use --changes bring to keep them or --changes leave to discard them.`)

@@ -55,7 +55,10 @@ export const namesAudience = (values: ShareValues): boolean =>
 export function sourceOf(values: ShareValues): ShareSource {
   const { comment, title, warning, quote } = values
   return {
-    ...{ comment, title, warning, quote },
+    comment,
+    title,
+    warning,
+    quote,
     include: shareSource.shape.include.parse(ifAny(values.include)),
     attachments: values['no-attachments'] ? false : undefined,
     redact: ifAny(values.redact),

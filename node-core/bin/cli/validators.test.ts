@@ -65,10 +65,10 @@ describe('options with values', () => {
     const line = (text: string) => [...command.name.split(' '), ...words(command.least), `--${name}=${text}`]
     for (const text of values.good) expect(fault(line(text)), text).toBe('none')
     for (const text of values.bad) {
-      const said = fault(line(text))
-      expect(said.startsWith(`--${name} takes ${option.takes.what}, not “${text.slice(0, 10)}`), said).toBe(true)
-      expect(said.endsWith(option.takes.hint ? `”; ${option.takes.hint}.` : '”.'), said).toBe(true)
-      expect(said).not.toContain('\n')
+      const output = fault(line(text))
+      expect(output.startsWith(`--${name} takes ${option.takes.what}, not “${text.slice(0, 10)}`), output).toBe(true)
+      expect(output.endsWith(option.takes.hint ? `”; ${option.takes.hint}.` : '”.'), output).toBe(true)
+      expect(output).not.toContain('\n')
     }
     expect(fault([...command.name.split(' '), ...words(command.least), `--${name}`])).toBe(
       `--${name} takes ${option.takes.what}; nothing was given.`,

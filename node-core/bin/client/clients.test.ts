@@ -1,7 +1,7 @@
 /** Both clients over the same handlers: what a command sees must not depend on where the node runs. */
 import { rm } from 'node:fs/promises'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type Door, echoHandlers, newDid, openDoor } from '../../../tests/kit/nodes/http-server.ts'
+import { echoHandlers, type HttpServer, newDid, startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did, NoteId } from '../../contract/ids.ts'
@@ -74,12 +74,12 @@ const handlers = (accounts: Did[]): Handlers<Api> => ({
   },
 })
 
-let door: Door | undefined
+let server: HttpServer | undefined
 let client: NodeClient
 const close = async () => {
   await client?.[Symbol.asyncDispose]()
-  await door?.[Symbol.asyncDispose]()
-  door = undefined
+  await server?.[Symbol.asyncDispose]()
+  server = undefined
 }
 afterEach(close)
 async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { accounts?: Did[]; account?: Did } = {}) {
@@ -87,8 +87,8 @@ async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { 
   if (kind === 'inside') {
     client = inProcessClient({ dispatch: createDispatch(api, handlers(accounts)), close: async () => undefined }, account)
   } else {
-    door = await openDoor({ handlers: handlers(accounts), accounts })
-    client = socketClient(door.socketPath, account)
+    server = await startHttpServer({ handlers: handlers(accounts), accounts })
+    client = socketClient(server.socketPath, account)
   }
 }
 
@@ -180,10 +180,10 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
 describe('a socket', () => {
   it('responds while a node is listening on it', async () => {
     await open('socket')
-    const address = door?.socketPath ?? ''
+    const address = server?.socketPath ?? ''
     expect(await isResponding(address)).toBe(true)
-    await door?.[Symbol.asyncDispose]()
-    door = undefined
+    await server?.[Symbol.asyncDispose]()
+    server = undefined
     expect(await isResponding(address)).toBe(false)
     await rm(address, { force: true })
     expect(await isResponding(address)).toBe(false)

@@ -54,7 +54,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
   port.on('message', ({ data }) => {
     const message = toNode.safeParse(data)
     if (!message.success) return
-    if (keys.hear(message.data)) return
+    if (keys.onMessage(message.data)) return
     if (message.data.type === 'stop') stopping.abort()
     else if (message.data.type === 'lock') lock.set(true)
     else if (message.data.type === 'unlock') lock.set(false)
@@ -62,7 +62,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
     else if (message.data.type === 'start') {
       handed = message.data.keys?.held ?? []
       begin(message.data)
-    } else if (message.data.type !== 'open') orders.hear(message.data)
+    } else if (message.data.type !== 'open') orders.onMessage(message.data)
   })
   endWithApp(port, app, stopping)
   const stopped = new Promise<undefined>((resolve) =>
@@ -143,7 +143,7 @@ async function run(
     const client = inProcessClient(node, node.accounts[0])
     port.on('message', ({ data }) => {
       const { data: message } = toNode.safeParse(data)
-      const answer = (said: FromNode) => port.postMessage(said)
+      const answer = (reply: FromNode) => port.postMessage(reply)
       if (message?.type === 'open') void openPaths(client, message).then(answer)
       else if (message?.type === 'check-backup') void checkBackup(message, signal).then(answer)
       else if (message?.type === 'busy') void isBusy(client).then((busy) => answer({ type: 'busy', busy }))

@@ -8,7 +8,7 @@ export interface AppKeys {
   /** Opens the OS keychain through the app. Rethrows the app's errors. */
   open(): Promise<DelegatedKeychain>
   /** Handles a key message. Returns false for any other message. */
-  hear(message: ToNode): boolean
+  onMessage(message: ToNode): boolean
   /** Registers the handler for key tasks from the app. */
   serve(run: RunTask): void
 }
@@ -47,7 +47,7 @@ export function createAppKeys(post: (message: FromNode) => void, held: () => Sta
 
   return {
     open: () => openDelegatedKeychain({ holder, held: new Map(held().map(({ entry, secret }) => [entry, secret])) }),
-    hear(message) {
+    onMessage(message) {
       if (message.type === 'keychain-answer') {
         waiting.get(message.ask)?.(message)
         waiting.delete(message.ask)

@@ -31,7 +31,9 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   const backup = join(folder, 'lost.backup')
   await using storage = await openSqliteStorage({ directory, migrations })
   const node = await smallNode({
-    ...{ storage, random, keychain: new MemoryKeychain() },
+    storage,
+    random,
+    keychain: new MemoryKeychain(),
     blobs: (find) => openBlobs(directory, find, random),
   })
   await node.put(random(400_000))
@@ -47,25 +49,25 @@ it('reports restore progress, and leaves no files when cancelled', async () => {
   const keychain = new StoreKeychain(new MemoryKeychain(), { directory: dataDirectory, random, openOs: () => Promise.reject() })
   const context = { config: () => config, keychain: async () => ({ keychain, remember: async () => undefined }) }
   const run = async (cancelled: AbortController) => {
-    const said: FromNode[] = []
+    const output: FromNode[] = []
     const post = (message: FromNode) => {
-      said.push(message)
+      output.push(message)
       if (message.type === 'restoring' && message.total > 0) first?.abort()
     }
     const typed = Buffer.from(phrase)
     await restoreLibrary({ phrase: typed, backup }, { context, wishes: {}, post, signal: cancelled.signal })
     expect(typed.every((byte) => byte === 0)).toBe(true)
-    return { said, left: (await readdir(dataDirectory)).filter((name) => !name.startsWith('lock.db')) }
+    return { output, left: (await readdir(dataDirectory)).filter((name) => !name.startsWith('lock.db')) }
   }
   let first: AbortController | undefined = new AbortController()
   const calledOff = await run(first)
-  expect(calledOff.said).toMatchObject([{ type: 'restoring' }, { type: 'not-restored', code: 'cancelled' }])
+  expect(calledOff.output).toMatchObject([{ type: 'restoring' }, { type: 'not-restored', code: 'cancelled' }])
   expect(calledOff.left).toEqual([])
   first = undefined
-  const { said, left } = await run(new AbortController())
-  const last = said.at(-2)
+  const { output, left } = await run(new AbortController())
+  const last = output.at(-2)
   expect(last).toMatchObject({ type: 'restoring', done: last?.type === 'restoring' && last.total })
-  expect(said.at(-1)).toEqual({ type: 'restoring', done: 0, total: 0 })
+  expect(output.at(-1)).toEqual({ type: 'restoring', done: 0, total: 0 })
   expect(left).toEqual(['arrived'])
 })
 

@@ -22,11 +22,11 @@ export async function restoreLibrary(
 ): Promise<void> {
   const phrase = new TextDecoder().decode(typed)
   typed.fill(0)
-  let told = -1
+  let reported = -1
   const onProgress = (done: number, total: number) => {
     const share = Math.floor((done / total) * 200)
-    if (share === told) return
-    told = share
+    if (share === reported) return
+    reported = share
     post({ type: 'restoring', done, total })
   }
   try {

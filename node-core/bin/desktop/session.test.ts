@@ -22,10 +22,10 @@ it('renews the session immediately after a system sleep that timers missed, and 
     return answers[name]?.()
   }
   const given: string[] = []
-  const came = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const received = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   const give = ({ accessToken }: AccessToken) => {
     given.push(accessToken)
-    came[given.length - 1]?.resolve()
+    received[given.length - 1]?.resolve()
   }
   let look = (_refused: boolean) => {}
   const stop = new AbortController()
@@ -34,14 +34,14 @@ it('renews the session immediately after a system sleep that timers missed, and 
   }
   const node = { call } as unknown as Pick<NodeClient, 'call'>
   const kept = keepSession(node, give, { now: clock.now, onLook }, stop.signal)
-  await came[0]?.promise
+  await received[0]?.promise
   look(false)
   for (let turn = 0; turn < 5; turn++) await new Promise<void>((resolve) => setImmediate(resolve))
   expect(given).toEqual(['token 1'])
 
   clock.advance(9 * HOUR)
   look(false)
-  await came[1]?.promise
+  await received[1]?.promise
   expect(given).toEqual(['token 1', 'token 2'])
   stop.abort()
   await kept

@@ -5,7 +5,7 @@ import type { ToNode } from '../../contract/desktop/desktop.ts'
 
 export interface SystemEvents {
   /** Handles a message from the app. A policy received before the node opens is applied later. */
-  hear(message: ToNode): void
+  onMessage(message: ToNode): void
   serve(node: Pick<VivimNode, 'setWorkPolicy' | 'syncNow' | 'settle'>): void
   /** Calls `listener` after a wake or network change, or with `refused` set when the windows' token was rejected. */
   onLook(listener: (refused: boolean) => void): void
@@ -23,7 +23,7 @@ export function createSystemEvents(): SystemEvents {
     if (level === 'paused') void node.settle()
   }
   return {
-    hear(message) {
+    onMessage(message) {
       if (message.type === 'work-policy') {
         workPolicy = message
         obey()

@@ -40,14 +40,14 @@ it('starts no session when the windows were locked before the node was ready', a
   const lock = createWindowLock()
   const stop = new AbortController()
   lock.set(true)
-  let begun = 0
+  let started = 0
   const kept = lock.keep(
-    async () => void begun++,
+    async () => void started++,
     () => undefined,
     stop.signal,
   )
   await settled()
-  expect(begun).toBe(0)
+  expect(started).toBe(0)
   stop.abort()
   await kept
 })

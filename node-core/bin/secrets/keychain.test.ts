@@ -38,9 +38,9 @@ function start(typed?: string[], needs: Partial<KeychainDeps> = {}) {
     { json: false, environment: {}, monotonic: () => 0 },
   )
   input.write((typed ?? []).map((line) => `${line}\r`).join(''))
-  let said = ''
+  let output = ''
   errors.on('data', (text) => {
-    said += text
+    output += text
   })
   const all: KeychainDeps = {
     directory,
@@ -53,7 +53,7 @@ function start(typed?: string[], needs: Partial<KeychainDeps> = {}) {
     openOs: none,
     ...needs,
   }
-  return { needs: all, said: () => said }
+  return { needs: all, said: () => output }
 }
 async function use({ needs }: { needs: KeychainDeps }, open = openKeychain): Promise<Keychain> {
   const { keychain, remember } = await open(needs)

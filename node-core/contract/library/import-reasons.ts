@@ -151,11 +151,11 @@ const named = /\{(\w+)(, number)?\}/g
 const isCode = (code: string | undefined): code is ImportReasonCode => code !== undefined && Object.hasOwn(importReasons, code)
 
 /** The reason that a report gives by code; undefined where it is of another version of the product and has words only. */
-export function knownReason(told: {
+export function knownReason(reason: {
   code?: string | undefined
   params?: ImportReason['params'] | undefined
 }): ImportReason | undefined {
-  const { code, params = {} } = told
+  const { code, params = {} } = reason
   if (!isCode(code)) return undefined
   for (const [, name = '', number] of importReasons[code].matchAll(named))
     if (typeof params[name] !== (number ? 'number' : 'string')) return undefined

@@ -29,12 +29,12 @@ export function snippetPart(
   time: number,
 ): PartOf<'library.conversations-imported'> {
   const { source, beginning, message } = snippet
-  const said = [{ type: 'text', text: text.toWellFormed() }]
+  const parts = [{ type: 'text', text: text.toWellFormed() }]
   return [
     { conversation, incarnation: 0, import: fromBase32(key), source, key: `${beginning}${key}`, updated: time },
     {
       fields: { ...(title === undefined ? {} : { title: title.toWellFormed() }), created: time, updated: time },
-      messages: [{ id: message, parent: null, role: 'user', time, parts: said }],
+      messages: [{ id: message, parent: null, role: 'user', time, parts: parts }],
       orders: [0],
     },
   ]

@@ -34,8 +34,14 @@ interface Watch {
 
 function activityOf(position: number, { id, author, published, audience, text, content, truncated }: FeedItem): ActivityEvent {
   const object = {
-    ...{ type: 'AIChatUnit' as const, id, attributedTo: author.id, published: new Date(published).toISOString() },
-    ...{ audience, content: text, units: content.units, truncated: truncated === true },
+    type: 'AIChatUnit' as const,
+    id,
+    attributedTo: author.id,
+    published: new Date(published).toISOString(),
+    audience,
+    content: text,
+    units: content.units,
+    truncated: truncated === true,
   }
   return { id: String(position), event: 'Create', data: { type: 'Create', actor: author.id, object } }
 }

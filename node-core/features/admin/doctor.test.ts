@@ -6,7 +6,9 @@ const handlersOf = (store: TestStore, accounts = [store.account]) =>
   doctorHandlers({
     reader: store.reader,
     writer: {
-      ...{ check: async () => [], projections: async () => ['library'], rebuild: async () => {} },
+      check: async () => [],
+      projections: async () => ['library'],
+      rebuild: async () => {},
       redate: (...call) => store.writer.redate(...call),
     },
     remake: () => store.rebuild(),
@@ -57,10 +59,10 @@ describe('the doctor', () => {
     const all = await verified(store)
     const steps = all.flatMap((one) => (one.event === 'progress' ? [one.data] : []))
     const logSteps = steps.filter(({ stage }) => stage.startsWith('Signatures'))
-    const told = logSteps.map(({ done }) => done)
-    expect([told[0], told.at(-1)]).toEqual([0, events])
-    expect(told).toEqual(told.toSorted((a, b) => a - b))
-    expect(told.some((done) => done > 0 && done < events)).toBe(true)
+    const reported = logSteps.map(({ done }) => done)
+    expect([reported[0], reported.at(-1)]).toEqual([0, events])
+    expect(reported).toEqual(reported.toSorted((a, b) => a - b))
+    expect(reported.some((done) => done > 0 && done < events)).toBe(true)
     for (const { total } of logSteps) expect(total).toBe(events)
     expect(steps.filter(({ stage }) => stage === 'Files').map(({ done, total }) => [done, total])).toEqual([
       [0, 1],

@@ -119,12 +119,12 @@ const step = (stage: string, done: number, total: number | null) => ({ event: 'p
 /** Yields the latest progress while `work` runs, then returns its result. */
 async function* withProgress<T, E>(
   work: (tell: (done: number) => void) => Promise<T>,
-  said: (done: number) => E,
+  toEvent: (done: number) => E,
 ): AsyncGenerator<E, T> {
   const latest = createAsyncQueue<number>(1, 'drop-oldest')
   const result = work(latest.put)
   result.then(latest.end, latest.end)
-  for await (const done of latest.read()) yield said(done)
+  for await (const done of latest.read()) yield toEvent(done)
   return await result
 }
 

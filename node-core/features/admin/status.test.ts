@@ -7,9 +7,19 @@ it('the status reports the right uptime after the clock is set back', async () =
   await using store = await testStore()
   const { account, clock } = store
   const handlers = statusHandlers({
-    ...{ clock, reader: store.reader, writer: store.writer, keysOf: store.keyring.keysOf, keychain: store.keychain },
-    ...{ blobs: store.blobs, accountDeps: store.accountDeps, find: store.accountOf, missing: [], version: '1' },
-    ...{ instance: account.device, reach: 'machine', started: clock.now() },
+    clock,
+    reader: store.reader,
+    writer: store.writer,
+    keysOf: store.keyring.keysOf,
+    keychain: store.keychain,
+    blobs: store.blobs,
+    accountDeps: store.accountDeps,
+    find: store.accountOf,
+    missing: [],
+    version: '1',
+    instance: account.device,
+    reach: 'machine',
+    started: clock.now(),
     address: () => null,
     jobs: { counts: () => ({ running: 0, waiting: 0 }) },
     integrity: () => ({ state: 'sound', checked: null, problems: [] }),

@@ -28,12 +28,12 @@ it('aborts disallowed work, and requests a poll only when waiting work is releas
   workPolicy.set({ level: 'saving', sync: true })
   expect(before.aborted).toBe(true)
   expect(workPolicy.during('sync').aborted).toBe(false)
-  const heard: string[] = []
-  const waits = workPolicy.when('files', never).then(() => heard.push('files'))
+  const received: string[] = []
+  const waits = workPolicy.when('files', never).then(() => received.push('files'))
   await workPolicy.when('sync', never)
   workPolicy.set({ level: 'saving', sync: true })
   await workPolicy.when('sync', never)
-  expect(heard).toEqual([])
+  expect(received).toEqual([])
   expect(looks).toBe(0)
   workPolicy.set({ level: 'normal', sync: true })
   await waits

@@ -252,17 +252,17 @@ describe('a backup that is downloaded', () => {
     const { node } = await filled()
     const names = await namesIn(at('data'))
     const handlers = await handlersOf(node)
-    const begun = async (signal = never) => {
+    const started = async (signal = never) => {
       const bytes = (await handlers['backups.get']({}, callOf(node))).open(undefined, signal)[Symbol.asyncIterator]()
       return { bytes, first: await bytes.next() }
     }
-    const { bytes } = await begun()
-    await expect(begun()).rejects.toMatchObject({ code: 'storage-busy' })
+    const { bytes } = await started()
+    await expect(started()).rejects.toMatchObject({ code: 'storage-busy' })
     await handlers['backups.create']({ path: at('beside.backup') }, callOf(node, 'local'))
     await bytes.return?.()
     expect(await namesIn(at('data'))).toEqual(names)
     const leaving = new AbortController()
-    const second = await begun(leaving.signal)
+    const second = await started(leaving.signal)
     leaving.abort()
     await expect(
       (async () => {

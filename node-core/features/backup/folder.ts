@@ -49,19 +49,19 @@ export async function backUpInto(
   const from = clock.monotonic()
   await checkFolder(folder, dataDirectory)
   const before = await loadChainState(dataDirectory, folder)
-  const goesOn = before && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
+  const continues = before && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
   const created = clock.now()
-  const prefix = goesOn ? before.chains.at(-1) : undefined
+  const prefix = continues ? before.chains.at(-1) : undefined
   const chain = prefix ?? `vivim-${stamp(created)}-${Buffer.from(random(4)).toString('hex')}`
-  const count = goesOn ? before.count + 1 : 0
+  const count = continues ? before.count + 1 : 0
   const name = await freeName(folder, chain, count)
   let made: Base | undefined
-  const base = goesOn ? { file: before.file, blocks: before.blocks, blobs: new Set(before.blobs) } : undefined
+  const base = continues ? { file: before.file, blocks: before.blocks, blobs: new Set(before.blobs) } : undefined
   const path = join(folder, name)
   const size = await writeBackup(parts, path, { created, base, onDone: (next) => (made = next) }, signal)
   const done = made as Base | undefined
   if (!done) throw new VivimError('internal')
-  const chains = goesOn ? before.chains : [...(before?.chains ?? []), chain]
+  const chains = continues ? before.chains : [...(before?.chains ?? []), chain]
   await saveChainState(dataDirectory, folder, {
     v: 1,
     name,
@@ -69,12 +69,12 @@ export async function backUpInto(
     blocks: done.blocks,
     blobs: [...done.blobs],
     chains: chains.slice(-keep),
-    whole: goesOn ? before.whole : size,
-    added: goesOn ? before.added + size : 0,
+    whole: continues ? before.whole : size,
+    added: continues ? before.added + size : 0,
     count,
   })
   for (const old of chains.slice(0, -keep)) await removeChain(folder, old)
-  return { path, kind: goesOn ? 'increment' : 'whole', bytes: size, created, seconds: (clock.monotonic() - from) / 1000 }
+  return { path, kind: continues ? 'increment' : 'whole', bytes: size, created, seconds: (clock.monotonic() - from) / 1000 }
 }
 
 /** Throws `bad-request` if the folder cannot be used for backups. */

@@ -21,7 +21,11 @@ const random = seededRandom('arrivals')
 const now = Date.UTC(2026, 0, 2, 3, 4, 5)
 const aside = 'before-restore-2026-01-02T03-04-05'
 const partsFor = (phrase: string) => ({
-  ...{ dataDirectory: data, phrase, random, keychain: new MemoryKeychain(), clock: fakeClock(now) },
+  dataDirectory: data,
+  phrase,
+  random,
+  keychain: new MemoryKeychain(),
+  clock: fakeClock(now),
   device: { name: 'another', kind: 'desktop' } as const,
 })
 const keepKeys = async () => undefined
@@ -44,9 +48,13 @@ const old = { 'store.db': 'old', 'store.db-wal': 'old', 'blobs/a': 'old', 'stagi
 const arrived = { 'arrived/store.db': 'new', 'arrived/blobs/b': 'new', 'arrived/restored.txt': aside }
 const stays = { 'config.json': 'mine', 'keychain.txt': 'file', 'keychain.json': 'keys' }
 const settled = {
-  ...{ ...stays, 'store.db': 'new', 'blobs/b': 'new', 'restored.txt': aside },
+  ...stays,
+  'store.db': 'new',
+  'blobs/b': 'new',
+  'restored.txt': aside,
   ...Object.fromEntries(Object.entries(old).map(([name, text]) => [join(aside, name), text])),
-  ...{ [join(aside, 'keychain.txt')]: 'file', [join(aside, 'keychain.json')]: 'keys' },
+  [join(aside, 'keychain.txt')]: 'file',
+  [join(aside, 'keychain.json')]: 'keys',
 }
 
 it('stages an account beside an unused store, and swaps it in at the next start', async () => {

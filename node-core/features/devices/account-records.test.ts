@@ -99,10 +99,10 @@ describe('an account’s record', () => {
   it('proves the current root, and outranks a record signed with a stolen old root', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
-    const { sig: _, ...said } = decode(await recordOf()) as AccountRecord
+    const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
     const { chunks } = thief.grant
     const grant = (decode(chunks[0] as Uint8Array) as [Uint8Array, AccountRecord['grants'][number]])[1]
-    const forged = signRecord({ ...said, device: thief.did, grants: [grant], sequence: said.sequence + 1000 }, thief.key)
+    const forged = signRecord({ ...payload, device: thief.did, grants: [grant], sequence: payload.sequence + 1000 }, thief.key)
     expect(typeof read(forged)).toBe('object')
 
     const { 'account.succeed': succeed } = rootHandlers({
@@ -120,7 +120,7 @@ describe('an account’s record', () => {
     // with the old root alone the thief's opens, as nobody could know; beside the new one it is nothing
     expect(newerRecord(forged, now)).toBe(now)
     expect(newerRecord(now, forged)).toBe(now)
-    expect(read(signRecord({ ...said, device: thief.did, grants: [grant], roots: opened.roots }, thief.key))).toBe(
+    expect(read(signRecord({ ...payload, device: thief.did, grants: [grant], roots: opened.roots }, thief.key))).toBe(
       'record-invalid',
     )
     // a succession that the old root had not committed to
@@ -128,24 +128,24 @@ describe('an account’s record', () => {
     const genesis = strange.genesis()
     const { first } = strange.succeed(0, strange.root, keyOf(9), genesis, [])
     const roots = opened.roots && { ...opened.roots, successions: [first as never] }
-    expect(read(signRecord({ ...said, roots }, store.account.deviceKey))).toBe('record-invalid')
+    expect(read(signRecord({ ...payload, roots }, store.account.deviceKey))).toBe('record-invalid')
   })
 
   it('is rejected when signed without the publish capability or read for another account', async () => {
     await publish()
-    const { sig: _, ...said } = decode(await recordOf()) as AccountRecord
+    const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
     const { account, deviceKey } = { account: store.account, deviceKey: store.account.deviceKey }
-    const good = signRecord(said, deviceKey)
+    const good = signRecord(payload, deviceKey)
     expect(typeof read(good)).toBe('object')
     expect(read(good, store.clock.now(), didOf(keyOf(1)))).toBe('record-invalid')
-    const [grant] = said.grants
+    const [grant] = payload.grants
     if (!grant) throw new Error('no grant')
     const { sig: __, ...unsigned } = grant
     const phone = keyOf(5)
     const granted = (fields: Partial<typeof grant>) =>
       signGrant({ ...unsigned, device: didOf(phone), issuer: account.device, ...fields }, deviceKey)
     const by = (fields: Partial<typeof grant>) =>
-      read(signRecord({ ...said, device: didOf(phone), grants: [granted(fields), grant] }, phone))
+      read(signRecord({ ...payload, device: didOf(phone), grants: [granted(fields), grant] }, phone))
     expect(typeof by({})).toBe('object')
     expect(by({ capabilities: ['read', 'write'] })).toBe('record-invalid')
     expect(by({ notBefore: store.clock.now() + 1 })).toBe('record-invalid')
@@ -153,12 +153,12 @@ describe('an account’s record', () => {
     expect(by({ account: didOf(keyOf(1)) })).toBe('record-invalid')
     expect(by({ issuer: didOf(keyOf(1)) })).toBe('record-invalid')
     for (const grants of [[granted({})], [granted({}), granted({})], [grant]])
-      expect(read(signRecord({ ...said, device: didOf(phone), grants }, phone))).toBe('record-invalid')
+      expect(read(signRecord({ ...payload, device: didOf(phone), grants }, phone))).toBe('record-invalid')
     // signed by another than it says; of a time that has not come; with more than it may have
-    expect(read(signRecord(said, phone))).toBe('record-invalid')
-    expect(read(signRecord({ ...said, sequence: store.clock.now() + 600_000 }, deviceKey))).toBe('record-invalid')
-    expect(read(signRecord({ ...said, extra: 1 } as never, deviceKey))).toBe('record-invalid')
-    expect(read(encode({ ...said }))).toBe('record-invalid')
+    expect(read(signRecord(payload, phone))).toBe('record-invalid')
+    expect(read(signRecord({ ...payload, sequence: store.clock.now() + 600_000 }, deviceKey))).toBe('record-invalid')
+    expect(read(signRecord({ ...payload, extra: 1 } as never, deviceKey))).toBe('record-invalid')
+    expect(read(encode({ ...payload }))).toBe('record-invalid')
     expect(read(new Uint8Array(300_000))).toBe('record-invalid')
   })
 

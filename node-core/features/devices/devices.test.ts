@@ -75,7 +75,7 @@ async function setUp(store: TestStore) {
   const grants = createGrants(parts)
   return {
     ...store,
-    letIn: (who: Parameters<typeof grants.letIn>[1]) => grants.letIn(account.did, who),
+    authorize: (who: Parameters<typeof grants.authorize>[1]) => grants.authorize(account.did, who),
     authorization,
     gone,
     timers,
@@ -132,21 +132,21 @@ describe('devices', () => {
   })
 
   it('keep their grant when authorized again with the same keys, unless revoked', async () => {
-    const first = await at.letIn(asked)
-    expect(await at.letIn({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
+    const first = await at.authorize(asked)
+    expect(await at.authorize({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
-    await expect(at.letIn({ ...asked, encryption: 'B'.repeat(43) })).rejects.toMatchObject({ code: 'already-there' })
+    await expect(at.authorize({ ...asked, encryption: 'B'.repeat(43) })).rejects.toMatchObject({ code: 'already-there' })
     // what is not widened is said, and not passed over
     const full = { ...asked, capabilities: ['read' as const, 'write' as const, 'publish' as const, 'grant' as const] }
-    await expect(at.letIn(full)).rejects.toMatchObject({ code: 'conflict' })
+    await expect(at.authorize(full)).rejects.toMatchObject({ code: 'conflict' })
     expect((await at.call('devices.list', {})).items[1]?.capabilities).toEqual(['read', 'write'])
     const node = { ...full, device: newDevice(9), kind: 'server' as const }
-    const whole = await at.letIn(node)
+    const whole = await at.authorize(node)
     expect(whole.device.capabilities).toEqual(full.capabilities)
     // nor is it narrowed
-    expect(await at.letIn({ ...node, capabilities: ['read'] })).toEqual(whole)
+    expect(await at.authorize({ ...node, capabilities: ['read'] })).toEqual(whole)
     await at.call('devices.revoke', { device: phone })
-    await expect(at.letIn(asked)).rejects.toMatchObject({ code: 'event-revoked' })
+    await expect(at.authorize(asked)).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
   it('gain no API access from signing capabilities', async () => {

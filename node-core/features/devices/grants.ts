@@ -124,7 +124,7 @@ export function createGrants(parts: GrantDeps) {
      * Errors: those of `grant`, `event-revoked`, `device-forked`, and `conflict` if it requests the `grant` capability but
      * its existing grant lacks it.
      */
-    async letIn(did: Did, asked: Input<(typeof devices)['devices.grant']>): Promise<{ device: Item; grant: string }> {
+    async authorize(did: Did, asked: Input<(typeof devices)['devices.grant']>): Promise<{ device: Item; grant: string }> {
       const account = accountOf(did)
       const device = (await listingOf(account)).devices.get(asked.device)
       if (!device) return await grants.grant(did, asked)

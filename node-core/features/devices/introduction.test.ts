@@ -18,7 +18,10 @@ afterEach(async () => {
 
 const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
   const run = introduction({
-    ...{ reader: store.reader, keysOf: store.keyring.keysOf, accountOf: store.accountOf, refresh: async () => {} },
+    reader: store.reader,
+    keysOf: store.keyring.keysOf,
+    accountOf: store.accountOf,
+    refresh: async () => {},
     accept(...call) {
       given++
       return store.writer.accept(...call)

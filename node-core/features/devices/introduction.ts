@@ -18,7 +18,7 @@ export interface IntroductionDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], origin: EventOrigin): Promise<Outcome[]>
   refresh(account: { id: number; did: Did }): Promise<void>
 }
 

@@ -23,12 +23,12 @@ export interface DeviceListing {
 }
 
 /** Every device ever authorized, in log order. */
-export function listDevices(owner: Did, said: readonly AuthorityEvent[]): DeviceListing {
-  const authority = authorityFrom(owner, said)
+export function listDevices(owner: Did, authorityEvents: readonly AuthorityEvent[]): DeviceListing {
+  const authority = authorityFrom(owner, authorityEvents)
   const devices = new Map<Did, Device>()
-  const names = latestNames(authority, said)
-  const forked = forkTimes(authority, said)
-  for (const { envelope, value } of said) {
+  const names = latestNames(authority, authorityEvents)
+  const forked = forkTimes(authority, authorityEvents)
+  for (const { envelope, value } of authorityEvents) {
     if (envelope.type !== 'device.granted') continue
     const { data: grant } = grantSchema.safeParse(value)
     if (!grant) continue
@@ -52,9 +52,9 @@ export function listDevices(owner: Did, said: readonly AuthorityEvent[]): Device
 }
 
 /** Earliest fork report per device, from authorized reporters. The log has already verified the proofs. */
-function forkTimes(authority: Authority, said: readonly AuthorityEvent[]): Map<string, number> {
+function forkTimes(authority: Authority, authorityEvents: readonly AuthorityEvent[]): Map<string, number> {
   const found = new Map<string, number>()
-  for (const { envelope, id, value } of said) {
+  for (const { envelope, id, value } of authorityEvents) {
     if (envelope.type !== 'device.forked' || !isEventValid(authority, { ...envelope, id })) continue
     const { data } = forkSchema.safeParse(value)
     const [time] = envelope.time
@@ -66,10 +66,10 @@ function forkTimes(authority: Authority, said: readonly AuthorityEvent[]): Map<s
 /** Each device's latest name from an authorized device, ordered by `(time, device)`. */
 function latestNames(
   authority: Authority,
-  said: readonly AuthorityEvent[],
+  authorityEvents: readonly AuthorityEvent[],
 ): Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }> {
   const names = new Map<Did, { name: string; time: Hlc; by: Did; id: Uint8Array }>()
-  for (const { envelope, id, value } of said) {
+  for (const { envelope, id, value } of authorityEvents) {
     if (envelope.type !== 'device.renamed' || !isEventValid(authority, { ...envelope, id })) continue
     const { device, name } = value as { device: Did; name: string }
     const { time, device: by } = envelope

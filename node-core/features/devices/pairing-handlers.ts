@@ -18,12 +18,12 @@ export interface PairingDeps {
   pairings: Pairings
   /** The node's own DID. */
   instance: Did
-  letIn: Grants['letIn']
+  authorize: Grants['authorize']
   /** This node's URLs, best first, and the page that serves its root certificate. */
   reached(): ReachableAddresses
 }
 
-export function pairingHandlers({ pairings, instance, letIn, reached }: PairingDeps): Handlers<typeof methods> {
+export function pairingHandlers({ pairings, instance, authorize, reached }: PairingDeps): Handlers<typeof methods> {
   return {
     'pairings.create': async (_, { account }) => itemOf(pairings.create(account)),
     'pairings.list': async (_, { account }) => ({
@@ -33,7 +33,7 @@ export function pairingHandlers({ pairings, instance, letIn, reached }: PairingD
     async 'pairings.confirm'({ pairing, fingerprint, full }, { account }) {
       const { device } = await pairings.confirm(account, pairing, fingerprint, (claim) => {
         if (full && !canHaveFullAccess(claim.kind)) throw new VivimError('bad-request', 'Only a node can authorize devices.')
-        return letIn(account, { ...claim, capabilities: [...(full ? capabilities : defaultCapabilities)] })
+        return authorize(account, { ...claim, capabilities: [...(full ? capabilities : defaultCapabilities)] })
       })
       return { device }
     },

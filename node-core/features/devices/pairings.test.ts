@@ -24,7 +24,9 @@ const numberOf = ({ device, encryption }: Claim): string => fingerprintOf(device
 const setUp = () => {
   const clock = fakeClock()
   const pairings = createPairings({
-    ...{ clock, random: seededRandom(1), isForked: (_, device) => forked.has(device) },
+    clock,
+    random: seededRandom(1),
+    isForked: (_, device) => forked.has(device),
     isVoid: (_, { device }) => revoked.has(device),
   })
   const granted: Claim[] = []
@@ -107,8 +109,16 @@ describe('a pairing', () => {
     const { device } = claimOf(key)
     at.revoked.add(device)
     const grant: Grant = {
-      ...{ account: alice, device, name: 'Node', kind: 'server', capabilities: ['read'], notBefore: 0, expires: null },
-      ...{ encryption: new Uint8Array(32), issuer: alice, sig: new Uint8Array(64) },
+      account: alice,
+      device,
+      name: 'Node',
+      kind: 'server',
+      capabilities: ['read'],
+      notBefore: 0,
+      expires: null,
+      encryption: new Uint8Array(32),
+      issuer: alice,
+      sig: new Uint8Array(64),
     }
     expect(await codeOf(() => at.claim(secret, key, undefined, grant))).toBe('device-revoked')
     const fresh = newKey()

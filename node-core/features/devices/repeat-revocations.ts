@@ -24,11 +24,11 @@ export async function repeatRevocations(
   root: { did: Did; key: KeyObject },
   now: number,
 ): Promise<void> {
-  const said = await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer)
-  if (rootsOf(authorityFrom(account.did, said)).at(-1)?.did !== root.did) return
+  const authorityEvents = await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer)
+  if (rootsOf(authorityFrom(account.did, authorityEvents)).at(-1)?.did !== root.did) return
   const late = new Map<string, Revocation>()
   const taken = new Set<string>()
-  for (const { envelope, value } of said) {
+  for (const { envelope, value } of authorityEvents) {
     const { data } = envelope.type === 'device.revoked' ? revocationSchema.safeParse(value) : {}
     if (data && envelope.time[0] > now) late.set(data.device, data)
     else if (data) taken.add(data.device)

@@ -284,7 +284,9 @@ describe('replacing the root key', () => {
   it('keeps the writes of a machine that missed the replacement, once it rejoins with the phrase', async () => {
     const second = await secondNode(store, 'second')
     const talk = (key: string, text: string) => ({
-      ...{ source: 'chatgpt' as const, key, title: key },
+      source: 'chatgpt' as const,
+      key,
+      title: key,
       messages: [{ id: 'm', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text }] }],
     })
     const once = await second.import([talk('twice', 'in both exports'), talk('once', 'in the first export')])

@@ -29,9 +29,9 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, authorization, re
     listDevices(did, await readAuthorityEvents(reader, id, keysOf(id).sealer))
   /** The ID of a root's first event. If two nodes rotated to the same root, the statement with the lowest hash wins. */
   const firstOf = async ({ id, did }: OpenAccount, root: Did): Promise<Uint8Array> => {
-    const said = await readAuthorityEvents(reader, id, keysOf(id).sealer)
-    const firsts = said.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
-    const word = (one: (typeof said)[number]) => digestOf(encode(one.value))
+    const authorityEvents = await readAuthorityEvents(reader, id, keysOf(id).sealer)
+    const firsts = authorityEvents.filter(({ envelope }) => envelope.device === root && envelope.seq === 1)
+    const word = (one: (typeof authorityEvents)[number]) => digestOf(encode(one.value))
     const [first] = root === did ? firsts : firsts.sort((a, b) => Buffer.compare(word(a), word(b)))
     if (!first) throw new VivimError('storage-corrupt', 'The root key’s events are missing.')
     return first.id

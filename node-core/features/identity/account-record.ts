@@ -22,16 +22,16 @@ export const signRecord = (record: Omit<AccountRecord, 'sig'>, device: KeyObject
  * Errors: `record-invalid` (malformed, wrong account or unauthorized signer), `record-expired`.
  */
 export function verifyRecord(bytes: Uint8Array, account: Did, now: number): AccountRecord {
-  const { sig, ...said } = parse(bytes)
-  if (said.account !== account) throw new VivimError('record-invalid', 'The record belongs to another account.')
-  if (!verifyFor('account-record', encode(said), sig, said.device as Did))
+  const { sig, ...unsigned } = parse(bytes)
+  if (unsigned.account !== account) throw new VivimError('record-invalid', 'The record belongs to another account.')
+  if (!verifyFor('account-record', encode(unsigned), sig, unsigned.device as Did))
     throw new VivimError('record-invalid', 'The signature is invalid.')
-  if (!chainPermits(said, authorityOf(said), 'publish') || !said.grants.every((grant) => isValidAt(grant, now)))
+  if (!chainPermits(unsigned, authorityOf(unsigned), 'publish') || !unsigned.grants.every((grant) => isValidAt(grant, now)))
     throw new VivimError('record-invalid', 'The signer is not authorized to publish.')
-  if (said.expires <= now) throw new VivimError('record-expired')
+  if (unsigned.expires <= now) throw new VivimError('record-expired')
   // A far-future sequence would outrank every later record.
-  if (said.sequence > now + limits.clockAheadMs) throw new VivimError('record-invalid', 'The record is dated in the future.')
-  return { ...said, sig }
+  if (unsigned.sequence > now + limits.clockAheadMs) throw new VivimError('record-invalid', 'The record is dated in the future.')
+  return { ...unsigned, sig }
 }
 
 /**

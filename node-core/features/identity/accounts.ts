@@ -38,7 +38,7 @@ export interface AccountWriter {
   /** Appends as the account's own device, or with the root key. */
   append(account: number, changes: readonly Change[], root?: { did: Did; key: KeyObject }): Promise<readonly { id: Uint8Array }[]>
   /** Stores already signed events, such as the genesis. */
-  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], origin: EventOrigin): Promise<Outcome[]>
   /** Marks the projections of a new account as current. */
   begin(account: number): Promise<void>
 }

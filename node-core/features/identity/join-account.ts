@@ -76,8 +76,8 @@ export async function finishJoin({ writer, keychain, reader }: AccountDeps, acco
   const stored = await keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { grant, ...bundle } = decodeBundle(stored)
-  const begun = await reader.get('SELECT id FROM device WHERE account = ? AND did = ?', [account.id, account.device])
-  if (grant && !begun) await writer.append(account.id, [{ type: 'device.granted', parts: [grantSchema.parse(decode(grant))] }])
+  const existing = await reader.get('SELECT id FROM device WHERE account = ? AND did = ?', [account.id, account.device])
+  if (grant && !existing) await writer.append(account.id, [{ type: 'device.granted', parts: [grantSchema.parse(decode(grant))] }])
   await keychain.set(keychainEntryName(account.device), encodeBundle(bundle))
 }
 

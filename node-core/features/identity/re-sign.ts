@@ -57,10 +57,10 @@ export async function reSignVoidEvents(
     const last = events.at(-1)
     if (!last) return
     position = last.position
-    const said = events.flatMap((event) => changeOf(event, places) ?? [])
-    const changes = said.map(({ change }) => change)
+    const edits = events.flatMap((event) => changeOf(event, places) ?? [])
+    const changes = edits.map(({ change }) => change)
     const appended = await writer.append(account, changes, by)
-    for (const [n, { event, parts }] of said.entries()) {
+    for (const [n, { event, parts }] of edits.entries()) {
       const now = appended[n]?.id
       if (now && event.type === 'library.conversations-imported') places.set(hexOf(event.id), { id: now, parts })
     }

@@ -42,12 +42,12 @@ export async function recoverAccount(
     random,
   )
   const sealer = AesSealer.from(keys.store, random)
-  const said = await readAuthorityEvents(reader, row.id, sealer)
+  const authorityEvents = await readAuthorityEvents(reader, row.id, sealer)
   const bundle: KeyBundle = {
     v: 1,
     kek,
     // Use the current root, since the original may have been rotated.
-    root: currentRootKey(phrase, rootsOf(authorityFrom(did, said))).seed,
+    root: currentRootKey(phrase, rootsOf(authorityFrom(did, authorityEvents))).seed,
     device: random(32),
     encryption: random(32),
     successor: commitmentTo(phrase.successor(0)),

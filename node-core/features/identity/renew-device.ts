@@ -62,12 +62,12 @@ export async function renewDevice(
   // A replaced root cannot issue valid grants.
   if (!before || rootsOf(authority).at(-1)?.did !== didOf(root)) return undefined
   const fresh = { ...bundle, device: random(32), encryption: random(32) }
-  const { sig: _sig, ...said } = before
+  const { sig: _sig, ...unsigned } = before
   const encryption = x25519Of(fresh.encryption).publicKey
   const device = didOf(privateKeyOf(fresh.device))
   // A device holding the root key gets every capability.
   const may = { capabilities: [...capabilities], issuer: didOf(root) }
-  const grant = signGrant({ ...said, ...validImmediately(clock.now()), device, encryption, ...may }, root)
+  const grant = signGrant({ ...unsigned, ...validImmediately(clock.now()), device, encryption, ...may }, root)
   const renewed = await switchDevice(parts, account, sealer, { fresh, grant, vouches: false })
   if (ends) {
     // An empty write waits for the old device's pending writes.

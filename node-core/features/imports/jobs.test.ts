@@ -75,7 +75,7 @@ describe('import jobs', () => {
           waiting.push(resolve)
           arrived.shift()?.()
         }),
-      begun: () => (waiting.length > 0 ? Promise.resolve() : new Promise<void>((resolve) => void arrived.push(resolve))),
+      inProgress: () => (waiting.length > 0 ? Promise.resolve() : new Promise<void>((resolve) => void arrived.push(resolve))),
       open: () => waiting.shift()?.(),
     }
   }
@@ -113,11 +113,11 @@ describe('import jobs', () => {
   })
 
   it('accept an upload, keep it encrypted while queued, and produce a report', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs, over, ends } = make({ gate })
     const { id, state } = await jobs.receive(store.account, 'conversations.json', stream(exportOf('Quinces', 'Medlars')))
     expect(['waiting', 'checking']).toContain(state)
-    await begun()
+    await inProgress()
     expect(jobs.counts(store.account)).toEqual({ running: 1, waiting: 0 })
     const files = stagedFiles()
     expect(files).toHaveLength(1)
@@ -142,16 +142,16 @@ describe('import jobs', () => {
   })
 
   it('run one after the other', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const first = await jobs.receive(store.account, 'a.json', stream(exportOf('A')))
     const second = await jobs.receive(store.account, 'b.json', stream(exportOf('B')))
-    await begun()
+    await inProgress()
     expect(jobs.counts(store.account)).toEqual({ running: 1, waiting: 1 })
     expect((await jobs.get(store.account, second.id)).record.state).toBe('waiting')
     open()
     await over(first.id)
-    await begun()
+    await inProgress()
     open()
     expect((await over(second.id)).state).toBe('done')
     expect(await titles(store)).toEqual(['A', 'B'])
@@ -207,11 +207,11 @@ describe('import jobs', () => {
   })
 
   it('can be cancelled while queued or running', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs } = make({ gate })
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A')))
     const second = await jobs.receive(store.account, 'b', stream(exportOf('B')))
-    await begun()
+    await inProgress()
     // The second job is queued, but can end before the first.
     expect(await jobs.cancel(store.account, second.id)).toMatchObject({ state: 'cancelled' })
     const cancelling = jobs.cancel(store.account, first.id)
@@ -221,10 +221,10 @@ describe('import jobs', () => {
   })
 
   it('resume without creating duplicates', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const { id } = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
-    await begun()
+    await inProgress()
     const cancelling = jobs.cancel(store.account, id)
     open()
     expect((await cancelling).state).toBe('cancelled')
@@ -232,11 +232,11 @@ describe('import jobs', () => {
     const resumed = await jobs.resume(store.account, id)
     expect(['waiting', 'checking']).toContain(resumed.state)
     await expect(jobs.resume(store.account, id)).rejects.toMatchObject({ code: 'import-running' })
-    await begun()
+    await inProgress()
     open()
     expect((await over(id)).report).toMatchObject({ conversations: { imported: 2 }, messages: { added: 2 } })
     const again = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
-    await begun()
+    await inProgress()
     open()
     expect((await over(again.id)).report).toMatchObject({
       conversations: { imported: 0, updated: 0, unchanged: 2 },
@@ -245,11 +245,11 @@ describe('import jobs', () => {
   })
 
   it('resume at the next start after a shutdown', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const before = make({ gate })
     const first = await before.jobs.receive(store.account, 'a', stream(exportOf('A')))
     const second = await before.jobs.receive(store.account, 'b', stream(exportOf('B')))
-    await begun()
+    await inProgress()
     const closing = before.jobs.close()
     open()
     await closing
@@ -297,9 +297,9 @@ describe('import jobs', () => {
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A')))
     await over(first.id)
     expect(errors).toMatchObject([{ code: 'storage-full' }])
-    const stands = await jobs.get(store.account, first.id)
-    expect(stands).toMatchObject({ record: { state: 'interrupted', error: { code: 'storage-full' } }, progress: null })
-    expect(stands.record.report).toMatchObject({ state: 'interrupted', error: { code: 'storage-full' } })
+    const current = await jobs.get(store.account, first.id)
+    expect(current).toMatchObject({ record: { state: 'interrupted', error: { code: 'storage-full' } }, progress: null })
+    expect(current.record.report).toMatchObject({ state: 'interrupted', error: { code: 'storage-full' } })
     expect(stagedFiles()).toHaveLength(1)
     await expect(jobs.cancel(store.account, first.id)).resolves.toMatchObject({ state: 'cancelled' })
     await expect(jobs.resume(store.account, first.id)).resolves.toMatchObject({ error: null })
@@ -393,13 +393,13 @@ describe('import jobs', () => {
   })
 
   it('report progress in a stream that ends with the job', async () => {
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs } = make({ gate })
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }
     const { id: raw } = await jobs.receive(store.account, 'a', stream(exportOf('A')))
     const id = toBase32(raw) as ImportId
-    await begun()
+    await inProgress()
     const events = (await dispatch.call('imports.events', { import: id }, caller, { signal })) as AsyncIterable<{
       event: string
       data: object
@@ -432,10 +432,10 @@ describe('import jobs', () => {
   it('leave no orphaned staged files', async () => {
     mkdirSync(join(folder.path, 'staging'))
     writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
-    const { gate, begun, open } = gates()
+    const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const { id } = await jobs.receive(store.account, 'a', stream(exportOf('A')))
-    await begun()
+    await inProgress()
     const { record } = await jobs.get(store.account, id)
     await sweep(join(folder.path, 'staging'), new Set([record.staged]))
     expect(stagedFiles()).toEqual([record.staged])

@@ -36,7 +36,7 @@ const entry: fc.Arbitrary<IncomingEntry> = fc
     hidden: false,
     folded: false,
   }))
-const said = fc.record({
+const output = fc.record({
   updated: fc.nat(3),
   device: fc.constantFrom('a', 'b'),
   fields: fc.record(
@@ -52,7 +52,7 @@ const said = fc.record({
   entries: fc.uniqueArray(entry, { maxLength: 4, selector: ({ id }) => id }),
 })
 /** Contributions with stamps of their own, as a log gives them. */
-const contributions: fc.Arbitrary<Contribution[]> = fc.array(said, { minLength: 1, maxLength: 6 }).map((all) =>
+const contributions: fc.Arbitrary<Contribution[]> = fc.array(output, { minLength: 1, maxLength: 6 }).map((all) =>
   all.map(({ updated, device, ...rest }, n) => ({
     n,
     stamp: { updated, time: [Math.floor(n / 2), n % 2], device, import: '' } satisfies Stamp,
@@ -227,8 +227,8 @@ describe('two simultaneous events from one device', () => {
     expect(essence(fold(contributions))).toEqual(essence(fold([...contributions].reverse())))
     // two imports of the same words, which stand elsewhere in each
     const imports = ['01', '02'].map((one, n): Contribution => {
-      const said = { ...entry, hash: 'aa', order: n }
-      return { n: n + 1, stamp: { ...stamp, import: one }, fields: { title: 'a' }, blobs: {}, entries: [said] }
+      const output = { ...entry, hash: 'aa', order: n }
+      return { n: n + 1, stamp: { ...stamp, import: one }, fields: { title: 'a' }, blobs: {}, entries: [output] }
     })
     expect(essence(fold(imports))).toEqual(essence(fold([...imports].reverse())))
   })

@@ -68,11 +68,13 @@ describe('the contribution of envelope.json', () => {
   it('decodes to the original conversation', async () => {
     const conversation = envelope.conversation as Conversation
     const encoded = await encodeConversation(conversation, async () => 'none')
-    const said = contributionOf(decodeChunk(Buffer.from(written?.chunk ?? '', 'hex')))
-    expect(said.messages).toEqual(conversation.messages)
-    expect(said.fields).toEqual(encoded.fields)
-    expect(said.extra).toEqual(conversation.extra)
-    const stamp = { updated: said.updated, time: [0, 0] as const, device: '', import: '' }
-    expect(contributionFrom(said, 0, stamp).entries).toEqual(encoded.messages.map(({ entry }, index) => ({ ...entry, index })))
+    const contribution = contributionOf(decodeChunk(Buffer.from(written?.chunk ?? '', 'hex')))
+    expect(contribution.messages).toEqual(conversation.messages)
+    expect(contribution.fields).toEqual(encoded.fields)
+    expect(contribution.extra).toEqual(conversation.extra)
+    const stamp = { updated: contribution.updated, time: [0, 0] as const, device: '', import: '' }
+    expect(contributionFrom(contribution, 0, stamp).entries).toEqual(
+      encoded.messages.map(({ entry }, index) => ({ ...entry, index })),
+    )
   })
 })

@@ -5,13 +5,13 @@ import type { Did } from '../../contract/ids.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { directChat } from './roster.ts'
-import type { TakeTurn, Turn } from './turn.ts'
+import type { Turn, WithChatLock } from './turn.ts'
 import { directId, messageId } from './wire.ts'
 
 export type LogCall = (account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>) => void
 
 /** The returned function does not wait for the write. Writes for one chat keep their order. */
-export function createCallLog({ context, people }: MessagesDeps, history: History, takeTurn: TakeTurn): LogCall {
+export function createCallLog({ context, people }: MessagesDeps, history: History, withChatLock: WithChatLock): LogCall {
   const tasks = context.scheduler.scope('recording a call')
   let count = 0
   return (account, { id: callId, peer }, call) => {
@@ -35,7 +35,7 @@ export function createCallLog({ context, people }: MessagesDeps, history: Histor
       return directChat(account, peer, 'active')
     }
     tasks.run(String(count++), () =>
-      takeTurn(account, chat, write, create).catch((error: unknown) => {
+      withChatLock(account, chat, write, create).catch((error: unknown) => {
         if (!isVivimError(error, 'not-found')) context.failed('recording a call')(error)
       }),
     )

@@ -8,7 +8,7 @@ import { isGroup, isListed, isLive, othersIn, type StoredMessage } from './colle
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
-import type { TakeTurn, Turn } from './turn.ts'
+import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
 import { type Change, messageId } from './wire.ts'
 
@@ -16,7 +16,7 @@ type Methods = Pick<typeof chats, 'chats.react' | 'chats.edit' | 'chats.delete-m
 
 export function changeHandlers(
   { context: { random }, people, notifications }: MessagesDeps,
-  { history, views, takeTurn, advance }: { history: History; views: Views; takeTurn: TakeTurn; advance: Advance },
+  { history, views, withChatLock, advance }: { history: History; views: Views; withChatLock: WithChatLock; advance: Advance },
 ): Handlers<Methods> {
   async function requireMessage({ account, chat }: Turn, id: string): Promise<StoredMessage> {
     const message = await history.message(account, chat, id)
@@ -26,7 +26,7 @@ export function changeHandlers(
   }
 
   const send = (account: Did, id: string, change: Change, text = ''): Promise<void> =>
-    takeTurn(account, id, async (turn) => {
+    withChatLock(account, id, async (turn) => {
       const { chat } = turn
       const target = await requireMessage(turn, change.target)
       if (!isLive(chat)) throw new VivimError('not-a-member')
@@ -63,7 +63,7 @@ export function changeHandlers(
     async 'chats.delete-message'({ chat, message: id, everyone }, { account }) {
       if (everyone) await send(account, chat, { kind: 'delete', target: id })
       else {
-        await takeTurn(account, chat, async (turn) => {
+        await withChatLock(account, chat, async (turn) => {
           const message = await requireMessage(turn, id)
           turn.writes.push((batch) => history.replace(batch, withoutContent({ ...message, hidden: true })))
         })

@@ -16,7 +16,9 @@ const safeName = (name: string): string =>
 export const messagesExport = ({ context: { records, blobs } }: MessagesDeps, views: Views) =>
   async function* (account: Did, time: number, signal: AbortSignal) {
     const json = (path: string, value: unknown) => ({
-      ...{ path: `messages/${path}.json`, time, compress: true },
+      path: `messages/${path}.json`,
+      time,
+      compress: true,
       content: Readable.from([Buffer.from(JSON.stringify(value, undefined, 2))]),
     })
     for (const { key: id } of await records(account).all(activityRecords)) {

@@ -24,7 +24,7 @@ import type { Advance } from './outgoing.ts'
 import { isHeld } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
-import type { TakeTurn, Turn } from './turn.ts'
+import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
 import { directId, groupId, messageId, type Roster } from './wire.ts'
 
@@ -35,7 +35,7 @@ interface HandlerDeps {
   views: Views
   files: Files
   live: Live
-  takeTurn: TakeTurn
+  withChatLock: WithChatLock
   advance: Advance
   discard(account: Did, chat: string): Promise<void>
 }
@@ -43,7 +43,7 @@ interface HandlerDeps {
 export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<typeof chats> {
   const { records, blobs, clock, random } = deps.context
   const { people, notifications } = deps
-  const { history, views, files, live, takeTurn, advance, discard } = parts
+  const { history, views, files, live, withChatLock, advance, discard } = parts
   const viewOf = async (account: Did, id: string) => views.chatView(account, await views.find(account, id))
 
   async function resolve(account: Did, who: string): Promise<Did> {
@@ -59,7 +59,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   }
 
   async function editGroup(account: Did, id: string, edit: (chat: StoredChat, revision: number) => Partial<Roster> | undefined) {
-    await takeTurn(account, id, async (turn) => {
+    await withChatLock(account, id, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
         throw new VivimError('forbidden', 'Only a group’s owner can change it.')
@@ -118,7 +118,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     async 'chats.open'({ who }, { account }) {
       const peer = await resolve(account, who)
       const id = directId(account, peer)
-      await takeTurn(
+      await withChatLock(
         account,
         id,
         async () => {},
@@ -139,7 +139,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await advance(turn)
       }
       await deps.reconcile.exempt(account, chat.id)
-      await takeTurn(account, chat.id, start, async () => chat)
+      await withChatLock(account, chat.id, start, async () => chat)
       return viewOf(account, chat.id)
     },
     'chats.rename': ({ chat, name }, { account }) => editGroup(account, chat, () => ({ name })),
@@ -163,7 +163,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       })
     },
     async 'chats.accept'({ chat }, { account }) {
-      await takeTurn(account, chat, async (turn) => {
+      await withChatLock(account, chat, async (turn) => {
         await accept(turn)
         await advance(turn)
       })
@@ -172,11 +172,11 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     },
     async 'chats.leave'({ chat }, { account }) {
       if (!isGroup(await views.find(account, chat))) throw new VivimError('bad-request', 'Only a group can be left.')
-      await takeTurn(account, chat, leave)
+      await withChatLock(account, chat, leave)
       return viewOf(account, chat)
     },
     async 'chats.delete'({ chat }, { account }) {
-      const declined = await takeTurn(account, chat, async (turn) => {
+      const declined = await withChatLock(account, chat, async (turn) => {
         if (turn.chat.state === 'request' && !isGroup(turn.chat)) return true
         const cleared = await history.nextTime(account, turn.chat)
         await leave(turn)
@@ -200,7 +200,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         ...(shared && { shared }),
         ...(input.replyTo && { replyTo: input.replyTo }),
       }
-      const message = await takeTurn(account, id, async (turn) => {
+      const message = await withChatLock(account, id, async (turn) => {
         const { chat } = turn
         if (!isLive(chat)) throw new VivimError('not-a-member')
         if (!isGroup(chat)) for (const who of othersIn(chat, account)) await unblocked(account, who)

@@ -15,7 +15,7 @@ import { type Advance, defer } from './outgoing.ts'
 import { isHeld } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
 import { emptySession } from './sessions.ts'
-import { loadMls, type TakeTurn, type Turn } from './turn.ts'
+import { loadMls, type Turn, type WithChatLock } from './turn.ts'
 import * as wire from './wire.ts'
 
 export const RESEND_AGE_MS = 30 * 86_400_000
@@ -29,13 +29,13 @@ const FUTURE_MS = 60_000
 interface IncomingDeps {
   history: History
   keys: Keys
-  takeTurn: TakeTurn
+  withChatLock: WithChatLock
   advance: Advance
   schedule(account: Did, chat: string, at: number): void
 }
 type FromDid<Body> = Incoming<Body> & { from: Did }
 
-export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, advance, schedule }: IncomingDeps): void {
+export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLock, advance, schedule }: IncomingDeps): void {
   const { records, clock } = deps.context
   const { delivery, people } = deps
   const mayControl = createRateLimiter(clock, CONTROL_MESSAGES_PER_HOUR)
@@ -150,7 +150,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
     )
       throw new VivimError('message-invalid')
     const invited = roster?.owner === from && roster.members.some(({ id }) => id === account)
-    await takeTurn(
+    await withChatLock(
       account,
       body.chat,
       async (turn) => {
@@ -166,7 +166,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
   })
 
   on(wire.joinMessage, (message) =>
-    takeTurn(
+    withChatLock(
       message.account,
       message.body.chat,
       async (turn) => {
@@ -186,7 +186,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
   )
 
   on(wire.leaveMessage, ({ account, from, body }) =>
-    takeTurn(account, body.chat, async (turn) => {
+    withChatLock(account, body.chat, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || !isLive(chat) || chat.owner !== account || !memberOf(chat, from)) return
       const members = chat.members.filter(({ id }) => id !== from)
@@ -196,7 +196,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
   )
 
   on(wire.resendMessage, (message) =>
-    takeTurn(message.account, message.body.chat, async (turn) => {
+    withChatLock(message.account, message.body.chat, async (turn) => {
       const { account, from, body } = message
       const { chat, session } = turn
       requireMember(turn, from)
@@ -262,7 +262,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, takeTurn, a
   on(wire.dataMessage, async (message) => {
     const { account, from, body } = message
     try {
-      await takeTurn(account, body.chat, (turn) => takeData(turn, from, body), directFor(message))
+      await withChatLock(account, body.chat, (turn) => takeData(turn, from, body), directFor(message))
     } catch (error) {
       // The group is newer than the backup that this node was restored from. Its owner answers with an invitation.
       if (isVivimError(error, 'not-found') && (await people.isTrusted(account, from)) && mayControl(account, from)) {

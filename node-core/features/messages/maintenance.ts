@@ -8,7 +8,7 @@ import type { History } from './history.ts'
 import { RESEND_AGE_MS } from './incoming.ts'
 import type { Advance } from './outgoing.ts'
 import type { Sessions } from './sessions.ts'
-import type { TakeTurn } from './turn.ts'
+import type { WithChatLock } from './turn.ts'
 
 const HOUR = 3_600_000
 const REQUEST_AGE_MS = 30 * 24 * HOUR
@@ -18,11 +18,11 @@ const EMPTY_REQUEST_AGE_MS = 24 * HOUR
 interface MaintenanceDeps {
   history: History
   sessions: Sessions
-  takeTurn: TakeTurn
+  withChatLock: WithChatLock
   advance: Advance
 }
 
-export function createMaintenance(deps: MessagesDeps, { history, sessions, takeTurn, advance }: MaintenanceDeps) {
+export function createMaintenance(deps: MessagesDeps, { history, sessions, withChatLock, advance }: MaintenanceDeps) {
   const { records, clock, accountOf } = deps.context
   const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. */
@@ -69,7 +69,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, takeT
     for (const chat of due) {
       // The mark goes first, so that one which arrives during the turn stays. A failed turn is repeated by the next scan.
       if (marked.has(chat)) await records(account).update((batch) => batch.delete(dueRecords, chat))
-      await takeTurn(account, chat, (turn) => advance(turn)).catch((error: unknown) => {
+      await withChatLock(account, chat, (turn) => advance(turn)).catch((error: unknown) => {
         if (!isVivimError(error, 'not-found')) deps.context.failed('maintaining a chat')(error)
       })
     }

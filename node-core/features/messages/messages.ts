@@ -41,7 +41,7 @@ export function createMessages(
   const live = createLive(deps, stopping.signal)
   const files = createFiles(deps, stopping.signal)
   const views = createViews(deps, history, live)
-  const takeTurn = createTurns(deps, {
+  const withChatLock = createTurns(deps, {
     history,
     sessions,
     stored(account, chat, messages) {
@@ -51,9 +51,9 @@ export function createMessages(
   })
   const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
   const advance = createAdvance(deps, keys, schedule)
-  const maintenance = createMaintenance(deps, { history, sessions, takeTurn, advance })
-  receiveMessages(deps, { history, keys, takeTurn, advance, schedule })
-  reconcileGroups(deps, takeTurn, advance)
+  const maintenance = createMaintenance(deps, { history, sessions, withChatLock, advance })
+  receiveMessages(deps, { history, keys, withChatLock, advance, schedule })
+  reconcileGroups(deps, withChatLock, advance)
   // Two people who follow each other exchange keys at once, so that their first message needs no round trip.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
@@ -62,15 +62,15 @@ export function createMessages(
       turn.changed = true
       await advance(turn)
     }
-    await takeTurn(account, directId(account, peer), prepare, async () => directChat(account, peer, 'active'))
+    await withChatLock(account, directId(account, peer), prepare, async () => directChat(account, peer, 'active'))
   })
   // Files have their own task, so that a large download delays no message.
   const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
 
   return {
-    handlers: chatHandlers(deps, { history, views, files, live, takeTurn, advance, discard: maintenance.discard }),
+    handlers: chatHandlers(deps, { history, views, files, live, withChatLock, advance, discard: maintenance.discard }),
     searchSource: messageSearchSource(deps),
-    logCall: createCallLog(deps, history, takeTurn),
+    logCall: createCallLog(deps, history, withChatLock),
     exporter: messagesExport(deps, views),
     hasChatWith: async (account, peer) =>
       (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,

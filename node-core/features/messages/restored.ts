@@ -4,14 +4,14 @@ import type { Did } from '../../contract/ids.ts'
 import { chatRecords, isGroup, isLive, memberOf, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { applyRoster } from './roster.ts'
-import type { TakeTurn, Turn } from './turn.ts'
+import type { Turn, WithChatLock } from './turn.ts'
 import { groupId, rosterRequest, rosterStatement } from './wire.ts'
 
 /** Members need no hold: they get the roster with their new keys. */
 export const isHeld = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat): boolean =>
   isGroup(chat) && chat.owner === account && reconcile.isHeld(account, chat.id)
 
-export function reconcileGroups(deps: MessagesDeps, takeTurn: TakeTurn, advance: (turn: Turn) => Promise<void>): void {
+export function reconcileGroups(deps: MessagesDeps, withChatLock: WithChatLock, advance: (turn: Turn) => Promise<void>): void {
   const { records } = deps.context
   const { delivery, reconcile } = deps
   const groupsOf = async (account: Did): Promise<StoredChat[]> =>
@@ -30,7 +30,7 @@ export function reconcileGroups(deps: MessagesDeps, takeTurn: TakeTurn, advance:
     const { from, body: roster } = await delivery.verify(account, rosterStatement, signed)
     if (from !== account || groupId(roster.key) !== id) throw new VivimError('proof-invalid')
     const members = roster.members.map((member) => ({ ...member, since: 0 }))
-    await takeTurn(
+    await withChatLock(
       account,
       id,
       async (turn) => {
@@ -78,7 +78,7 @@ export function reconcileGroups(deps: MessagesDeps, takeTurn: TakeTurn, advance:
         .filter((chat) => chat.owner === account && isLive(chat))
         .map((chat) => ({ id: chat.id, kind: 'chat', name: chat.name, owner: account, others: othersIn(chat, account) })),
     async resume(account, { id }) {
-      await takeTurn(account, id, advance)
+      await withChatLock(account, id, advance)
       delivery.unpark(account, id)
     },
   })

@@ -6,7 +6,12 @@ import type { Turn } from './turn.ts'
 import { directId, leaveMessage, type Roster, updateMessage } from './wire.ts'
 
 export const directChat = (account: Did, peer: Did, state: StoredChat['state']): StoredChat => ({
-  ...{ id: directId(account, peer), key: '', name: '', revision: 1, state, cleared: 0 },
+  id: directId(account, peer),
+  key: '',
+  name: '',
+  revision: 1,
+  state,
+  cleared: 0,
   owner: account < peer ? account : peer,
   members: [account, peer].map((id) => ({ id, added: 0, since: 0 })),
 })

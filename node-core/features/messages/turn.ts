@@ -35,7 +35,7 @@ export interface Turn {
 }
 
 /** `create` makes the chat if it is unknown. Without it: error `not-found`. */
-export type TakeTurn = <T>(
+export type WithChatLock = <T>(
   account: Did,
   chat: string,
   work: (turn: Turn) => Promise<T>,
@@ -51,7 +51,7 @@ interface TurnDeps {
 
 export const loadMls = () => import('./mls.ts')
 
-export function createTurns(deps: MessagesDeps, { history, sessions, stored }: TurnDeps): TakeTurn {
+export function createTurns(deps: MessagesDeps, { history, sessions, stored }: TurnDeps): WithChatLock {
   const { records, accountOf } = deps.context
   const { delivery } = deps
   const exclusive = createLocks()
@@ -76,7 +76,14 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
     // State from before another node was the home node is out of date.
     const current = home && holder?.device === accountOf(account).device
     const turn: Turn = {
-      ...{ account, home, chat, created, holder, changed: false, messages: [], writes: [] },
+      account,
+      home,
+      chat,
+      created,
+      holder,
+      changed: false,
+      messages: [],
+      writes: [],
       authority: authorityOf(account, chat.id),
       session: (current && (await sessions.get(account, chat.id))) || emptySession(),
       send(kind, body, to, queued, options) {

@@ -104,7 +104,10 @@ export function createViews({ context: { records }, people, delivery }: Messages
     const [last] = latest
     const text = (last?.text || last?.shared?.title || '').slice(0, PREVIEW_LENGTH).toWellFormed()
     return {
-      ...{ id, state, members, typing: live.typingIn(account, chat) },
+      id,
+      state,
+      members,
+      typing: live.typingIn(account, chat),
       kind: group ? 'group' : 'direct',
       name: group ? chat.name : (members[0]?.name ?? ''),
       owner: group ? owner : null,

@@ -5,7 +5,7 @@ import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { sized } from '../../../tests/kit/soak.ts'
 import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { verifyLog } from '../../log/verify.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 import { compactNotes, eraseLateNoteWrites } from './compaction.ts'
@@ -18,7 +18,7 @@ const step = fc.record({
   text: fc.constantFrom('a', 'word ', '語', '👩‍💻', ''),
 })
 const partsOf = ({ reader, keyring, writer }: TestStore) => ({ reader, keysOf: keyring.keysOf, append: writer.append })
-const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, doorOf(other)), unknownPeer(), signal)
+const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, transportOf(other)), unknownPeer(), signal)
 
 async function act(
   store: TestStore,

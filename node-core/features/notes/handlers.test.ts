@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../contract/ids.ts'
 import { conversationIdFor } from '../library/ids.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
@@ -57,7 +57,8 @@ describe('a note with a client-chosen id', () => {
     const second = await secondNode(first, 'two', first.clock)
     for (const store of [first, second]) await store.call('notes.create', { id, text: 'Ask the baker' })
     await second.call('notes.update', { note: id, text: 'Ask the baker twice' })
-    for (let n = 0; n < 2; n++) await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), new AbortController().signal)
+    for (let n = 0; n < 2; n++)
+      await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), new AbortController().signal)
     for (const store of [first, second]) {
       expect((await store.call('notes.list', {})).items.map(({ text }) => text)).toEqual(['Ask the baker twice'])
       await store.rebuild()

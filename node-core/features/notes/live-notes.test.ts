@@ -47,7 +47,7 @@ describe('a note that is open on several devices', () => {
     await settled()
     expect(await written(store)).toBe(3)
     expect((await store.call('notes.get', { note: note.id })).text).toBe('hello begin end')
-    expect(one.heard.at(-1)).toEqual({ event: 'saved', data: { count: 7 } })
+    expect(one.received.at(-1)).toEqual({ event: 'saved', data: { count: 7 } })
   })
 
   it('is saved to the log during continuous typing', async () => {
@@ -82,7 +82,7 @@ describe('a note that is open on several devices', () => {
     await store.call('notes.delete', { note: note.id })
     live.touched(store.account.id)
     await settled()
-    expect(one.heard.at(-1)).toEqual({ event: 'deleted', data: {} })
+    expect(one.received.at(-1)).toEqual({ event: 'deleted', data: {} })
     await live.close()
     expect(await written(store)).toBe(1)
     await expect(notePage(store, live, note.id, 2)).rejects.toMatchObject({ code: 'not-found' })
@@ -105,7 +105,7 @@ describe('a note that is open on several devices', () => {
     await store.rebuild()
     live.touched(store.account.id)
     await settled()
-    expect(one.heard.map(({ event }) => event)).not.toContain('deleted')
+    expect(one.received.map(({ event }) => event)).not.toContain('deleted')
     expect((await store.call('notes.get', { note: note.id })).text).toBe('all typed begin')
     await notePage(store, live, other.id, 2)
   })
@@ -129,11 +129,14 @@ describe('a note that is open on several devices', () => {
     const caret = { anchor: 'AAA', head: 'AAB' }
     await live.handlers['notes.point']({ note: note.id, peer: one.peer, caret }, callOf(store, new AbortController().signal))
     const two = await notePage(store, live, note.id, 2)
-    expect(two.heard.at(-1)).toMatchObject({ event: 'opened', data: { others: [{ peer: one.peer, name: 'a browser', caret }] } })
+    expect(two.received.at(-1)).toMatchObject({
+      event: 'opened',
+      data: { others: [{ peer: one.peer, name: 'a browser', caret }] },
+    })
     const { peer } = one
     await one.disconnect()
     await settled()
-    expect(two.heard.at(-1)).toEqual({ event: 'left', data: { peer } })
+    expect(two.received.at(-1)).toEqual({ event: 'left', data: { peer } })
   })
 
   it('keeps changes that could not be saved, reports the failure, and retries', async () => {
@@ -155,7 +158,7 @@ describe('a note that is open on several devices', () => {
     await settled()
     time.advance(saveDelays.rest)
     await settled()
-    expect(one.heard.at(-1)).toEqual({ event: 'unsaved', data: { code: 'internal' } })
+    expect(one.received.at(-1)).toEqual({ event: 'unsaved', data: { code: 'internal' } })
     await expect(one.save()).rejects.toThrow('full')
     await one.disconnect()
     await settled()

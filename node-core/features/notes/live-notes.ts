@@ -157,7 +157,9 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     const { room } = held
     if (side === 'here') for (const watcher of watching(account.id)) watcher.opened(note, room, newPeer())
     return {
-      ...{ peer, room, letters },
+      peer,
+      room,
+      letters,
       leave() {
         const left = leave(account, note, held, peer)
         leaving.add(left)

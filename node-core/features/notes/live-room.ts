@@ -48,7 +48,7 @@ interface Writer {
   /** Unsaved updates, in order. */
   pending: Uint8Array[]
   /** Number of changes received. `saved` counts those in the log. */
-  came: number
+  receivedAt: number
   saved: number
   cancelTimer: (() => void)[]
   readonly saving: Lock
@@ -99,7 +99,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
   function settle(writer: Writer): Promise<void> {
     calm(writer)
     return writer.saving(async () => {
-      const { pending, came } = writer
+      const { pending, receivedAt } = writer
       if (pending.length > 0) {
         writer.pending = []
         try {
@@ -112,9 +112,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
           throw error
         }
       }
-      if (came === writer.saved) return
-      writer.saved = came
-      writer.letters.put({ event: 'saved', data: { count: came } })
+      if (receivedAt === writer.saved) return
+      writer.saved = receivedAt
+      writer.letters.put({ event: 'saved', data: { count: receivedAt } })
     })
   }
   function settleLater(writer: Writer): void {
@@ -143,7 +143,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         letters,
         seen: new Map(side === 'here' ? [[peer, { peer, name, caret: null }]] : []),
         pending: [],
-        came: 0,
+        receivedAt: 0,
         saved: 0,
         cancelTimer: [],
         saving: createLock(),
@@ -165,7 +165,7 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
         throw new VivimError('bad-request', 'The note would be too long.')
       Y.applyUpdate(doc, update, writer)
       if (writer.side === 'here') {
-        writer.came++
+        writer.receivedAt++
         settleLater(writer)
       }
       const { store } = doc

@@ -3,9 +3,9 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { timers } from '../../../tests/kit/clock.ts'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
+import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { callOf, notePage, settled } from '../../../tests/kit/sync/note-pages.ts'
-import { clocksOf, fillerOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { backfillerOf, clocksOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import { createWakeups } from '../../log/tail.ts'
@@ -30,19 +30,31 @@ async function openNode(store: TestStore, name: string) {
   const errors: unknown[] = []
   const onError = (error: unknown): void => void errors.push(error)
   const live: LiveNotes = createLiveNotes({
-    ...{ reader, keysOf, accountOf, random, onError, after: time.after },
+    reader,
+    keysOf,
+    accountOf,
+    random,
+    onError,
+    after: time.after,
     append: (...call) => writer.append(...call),
     nameOf: () => name,
   })
-  const door = await liveDoor(store, undefined, [noteChannel(live)])
+  const transport = await liveServer(store, undefined, [noteChannel(live)])
   store.onCommit(() => {
     wakeups.wake(account.id)
-    door.tell()
+    transport.tell()
     live.touched(account.id)
   })
-  const doors = new Map<string, ReturnType<typeof httpPeerTransport>>()
+  const transports = new Map<string, ReturnType<typeof httpPeerTransport>>()
   const following = createReplication({
-    ...{ reader, keysOf, clock, random, onError, after: time.after, workPolicy: createWorkPolicy(), filler: fillerOf(store) },
+    reader,
+    keysOf,
+    clock,
+    random,
+    onError,
+    after: time.after,
+    workPolicy: createWorkPolicy(),
+    backfiller: backfillerOf(store),
     clocks: clocksOf(store),
     write: (queries) => writer.write(queries),
     accept: (...call) => writer.accept(...call),
@@ -50,7 +62,7 @@ async function openNode(store: TestStore, name: string) {
     peers: {
       at: (url) => ({
         post: () => Promise.reject(new Error('nobody signs in')),
-        transport: () => doors.get(url) as ReturnType<typeof httpPeerTransport>,
+        transport: () => transports.get(url) as ReturnType<typeof httpPeerTransport>,
       }),
     },
     authorizationOf: async () => 'stands',
@@ -59,11 +71,16 @@ async function openNode(store: TestStore, name: string) {
   })
   following.begin()
   const node = {
-    ...{ store, live, door, time, errors, following },
-    async follow(other: { door: typeof door }): Promise<void> {
-      const { origin, nodeKey, token } = other.door
+    store,
+    live,
+    transport,
+    time,
+    errors,
+    following,
+    async follow(other: { transport: typeof transport }): Promise<void> {
+      const { origin, nodeKey, token } = other.transport
       const signedIn = token()
-      doors.set(
+      transports.set(
         origin,
         httpPeerTransport(origin, () => signedIn),
       )
@@ -76,7 +93,7 @@ async function openNode(store: TestStore, name: string) {
     async [Symbol.asyncDispose]() {
       await following.close()
       await live.close()
-      await door[Symbol.asyncDispose]()
+      await transport[Symbol.asyncDispose]()
       await store[Symbol.asyncDispose]()
     },
   }
@@ -102,9 +119,9 @@ const caret = { anchor: 'AAA', head: 'AAB' }
 const point = ({ live, store }: Node, note: NoteId, { peer }: Page) =>
   live.handlers['notes.point']({ note, peer, caret }, callOf(store, new AbortController().signal))
 /** Where the others are, as a page shows it. */
-function seenBy({ heard }: Page) {
+function seenBy({ received }: Page) {
   const seen = new Map<string, object>()
-  for (const { event, data } of heard)
+  for (const { event, data } of received)
     if (event === 'opened') for (const other of data.others) seen.set(other.peer, other)
     else if (event === 'seen') seen.set(data.peer, data)
     else if (event === 'left') seen.delete(data.peer)
@@ -155,14 +172,16 @@ describe('a note that is open at two nodes', () => {
   it('resubscribes with increasing delays when the other node refuses', async () => {
     const { note, nodes } = await openNodes(1)
     const [one] = nodes as [Node]
-    const said: { do: string; id: number | undefined }[] = []
+    const output: { do: string; id: number | undefined }[] = []
     let numbers = 0
     const end = replicatedNotes(one.live, one.time.after).open({
-      ...{ account: one.store.account.id, signal: new AbortController().signal, number: () => ++numbers },
-      send: (payload, id) => void said.push({ ...(payload as { do: string }), id }),
+      account: one.store.account.id,
+      signal: new AbortController().signal,
+      number: () => ++numbers,
+      send: (payload, id) => void output.push({ ...(payload as { do: string }), id }),
     })
     const page = await one.page(note, 1)
-    const follows = () => said.filter((message) => message.do === 'follow').map(({ id }) => id)
+    const follows = () => output.filter((message) => message.do === 'follow').map(({ id }) => id)
     end.refused(1)
     // what comes late changes nothing
     end.refused(1)
@@ -187,7 +206,7 @@ describe('a note that is open at two nodes', () => {
     pages[1].shared.insert(0, 'rye ')
     await expect.poll(texts(pages)).toEqual(all(pages, 'rye bread'))
     const { did } = one.store.account
-    for (const { id } of one.door.sessions.list(did)) await one.door.sessions.end(did, id)
+    for (const { id } of one.transport.sessions.list(did)) await one.transport.sessions.end(did, id)
     await expect.poll(() => seenBy(pages[0])).toEqual([])
     pages[1].shared.insert(0, 'dark ')
     pages[0].shared.insert(0, 'warm ')
@@ -202,12 +221,12 @@ it('is relayed through an intermediate node without looping', async () => {
   await two.follow(one)
   await three.follow(one)
   const pages = [await two.page(note, 2), await three.page(note, 3)] as const
-  await expect.poll(() => pages[0].heard.length).toBeGreaterThan(0)
+  await expect.poll(() => pages[0].received.length).toBeGreaterThan(0)
   pages[0].shared.insert(0, 'rye ')
   await expect.poll(texts(pages)).toEqual(all(pages, 'rye bread'))
   await point(two, note, pages[0])
-  const told = { peer: pages[0].peer, name: 'node 1', caret }
-  await expect.poll(() => seenBy(pages[1])).toEqual([told])
+  const reported = { peer: pages[0].peer, name: 'node 1', caret }
+  await expect.poll(() => seenBy(pages[1])).toEqual([reported])
 
   // all follow each other
   await one.follow(two)
@@ -219,10 +238,10 @@ it('is relayed through an intermediate node without looping', async () => {
   await expect.poll(texts(pages)).toEqual(all(pages, 'dark rye bread'))
   await expect.poll(() => seenBy(pages[0])).toEqual([{ peer: pages[1].peer, name: 'node 2', caret }])
   await settled()
-  const heard = pages.map((page) => page.heard.length)
+  const received = pages.map((page) => page.received.length)
   await settled()
-  expect(pages.map((page) => page.heard.length)).toEqual(heard)
-  expect(seenBy(pages[1])).toEqual([told])
+  expect(pages.map((page) => page.received.length)).toEqual(received)
+  expect(seenBy(pages[1])).toEqual([reported])
   await pages[1].disconnect()
   await expect.poll(() => seenBy(pages[0])).toEqual([])
 })

@@ -61,7 +61,7 @@ function openEndpoint(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'],
     else if (event === 'left') say({ do: 'lose', note, peer: data.peer }, id)
   }
   /** Applies the other node's event to the local room. */
-  const hear = (note: NoteId, one: Subscription, { event, data }: RoomMessage): void => {
+  const onMessage = (note: NoteId, one: Subscription, { event, data }: RoomMessage): void => {
     const { room, peer } = one
     if (event === 'changed') room.change(peer, Buffer.from(data.update, 'base64url'))
     else if (event === 'seen') room.see(peer, data)
@@ -107,7 +107,7 @@ function openEndpoint(notes: Pick<LiveNotes, 'watch'>, after: RoomDeps['after'],
       const one = success ? followed.get(data.note) : undefined
       if (!success || one?.id === undefined || one.room.isEnded()) return
       try {
-        hear(data.note, one, data)
+        onMessage(data.note, one, data)
       } catch {
         // The merged note is too long, or an earlier update is missing.
         followAgain(data.note, one)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import type { ConversationId, UnitId } from '../../contract/ids.ts'
 import { rebaseEdits } from '../../text/rebase.ts'
 import { createIntake } from '../imports/intake/intake.ts'
@@ -10,7 +10,7 @@ import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
 const signal = new AbortController().signal
 const meet = async (one: TestStore, other: TestStore): Promise<void> => {
-  for (let n = 0; n < 2; n++) await syncOnce(outboundOf(one, doorOf(other)), unknownPeer(), signal)
+  for (let n = 0; n < 2; n++) await syncOnce(outboundOf(one, transportOf(other)), unknownPeer(), signal)
 }
 const talk = (text: string, updated = 1000) => ({
   source: 'claude' as const,
@@ -35,10 +35,10 @@ describe('the user’s edit of a unit', () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
     const { unit, tool } = await opened(store)
-    const begun = await store.call('units.edit', { unit })
-    expect(begun).toMatchObject({ target: unit, text: 'Use less yeast.', edits: { original: 'Use less yeast.' } })
+    const started = await store.call('units.edit', { unit })
+    expect(started).toMatchObject({ target: unit, text: 'Use less yeast.', edits: { original: 'Use less yeast.' } })
     const edited = await store.call('units.edit', { unit, text: 'Use less sourdough.' })
-    expect(edited).toMatchObject({ id: begun.id, text: 'Use less sourdough.', edits: begun.edits })
+    expect(edited).toMatchObject({ id: started.id, text: 'Use less sourdough.', edits: started.edits })
     expect((await store.call('search.find', { q: 'sourdough' })).items.map(({ note }) => note)).toEqual([edited.id])
     await store.rebuild()
     expect(await versions(store, unit)).toEqual([edited])

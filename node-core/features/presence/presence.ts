@@ -55,8 +55,13 @@ export interface PresenceService {
 }
 
 const unknown = (did: Did): Presence => ({
-  ...{ did, online: false, lastSeen: null, device: null },
-  ...{ circles: [], status: 'offline', counter: 0 },
+  did,
+  online: false,
+  lastSeen: null,
+  device: null,
+  circles: [],
+  status: 'offline',
+  counter: 0,
 })
 const expiryOf = ({ sessions }: Own): number => Math.max(0, ...sessions.map(([, expires]) => expires))
 const visibleFields = ({ online, status, device, circles }: Presence): string => JSON.stringify([online, status, device, circles])
@@ -97,9 +102,13 @@ export function createPresence(
     const online = expiryOf(own) > clock.now()
     if (online) watchExpiry(account, account, expiryOf(own))
     return {
-      ...{ did: account, online, lastSeen: own.seen ? new Date(own.seen).toISOString() : null },
-      ...{ device: online ? own.device : null, circles: audience.map(({ name }) => name) },
-      ...{ status: invisible ? 'invisible' : online ? own.status : 'offline', counter: own.counter },
+      did: account,
+      online,
+      lastSeen: own.seen ? new Date(own.seen).toISOString() : null,
+      device: online ? own.device : null,
+      circles: audience.map(({ name }) => name),
+      status: invisible ? 'invisible' : online ? own.status : 'offline',
+      counter: own.counter,
     }
   }
 
@@ -122,8 +131,13 @@ export function createPresence(
     const online = stored.status !== 'offline' && expires > clock.now()
     if (online) watchExpiry(account, did, expires)
     return {
-      ...{ did, online, lastSeen: new Date(stored.seen).toISOString(), device: online ? stored.device : null },
-      ...{ circles: shared.map(({ name }) => name), status: online ? stored.status : 'offline', counter: stored.counter },
+      did,
+      online,
+      lastSeen: new Date(stored.seen).toISOString(),
+      device: online ? stored.device : null,
+      circles: shared.map(({ name }) => name),
+      status: online ? stored.status : 'offline',
+      counter: stored.counter,
     }
   }
 

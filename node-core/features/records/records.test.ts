@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import { doorOf, fillerOf, fillOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { backfillerOf, fillOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { blobId } from '../../contract/api/fields.ts'
 import { snippetPart } from '../../contract/library/snippet.ts'
 import { blobsInUse, orphanedBlobs } from '../files/index.ts'
@@ -175,7 +175,7 @@ it('converges under any schedule, and survives the rebuild of either projection'
       await a.writer.rebuild(1, 'records', true)
       await b.writer.rebuild(1, 'library', true)
       expect(await recordsOf(a).all(limits)).toEqual(await recordsOf(b).all(limits))
-      expect([await fillerOf(a).count(1), await fillerOf(b).count(1)]).toEqual([0, 0])
+      expect([await backfillerOf(a).count(1), await backfillerOf(b).count(1)]).toEqual([0, 0])
     }),
     { seed: 1, numRuns: 10 },
   )
@@ -190,7 +190,7 @@ it('keeps and syncs a blob until its last record is deleted', async () => {
   expect(await blobsInUse(a.reader, 1, a.keys)).toEqual(new Set([blob]))
   await sync(a, b)
   await b.writer.rebuild(1, 'library', true)
-  await backfillOnce(fillOf(b, doorOf(a)), new AbortController().signal)
+  await backfillOnce(fillOf(b, transportOf(a)), new AbortController().signal)
   expect(await b.blobs.size(b.account.did, blob)).toBe(6)
   await set(a, 'y', null)
   expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])

@@ -49,9 +49,9 @@ export function createChallenges({ clock, random }: { clock: Clock; random: Rand
       if (!known) return { challenge, expires }
       const mine = [...(open.get(session) ?? [])].filter(([, end]) => end > clock.now()).slice(1 - MAX_CHALLENGES_PER_SESSION)
       open.delete(session)
-      for (const eldest of open.keys()) {
+      for (const oldest of open.keys()) {
         if (open.size < MAX_SESSIONS) break
-        open.delete(eldest)
+        open.delete(oldest)
       }
       open.set(session, new Map([...mine, [challenge, expires]]))
       return { challenge, expires }

@@ -78,9 +78,9 @@ export function createTokens({ clock, nodeKey }: { clock: Clock; nodeKey: NodeKe
       capabilities: cap,
       expires: exp * 1000,
     }
-    for (const eldest of cache.keys()) {
+    for (const oldest of cache.keys()) {
       if (cache.size < MAX_CACHED_TOKENS) break
-      cache.delete(eldest)
+      cache.delete(oldest)
     }
     cache.set(digest, claims)
     return claims

@@ -107,7 +107,12 @@ export function postOf(
   const { content, truncated } = snapshot
   const published = progress.published ?? share.created
   return {
-    ...{ id, key, author: account, published, permissions, revision: progress.revision },
+    id,
+    key,
+    author: account,
+    published,
+    permissions,
+    revision: progress.revision,
     audience: policy.public ? 'public' : 'direct',
     ...(snapshot.time > published && { updated: snapshot.time }),
     ...(policy.expires !== null && { expires: policy.expires }),

@@ -15,8 +15,15 @@ const MAX_MENTIONS = 20
 const mentionPattern = new RegExp(String.raw`(?<![\w@/])@${mentionAddress}`, 'gi')
 
 export const ownerOnly: Policy = {
-  ...{ public: false, link: false, circles: [], people: [], except: [] },
-  ...{ permissions: defaultPermissions(false), starts: null, expires: null, maxViews: null },
+  public: false,
+  link: false,
+  circles: [],
+  people: [],
+  except: [],
+  permissions: defaultPermissions(false),
+  starts: null,
+  expires: null,
+  maxViews: null,
 }
 export const hasAudience = (policy: Policy): boolean =>
   policy.public || policy.link || policy.circles.length + policy.people.length > 0

@@ -173,8 +173,17 @@ async function partiesOf(
 function blankShare(deps: SharingDeps, account: Did): StoredShare {
   const key = toBase32(deps.context.random(16))
   return {
-    ...{ id: postIdOf(account, key), key, created: deps.context.clock.now(), draft: true, linkKey: newKey(deps) },
-    ...{ policy: ownerOnly, askedPolicy: ownerOnly, epochs: {}, rule: 'author', stakeholders: [], mentions: [] },
+    id: postIdOf(account, key),
+    key,
+    created: deps.context.clock.now(),
+    draft: true,
+    linkKey: newKey(deps),
+    policy: ownerOnly,
+    askedPolicy: ownerOnly,
+    epochs: {},
+    rule: 'author',
+    stakeholders: [],
+    mentions: [],
   }
 }
 
@@ -209,7 +218,12 @@ export async function saveShare(
   const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)
   const sameTerms = !old.draft && snapshot.digest === old.snapshot?.digest && rule === old.rule
   const share: StoredShare = {
-    ...{ ...old, draft, policy, epochs, snapshot, rule },
+    ...old,
+    draft,
+    policy,
+    epochs,
+    snapshot,
+    rule,
     askedPolicy: sameTerms && isWithin(policy, old.askedPolicy) ? old.askedPolicy : policy,
     // Turning a link off and on again must not revive the old link.
     linkKey: old.policy.link ? old.linkKey : newKey(deps),

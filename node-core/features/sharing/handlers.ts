@@ -55,7 +55,11 @@ export function shareHandlers(
     const sent = state !== 'draft' && state !== 'revoked'
     const origin = sent && (policy.link || policy.public) ? await homeUrl(account) : undefined
     return {
-      ...{ id, created, policy, rule, views: facts.views },
+      id,
+      created,
+      policy,
+      rule,
+      views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
       delivery: await deliveryOf(deps, access),
       title: snapshot?.content.title ?? share.revokedTitle ?? null,

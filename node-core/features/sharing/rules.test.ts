@@ -8,8 +8,14 @@ import { decide, hasConsent, mapActions, mergePolicies } from './rules.ts'
 const ids = ['a', 'b', 'c'] as Did[]
 const bound = fc.option(fc.integer({ min: 1, max: 5 }), { freq: 2 })
 const policy: fc.Arbitrary<Policy> = fc.record({
-  ...{ public: fc.boolean(), link: fc.boolean(), circles: fc.subarray(['x', 'y']), people: fc.subarray(ids) },
-  ...{ except: fc.subarray(ids, { maxLength: 1 }), starts: bound, expires: bound, maxViews: bound },
+  public: fc.boolean(),
+  link: fc.boolean(),
+  circles: fc.subarray(['x', 'y']),
+  people: fc.subarray(ids),
+  except: fc.subarray(ids, { maxLength: 1 }),
+  starts: bound,
+  expires: bound,
+  maxViews: bound,
   permissions: fc.record(mapActions(() => fc.constantFrom(true, true, true, false))),
 })
 const viewer = fc.record({

@@ -64,8 +64,12 @@ describe('sync acknowledgements', () => {
     const acknowledged = open(store)
     const handlers = handlersOf(store, acknowledged)
     const call = {
-      ...{ caller: 'session' as const, account: store.account.did, session: 'a'.repeat(26) as SessionId, signal },
-      ...{ device: other.did, capabilities: ['read', 'write'] as const },
+      caller: 'session' as const,
+      account: store.account.did,
+      session: 'a'.repeat(26) as SessionId,
+      signal,
+      device: other.did,
+      capabilities: ['read', 'write'] as const,
     }
     const exchange = (vectorClock: VectorClock, scope: SyncScope) =>
       handlers['sync.exchange']({ cursor: null, vectorClock, changes: [], scope }, call)

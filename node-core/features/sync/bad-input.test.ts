@@ -9,7 +9,7 @@ import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { idsOf } from '../../../tests/kit/sync/sync-simulator.ts'
-import { doorOf, outboundOf, rootOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -44,12 +44,12 @@ const altered = (made: MadeEvent, change: (bytes: Buffer) => Uint8Array): Incomi
 const asSent = ({ envelope, chunks }: IncomingEvent): SignedEvent => ({ envelope, chunks: [...chunks] })
 const ask = async (store: TestStore, request: object): Promise<SyncResponse> => {
   const body = encode({ cursor: null, vectorClock: {}, changes: [], ...request })
-  return decode<SyncResponse>((await doorOf(store).ask('/api/v1/sync', body, signal)).body)
+  return decode<SyncResponse>((await transportOf(store).ask('/api/v1/sync', body, signal)).body)
 }
 /** A node that gives these beside what it holds. */
 const giving = (store: TestStore, events: readonly IncomingEvent[]): PeerTransport => ({
   async ask(...call) {
-    const answer = await doorOf(store).ask(...call)
+    const answer = await transportOf(store).ask(...call)
     if (!call[0].endsWith('/sync')) return answer
     const message = decode<SyncResponse>(answer.body)
     return { ...answer, body: encode({ ...message, events: [...message.events, ...events.map(asSent)] }) }
@@ -136,7 +136,7 @@ describe.each(rows)('%s', (_, make, code) => {
     const { rejected } = await ask(first, { changes: [bad, asSent(fine)] })
     expect(rejected.map((one) => [one.change, one.code])).toEqual([[0, code]])
     expect(await eventsOf(first)).toEqual([...held, asSent(fine)])
-    await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
+    await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
     await same()
   })
 
@@ -172,13 +172,16 @@ describe('network and peer faults', () => {
     for (const part of [0, 0.3, 0.9]) {
       const cut: PeerTransport = {
         async ask(...call) {
-          const answer = await doorOf(first).ask(...call)
+          const answer = await transportOf(first).ask(...call)
           return { ...answer, body: answer.body.subarray(0, Math.floor(answer.body.length * part)) }
         },
       }
       await expect(syncOnce(outboundOf(second, cut), unknownPeer(), signal)).rejects.toMatchObject({ code: 'unavailable' })
     }
-    expect(await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)).toMatchObject({ equal: true, pulled: 3 })
+    expect(await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)).toMatchObject({
+      equal: true,
+      pulled: 3,
+    })
     await same()
   })
 
@@ -198,7 +201,7 @@ it('a full disk is reported, and events already stored are kept and not requeste
   const { page_count: used } = (await first.storage.get<{ page_count: number }>('PRAGMA page_count')) ?? { page_count: 0 }
   await pages(used + 300)
   const events = Array.from({ length: 120 }, () => other.make('future.thing', [first.random(20_000)])).map(asSent)
-  const answer = await doorOf(first).ask('/api/v1/sync', encode({ changes: events }), signal)
+  const answer = await transportOf(first).ask('/api/v1/sync', encode({ changes: events }), signal)
   expect(JSON.parse(Buffer.from(answer.body).toString())).toMatchObject({ code: 'storage-full', retryable: true })
   const held = (await ask(first, {})).vectorClock[other.did] ?? 0
   expect(held).toBeGreaterThan(1)
@@ -206,7 +209,7 @@ it('a full disk is reported, and events already stored are kept and not requeste
   await sound()
   await pages(1_000_000)
   expect((await ask(first, { changes: events.slice(held - 1) })).rejected).toEqual([])
-  await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
   await same()
 })
 
@@ -218,7 +221,7 @@ it('pushes from a revoked device are refused without affecting other events', as
   await first.writer.append(1, [revoked], { did: first.account.did, key: other.root })
   const late = asSent(other.make('library.tagged', tag('late')))
   expect((await ask(first, { changes: [late] })).rejected).toMatchObject([{ code: 'event-revoked', retryable: false }])
-  await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
   expect((await ask(second, { changes: [late] })).rejected).toMatchObject([{ code: 'event-revoked' }])
   await same()
 })
@@ -234,11 +237,11 @@ it('a second event with the same sequence number is reported as a fork and kept 
     { code: 'event-fork', retryable: false },
   ])
   expect(await first.events()).toContain('device.forked')
-  await syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
   await same()
   expect((await ask(second, { changes: [asSent(more)] })).rejected).toMatchObject([{ code: 'event-fork' }])
   await second.writer.append(1, [{ type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }])
-  await syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
   await same()
 })
 
@@ -253,7 +256,7 @@ it('a store restored with its old key is told of the fork, both sides keep both 
   await copy.writer.accept(1, [other.grant], 'any')
   const [ours, theirs] = [await idsOf(second), await idsOf(copy)]
   await second.writer.accept(1, [other.make('library.tagged', tag('of another'))], 'any')
-  const as = (device?: Did) => outboundOf(copy, doorOf(second, undefined, device))
+  const as = (device?: Did) => outboundOf(copy, transportOf(second, undefined, device))
   // under its own key it is told so, and what it gave is no more than the proof
   const report = await syncOnce(as(copy.account.device), unknownPeer(), signal)
   expect(report).toMatchObject({ equal: false, fork: { device: copy.account.device } })

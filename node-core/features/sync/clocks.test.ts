@@ -5,7 +5,7 @@ import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import { clocksOf, doorOf, outboundOf, rootOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { clocksOf, outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { verifyLog } from '../../log/verify.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { readLogSnapshot } from './read.ts'
@@ -37,7 +37,7 @@ async function ahead(work: () => Promise<unknown>): Promise<void> {
   await work()
   first.clock.advance(-DAY)
 }
-const sync = () => syncOnce(outboundOf(second, doorOf(first, undefined, second.account.device)), unknownPeer(), signal)
+const sync = () => syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
 const same = async () => {
   expect(await rootOf(second)).toBe(await rootOf(first))
   expect(await dumpShown(second)).toEqual(await dumpShown(first))
@@ -52,7 +52,10 @@ describe('events written while a node’s clock was ahead', () => {
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
     expect(await clocksOf(first).troubleOf(1)).toMatchObject({ kind: 'past' })
-    expect(await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)).toMatchObject({ equal: true, refused: [] })
+    expect(await syncOnce(outboundOf(first, transportOf(second)), unknownPeer(), signal)).toMatchObject({
+      equal: true,
+      refused: [],
+    })
     expect(await clocksOf(first).troubleOf(1)).toBeUndefined()
     await same()
     expect(await titleAt(second, 'b')).toBe('Right again')
@@ -122,7 +125,7 @@ it('still revoke a device everywhere while the revoking node’s clock is ahead'
   await first.import([conversation('a')])
   const cut = { device: phone.did, seq: 1, id: phone.grant.signed.id }
   await first.writer.append(1, [{ type: 'device.revoked', parts: [cut] }])
-  for (let n = 0; n < 2; n++) await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)
+  for (let n = 0; n < 2; n++) await syncOnce(outboundOf(first, transportOf(second)), unknownPeer(), signal)
   const further = phone.forge('library.tagged', [], { time: [second.clock.now(), 0] })
   const [outcome] = await second.writer.accept(1, [further], phone.did)
   expect(outcome?.code).toBe('event-revoked')
@@ -144,7 +147,7 @@ describe('a clock', () => {
     first.clock.advance(DAY)
     await first.import([conversation('b')])
     const before = await rootOf(first)
-    await syncOnce(outboundOf(first, doorOf(second)), unknownPeer(), signal)
+    await syncOnce(outboundOf(first, transportOf(second)), unknownPeer(), signal)
     expect(await rootOf(first)).toBe(before)
     expect(await clocksOf(first).troubleOf(1)).toEqual({ kind: 'differs', by: DAY })
   })

@@ -5,7 +5,7 @@ import type { SyncPeer } from './peer.ts'
 
 export interface FillPeerDeps {
   account: AccountRef
-  filler: Backfiller
+  backfiller: Backfiller
   peer: Pick<SyncPeer, 'fill'>
 }
 /** Counts of chunks and blob pieces transferred, and whether either node is still missing data. */
@@ -28,14 +28,14 @@ export async function backfillOnce(parts: FillPeerDeps, signal: AbortSignal): Pr
   return { pulled: pulled.moved, pushed: pushed.moved, lacking: { here: pulled.left, there: pushed.left } }
 }
 
-async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
+async function pull({ account, backfiller, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   for (let after: FillCursor | null = null; ; ) {
     signal.throwIfAborted()
-    const { wanted, next } = await filler.lacking(account, after)
+    const { wanted, next } = await backfiller.lacking(account, after)
     const { given } = isEmpty(wanted) ? { given: nothing } : await peer.fill({ given: nothing, wanted, after: null }, signal)
-    const taken = isEmpty(given) ? 0 : await filler.take(account, given)
+    const taken = isEmpty(given) ? 0 : await backfiller.take(account, given)
     moved += taken
     // Completed items leave the list, so read the same page again.
     if (taken > 0) continue
@@ -45,7 +45,7 @@ async function pull({ account, filler, peer }: FillPeerDeps, signal: AbortSignal
   }
 }
 
-async function push({ account, filler, peer }: FillPeerDeps, signal: AbortSignal) {
+async function push({ account, backfiller, peer }: FillPeerDeps, signal: AbortSignal) {
   let moved = 0
   let left = false
   let given: FillPayload = nothing
@@ -53,12 +53,12 @@ async function push({ account, filler, peer }: FillPeerDeps, signal: AbortSignal
   for (let after: FillCursor | null = null; ; ) {
     signal.throwIfAborted()
     const { lacking, next } = await peer.fill({ given, wanted: nothing, after }, signal)
-    given = await filler.read(account, lacking)
-    const said = JSON.stringify(lacking, (_, value: unknown) => (value instanceof Uint8Array ? [...value] : value))
+    given = await backfiller.read(account, lacking)
+    const serialized = JSON.stringify(lacking, (_, value: unknown) => (value instanceof Uint8Array ? [...value] : value))
     // An unchanged list means that the peer is rejecting the data.
-    if (!isEmpty(given) && said !== before) {
+    if (!isEmpty(given) && serialized !== before) {
       moved += given.parts.length + given.blobs.length
-      before = said
+      before = serialized
       continue
     }
     given = nothing

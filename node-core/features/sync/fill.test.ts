@@ -1,12 +1,12 @@
 /** What events name and a node lacks: files, texts too large for an event, and parts that came without their bytes. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { openDoor } from '../../../tests/kit/nodes/http-server.ts'
+import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import { doorOf, fillerOf, fillOf, handlersOf, outboundOf, rootOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { backfillerOf, fillOf, handlersOf, outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import { type FillResponse, PIECE_BYTES } from '../../contract/api/sync.ts'
 import type { Conversation } from '../../contract/content.ts'
@@ -67,8 +67,8 @@ const conversation = (key: string, text: string, blobs: string[] = []): Conversa
     },
   ],
 })
-const sync = (by = second, at = doorOf(first)) => syncOnce(outboundOf(by, at), unknownPeer(), signal)
-const lacking = (store: TestStore) => fillerOf(store).count(store.account.id)
+const sync = (by = second, at = transportOf(first)) => syncOnce(outboundOf(by, at), unknownPeer(), signal)
+const lacking = (store: TestStore) => backfillerOf(store).count(store.account.id)
 const found = async (store: TestStore, q: string) => (await store.call('search.find', { q })).items.length
 const bytesOf = async (store: TestStore, id: BlobId): Promise<Buffer> => {
   const parts: Uint8Array[] = []
@@ -86,9 +86,13 @@ describe('files', () => {
   it('download over HTTP after the events that reference them, and are then available', async () => {
     const [small, large] = [await put(first, noise(5000)), await put(first, noise(3_500_000))]
     await first.import([conversation('a', long, [small, large]), conversation('b', 'plain')])
-    await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did], checkOutputs: true })
-    const { accessToken } = await door.signIn(first.account.did)
-    const http = httpPeerTransport(`http://127.0.0.1:${door.port}`, async () => accessToken)
+    await using transport = await startHttpServer({
+      handlers: handlersOf(first),
+      accounts: [first.account.did],
+      checkOutputs: true,
+    })
+    const { accessToken } = await transport.signIn(first.account.did)
+    const http = httpPeerTransport(`http://127.0.0.1:${transport.port}`, async () => accessToken)
 
     expect(await sync(second, http)).toMatchObject({ equal: true, refused: [], lacks: 0 })
     expect(await lacking(second)).toBe(3)
@@ -126,7 +130,7 @@ describe('files', () => {
     const picture = await put(second, noise(2_200_000))
     await second.import([conversation('a', long, [picture])])
     expect(await sync()).toMatchObject({ equal: true, lacks: 2 })
-    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 4, lacking: { there: false } })
+    expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pushed: 4, lacking: { there: false } })
     expect(await bytesOf(first, picture)).toEqual(Buffer.from(noise(2_200_000)))
     expect(await found(first, 'walnut')).toBe(1)
     await same()
@@ -136,7 +140,7 @@ describe('files', () => {
     const large = await put(first, noise(4_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
-    const whole = doorOf(first)
+    const whole = transportOf(first)
     let bytes = 0
     let calls = 0
     const breaking: PeerTransport = {
@@ -159,10 +163,10 @@ describe('files', () => {
     await sync()
     const { given } = decode<FillResponse>((await fillFrom(first, { blobs: [{ blob: large, from: 0 }] })).body)
     const { account } = second
-    expect(await fillerOf(second).take(account, given)).toBe(1)
+    expect(await backfillerOf(second).take(account, given)).toBe(1)
     await second.blobs.sweep(account.did, new Set(), Number.MAX_SAFE_INTEGER)
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_500_000)))
   })
 
@@ -173,7 +177,7 @@ describe('files', () => {
     const { account } = second
     const before = await second.blobs.used(account.did)
     const take = (blob: BlobId, from: number, size: number, bytes: Uint8Array) =>
-      fillerOf(second).take(account, { parts: [noise(300_000), noise(9)], blobs: [{ blob, from, size, bytes }] })
+      backfillerOf(second).take(account, { parts: [noise(300_000), noise(9)], blobs: [{ blob, from, size, bytes }] })
     expect(await take(small, 0, 100, noise(99))).toBe(0)
     expect(await take(small, 0, 99, noise(99))).toBe(0)
     expect(await take(small, 1, 100, noise(99))).toBe(0)
@@ -183,7 +187,7 @@ describe('files', () => {
     expect(await take(large, PIECE_BYTES, 1_900_000, noise(1_900_000 - PIECE_BYTES))).toBe(0)
     expect(await take(large, PIECE_BYTES, 2_000_000, noise(2_000_000 - PIECE_BYTES))).toBe(0)
     expect(await second.blobs.used(account.did)).toBe(before)
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_000_000)))
     // and what no conversation uses is given to nobody
     const stray = await put(first, noise(77))
@@ -197,18 +201,18 @@ describe('files', () => {
     const { used } = (await second.reader.get<{ used: number }>('SELECT sum(used) AS used FROM device')) ?? { used: 0 }
     await second.storage.transaction((tx) => tx.run('UPDATE account SET quota = ?', [used + 400_000]))
     expect(await sync()).toMatchObject({ equal: true })
-    await expect(backfillOnce(fillOf(second, doorOf(first)), signal)).rejects.toMatchObject({ code: 'quota-exceeded' })
+    await expect(backfillOnce(fillOf(second, transportOf(first)), signal)).rejects.toMatchObject({ code: 'quota-exceeded' })
     expect([await found(second, 'quince'), await lacking(second)]).toEqual([1, 1])
     await second.storage.transaction((tx) => tx.run('UPDATE account SET quota = 0'))
-    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1 })
+    expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
   it('need write access to upload and read access to download', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
-    await expect(backfillOnce(fillOf(second, doorOf(first, ['read'])), signal)).rejects.toMatchObject({ code: 'forbidden' })
-    await expect(backfillOnce(fillOf(second, doorOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(backfillOnce(fillOf(second, transportOf(first, ['read'])), signal)).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(backfillOnce(fillOf(second, transportOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
   })
 
   it('are removed from both nodes when the content that uses them is deleted', async () => {
@@ -223,7 +227,7 @@ describe('files', () => {
 })
 
 const fillFrom = (store: TestStore, wanted: object): Promise<{ body: Uint8Array }> =>
-  doorOf(store).ask('/api/v1/sync/fill', encode({ wanted }), signal)
+  transportOf(store).ask('/api/v1/sync/fill', encode({ wanted }), signal)
 
 describe('parts', () => {
   /** A device's note, and the same without its bytes. */
@@ -242,13 +246,13 @@ describe('parts', () => {
     // it passes them on as they are, and says so
     expect((await eventsOf(second)).at(-1)?.chunks).toEqual([null])
     expect((await problems(second)).map(({ code }) => code)).toEqual(['event-chunks'])
-    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pulled: 1, lacking: { here: false } })
+    expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1, lacking: { here: false } })
     expect([await lacking(second), await tags(second)]).toEqual([0, 1])
     await sync()
     await same()
     expect(await problems(second)).toEqual([])
     // again changes nothing
-    expect(await fillerOf(second).take(second.account, { parts: [made.chunks[0] as Uint8Array], blobs: [] })).toBe(0)
+    expect(await backfillerOf(second).take(second.account, { parts: [made.chunks[0] as Uint8Array], blobs: [] })).toBe(0)
     await second.rebuild()
     await same()
   })
@@ -258,12 +262,12 @@ describe('parts', () => {
     await first.writer.accept(1, [other.grant, bare], 'any')
     await second.writer.accept(1, [other.grant, made], 'none')
     expect(await sync()).toMatchObject({ equal: true, lacks: 1 })
-    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toMatchObject({ pushed: 1, lacking: { there: false } })
+    expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pushed: 1, lacking: { there: false } })
     await same()
     // what is gone everywhere is said, and asked for again
     const gone = { ...other.make('library.tagged', [{ target: { conversation: new Uint8Array(16) }, tag: 'x', on: true }]) }
     for (const store of [first, second]) await store.writer.accept(1, [{ ...gone, chunks: [null] }], 'none')
-    expect(await backfillOnce(fillOf(second, doorOf(first)), signal)).toEqual({
+    expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toEqual({
       pulled: 0,
       pushed: 0,
       lacking: { here: true, there: true },
@@ -378,7 +382,7 @@ describe('an import that is erased while another import includes the same conten
     await erase(first)
     expect(await found(first, 'quince')).toBe(0)
     expect(await sync()).toMatchObject({ equal: true, lacks: 1 })
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
     expect([await found(first, 'quince'), await found(second, 'quince')]).toEqual([1, 1])
     await same()
     for (const store of [first, second]) {
@@ -400,7 +404,7 @@ describe('an import that is erased while another import includes the same conten
     // here it is awaited no longer once the last that holds it is erased
     await erase(second)
     await sync()
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
     for (const store of [first, second]) {
       expect(await lacking(store)).toBe(0)
       const left = await store.reader.all(
@@ -416,7 +420,7 @@ describe('an import that is erased while another import includes the same conten
     await second.import([conversation('a', 'quince')])
     await erase(first)
     await sync()
-    await backfillOnce(fillOf(second, doorOf(first)), signal)
+    await backfillOnce(fillOf(second, transportOf(first)), signal)
     expect(id).toHaveLength(16)
     await same()
     expect(await found(first, 'quince')).toBe(1)

@@ -23,8 +23,8 @@ export interface SyncDeps {
   reader: Reader
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
-  filler: Backfiller
+  accept(account: number, events: readonly IncomingEvent[], origin: EventOrigin): Promise<Outcome[]>
+  backfiller: Backfiller
   scopes: Scopes
   /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
@@ -39,7 +39,7 @@ export type SyncHandlers = Omit<Handlers<typeof sync>, 'sync.exchange'> & {
 }
 
 export function syncHandlers(parts: SyncDeps): SyncHandlers {
-  const { reader, keysOf, accountOf, accept, filler, scopes, acknowledged, clocks } = parts
+  const { reader, keysOf, accountOf, accept, backfiller, scopes, acknowledged, clocks } = parts
   return {
     async 'sync.exchange'({ cursor, vectorClock, changes, scope, ...times }, call): Promise<SyncResponse> {
       const { id } = accountOf(call.account)
@@ -60,7 +60,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
         vectorClock: clockOf(held),
         merkleRoot: merkleRoot(held.heads),
         more: page.more,
-        lacks: await filler.count(id),
+        lacks: await backfiller.count(id),
         rejected: outcomes.flatMap(({ event, code, detail }, change) =>
           code === undefined
             ? []
@@ -82,9 +82,9 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       const account = accountOf(call.account)
       const gives = given.parts.length + given.blobs.length > 0
       if (gives && !call.capabilities.includes('write')) throw new VivimError('forbidden')
-      if (gives) await filler.take(account, given)
-      const { wanted: lacking, next } = await filler.lacking(account, after)
-      return { given: await filler.read(account, wanted), lacking, next }
+      if (gives) await backfiller.take(account, given)
+      const { wanted: lacking, next } = await backfiller.lacking(account, after)
+      return { given: await backfiller.read(account, wanted), lacking, next }
     },
     async 'sync.heads'({ device, seq }, call) {
       const { id } = accountOf(call.account)

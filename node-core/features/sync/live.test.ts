@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
+import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from '../../log/accept-check.ts'
 
@@ -17,10 +17,10 @@ const asJson = ({ envelope, chunks }: IncomingEvent) => ({
 })
 
 let store: TestStore
-let node: Awaited<ReturnType<typeof liveDoor>>
+let node: Awaited<ReturnType<typeof liveServer>>
 beforeEach(async () => {
   store = await testStore()
-  node = await liveDoor(store)
+  node = await liveServer(store)
 })
 afterEach(async () => {
   expect(node.faults).toEqual([])
@@ -36,18 +36,18 @@ describe('sync over a live connection', () => {
     expect(first).toMatchObject({ type: 'sync', id: 1, payload: { more: false, rejected: [] } })
     expect(first.payload.events.length).toBeGreaterThan(0)
 
-    const said: number[] = []
+    const output: number[] = []
     for (const key of ['a', 'b']) {
       await store.import([conversation(key)])
       node.tell()
       for (;;) {
         const { type, id, payload } = await live.next()
         expect([type, id]).toEqual(['sync', undefined])
-        said.push(payload.events.length)
+        output.push(payload.events.length)
         // what came is all that the node holds: it counts as the node's clock does
         const own = store.account.device
         const before = first.payload.vectorClock[own] ?? 0
-        if (before + said.reduce((sum, one) => sum + one, 0) === payload.vectorClock[own] && !payload.more) break
+        if (before + output.reduce((sum, one) => sum + one, 0) === payload.vectorClock[own] && !payload.more) break
       }
     }
     node.tell()

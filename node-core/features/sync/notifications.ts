@@ -45,9 +45,9 @@ export async function readSyncUpdate(parts: SyncUpdateDeps, id: number, given: S
   const page = await readMissingEvents(reader, { id, sealer: keysOf(id).sealer, within }, held, clock, floor)
   if (page.events.length === 0) return undefined
   const fits = sizeOf(page) <= MAX_EVENT_BYTES
-  const said = fits ? page : { events: [], position: floor, more: true }
+  const batch = fits ? page : { events: [], position: floor, more: true }
   return {
-    answer: await pushResponse(parts, id, held, said),
+    answer: await pushResponse(parts, id, held, batch),
     fits,
     next: { ...given, ...(clock && { clock: advanced(clock, page.places) }), floor: page.position },
   }

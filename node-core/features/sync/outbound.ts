@@ -20,7 +20,7 @@ import { type Account, clockOf, type LogSnapshot, readLogSnapshot, readMissingEv
 export interface OutboundDeps {
   reader: Reader
   account: Account
-  accept(account: number, events: readonly IncomingEvent[], makers: EventOrigin): Promise<Outcome[]>
+  accept(account: number, events: readonly IncomingEvent[], origin: EventOrigin): Promise<Outcome[]>
   peer: SyncPeer
   /** Exchanges clock readings. `heard` returns true if local events were re-signed as a result. */
   clocks: { times(): Promise<ClockReport>; heard?(theirs: ClockReport): Promise<boolean> }
@@ -206,7 +206,7 @@ export interface SyncLoopHooks {
   /** Runs between syncs, replacing the default wait for a change or timeout. */
   meanwhile?(state: PeerState, report: SyncReport, signal: AbortSignal): Promise<void>
   /** A random number in [0, 1). */
-  chance(): number
+  randomFraction(): number
   /** Called after each sync. */
   onReport?(report: SyncReport): void
   /** Called after each transfer of missing chunks and blobs. */
@@ -225,7 +225,7 @@ export const syncDelays = { idle: 30_000, first: 1_000, most: 60_000 } as const
  */
 export async function runSyncLoop(
   parts: OutboundDeps,
-  { changed, wait, meanwhile, chance, onReport, onFilled, onError }: SyncLoopHooks,
+  { changed, wait, meanwhile, randomFraction, onReport, onFilled, onError }: SyncLoopHooks,
   signal: AbortSignal,
   state: PeerState = unknownPeer(),
 ): Promise<void> {
@@ -258,7 +258,7 @@ export async function runSyncLoop(
       onError?.(error)
       const delay = backoff(syncDelays, ++failures)
       // Add jitter, so nodes that lost the same peer do not all reconnect at once.
-      await wait(delay * (0.5 + chance() / 2), signal)
+      await wait(delay * (0.5 + randomFraction() / 2), signal)
     } finally {
       rest.abort()
     }

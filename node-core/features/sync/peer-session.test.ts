@@ -1,7 +1,7 @@
 /** Signing in at another node over real HTTP, and what becomes of its tokens. */
 import { generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { type Door, newDid, openDoor } from '../../../tests/kit/nodes/http-server.ts'
+import { type HttpServer, newDid, startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { httpPeer } from '../../adapters/peer-http/transport.ts'
 import { auth } from '../../contract/api/auth.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -14,37 +14,37 @@ const { signal } = new AbortController()
 const key = generateKeyPairSync('ed25519').privateKey
 const device = didOf(key)
 const hostKey = generateKeyPairSync('ed25519').privateKey
-let door: Door
+let transport: HttpServer
 let account: Did
 /** The device that the door is for its accounts. */
 let host: { device: Did; deviceKey: KeyObject }
 beforeEach(async () => {
   host = { device: didOf(hostKey), deviceKey: hostKey }
   // the door's own sessions answer, once there are any
-  const own = () => sessionHandlers({ sessions: door.sessions, instance: door.nodeKey.did, hostOf: () => host })
+  const own = () => sessionHandlers({ sessions: transport.sessions, instance: transport.nodeKey.did, hostOf: () => host })
   const late = Object.keys(auth).map((name) => [
     name,
     (...asked: unknown[]) => Reflect.apply(Reflect.get(own(), name), {}, asked),
   ])
-  door = await openDoor({ handlers: Object.fromEntries(late) })
-  account = door.accounts[0] ?? newDid()
-  door.grants.set(device, ['read', 'write'])
+  transport = await startHttpServer({ handlers: Object.fromEntries(late) })
+  account = transport.accounts[0] ?? newDid()
+  transport.grants.set(device, ['read', 'write'])
 })
-afterEach(() => door[Symbol.asyncDispose]())
+afterEach(() => transport[Symbol.asyncDispose]())
 
-const tokens = (instance = door.nodeKey.did, meets?: PeerIdentity['meets']) => {
-  const peer = httpPeer(`http://127.0.0.1:${door.port}`)
-  const next = peerTokens(peer, { account, device, deviceKey: key, instance, ...(meets && { meets }) }, door.clock, signal)
+const tokens = (instance = transport.nodeKey.did, meets?: PeerIdentity['meets']) => {
+  const peer = httpPeer(`http://127.0.0.1:${transport.port}`)
+  const next = peerTokens(peer, { account, device, deviceKey: key, instance, ...(meets && { meets }) }, transport.clock, signal)
   return { next, peer }
 }
-const sessionsOf = () => door.sessions.list(account).length
+const sessionsOf = () => transport.sessions.list(account).length
 
 describe('a node that signs in at another', () => {
   it('keeps one session, renewing its token before expiry and after a rejection', async () => {
     const { next, peer } = tokens()
     const first = await next()
     expect(await next()).toBe(first)
-    door.clock.advance(14.5 * 60_000)
+    transport.clock.advance(14.5 * 60_000)
     const second = await next()
     expect(second).not.toBe(first)
     const answered = peer.transport(async (refused) => (refused === undefined ? second : next(refused)))
@@ -59,7 +59,7 @@ describe('a node that signs in at another', () => {
   it('signs in again when its session was ended', async () => {
     const { next, peer } = tokens()
     const first = await next()
-    for (const { id } of door.sessions.list(account)) await door.sessions.end(account, id)
+    for (const { id } of transport.sessions.list(account)) await transport.sessions.end(account, id)
     expect((await peer.transport(next).ask('/api/v1/devices', undefined, signal)).status).toBe(200)
     expect(await next()).not.toBe(first)
   })
@@ -80,7 +80,7 @@ describe('a node that signs in at another', () => {
   })
 
   it('cannot sign in without a grant', async () => {
-    door.grants.delete(device)
+    transport.grants.delete(device)
     await expect(tokens().next()).rejects.toMatchObject({ code: 'unauthenticated' })
   })
 })

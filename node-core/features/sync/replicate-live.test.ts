@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
+import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { outboundOf, rootOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
@@ -21,11 +21,11 @@ const conversation = (key: string, text = key) => ({
 
 let first: TestStore
 let second: TestStore
-let node: Awaited<ReturnType<typeof liveDoor>>
+let node: Awaited<ReturnType<typeof liveServer>>
 beforeEach(async () => {
   first = await testStore()
   second = await secondNode(first, 'second')
-  node = await liveDoor(first)
+  node = await liveServer(first)
 })
 afterEach(async () => {
   expect(node.faults).toEqual([])
@@ -59,7 +59,7 @@ async function follow() {
   }
   const pacing = {
     changed: (signal: AbortSignal) => wakeups.next(1, signal),
-    chance: () => 0,
+    randomFraction: () => 0,
     wait: (milliseconds: number, signal: AbortSignal) =>
       new Promise<void>((resolve) => {
         if (milliseconds === syncDelays.idle) signal.addEventListener('abort', () => resolve(), { once: true })
@@ -88,7 +88,7 @@ async function follow() {
         look()
       }),
     /** Both hold the same, as the follower saw it. */
-    async inStep() {
+    async inSync() {
       const root = await rootOf(first)
       for (;;) {
         if ((await rootOf(second)) === root && reports.at(-1)?.equal) return
@@ -108,18 +108,18 @@ describe('two nodes', () => {
     await first.import([conversation('before')])
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
-    await following.inStep()
+    await following.inSync()
     const { requests } = following.counts
     await first.import([conversation('there')])
     node.tell()
-    await following.inStep()
+    await following.inSync()
     await second.import([conversation('here')])
     following.tell()
     await expect.poll(() => rootOf(first)).toBe(await rootOf(second))
     node.tell()
     await first.call('conversations.edit', { conversation: first.idOf({ source: 'chatgpt', key: 'here' }), title: 'Mine' })
     node.tell()
-    await following.inStep()
+    await following.inSync()
     expect(await dumpShown(second)).toEqual(await dumpShown(first))
     expect(following.counts.requests).toBe(requests)
     expect(following.errors).toEqual([])
@@ -131,7 +131,7 @@ describe('two nodes', () => {
     for (const { id } of node.sessions.list(first.account.did)) await node.sessions.end(first.account.did, id)
     await first.import([conversation('meanwhile')])
     await following.until(() => following.counts.opened === 2)
-    await following.inStep()
+    await following.inSync()
     expect(await dumpShown(second)).toEqual(await dumpShown(first))
   })
 
@@ -145,7 +145,7 @@ describe('two nodes', () => {
     )
     await first.writer.accept(1, [other.grant, large], 'any')
     node.tell()
-    await following.inStep()
+    await following.inSync()
     const back = other.make(
       'future.thing',
       Array.from({ length: 30 }, (_, n) => `${n}`.padEnd(200_000, '.')),
@@ -156,7 +156,7 @@ describe('two nodes', () => {
     // and keep the connection meanwhile
     await first.import([conversation('after')])
     node.tell()
-    await following.inStep()
+    await following.inSync()
     expect(following.counts.opened).toBe(1)
   })
 

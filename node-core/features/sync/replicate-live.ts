@@ -109,7 +109,7 @@ function createLiveExchange(
   /** ID of the single pending request. */
   let open: number | undefined
   /** Pushes before the first response belong to the previous subscription and may have gaps. */
-  let isBegun = false
+  let hasStarted = false
   let pushed = 0
   let again = false
 
@@ -141,8 +141,8 @@ function createLiveExchange(
     async hear({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {
       const isAnswer = id !== undefined && id === open
       if (type === 'error') return isAnswer ? handlePeerError(payload) : true
-      if (!isBegun && !isAnswer) return true
-      isBegun = true
+      if (!hasStarted && !isAnswer) return true
+      hasStarted = true
       const answer = parseSyncResponse(payload)
       const report: SyncReport = { pulled: 0, pushed: 0, refused: [], equal: false, lacks: 0 }
       await storeReceived(parts, answer.events, report)

@@ -60,7 +60,13 @@ export function toNodeStatus(
 ): OtherNode {
   const { id, url, instance, added, authority } = node
   return {
-    ...{ id, url, instance, added, lastSynced, trouble, behind: replicationLag(held, state) },
+    id,
+    url,
+    instance,
+    added,
+    lastSynced,
+    trouble,
+    behind: replicationLag(held, state),
     authority: authority ? new X509Certificate(authority).fingerprint256 : null,
     state: !workPolicy.allows('sync')
       ? 'paused'

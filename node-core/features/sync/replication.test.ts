@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { clocksOf, doorOf, fillerOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { backfillerOf, clocksOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createWakeups } from '../../log/tail.ts'
 import type { LivePeerTransport } from '../../ports/peer-transport.ts'
@@ -28,18 +28,23 @@ async function follow() {
   const asked: string[] = []
   const errors: unknown[] = []
   const reach = { there: true }
-  const door = doorOf(first)
+  const transport = transportOf(first)
   const live: LivePeerTransport = {
     async ask(path, ...rest) {
       asked.push(path)
       if (!reach.there) throw new VivimError('unavailable')
-      return await door.ask(path, ...rest)
+      return await transport.ask(path, ...rest)
     },
     connect: () => Promise.reject(new VivimError('unavailable')),
   }
   const { writer, reader, keyring, clock, random, account } = second
   following = createReplication({
-    ...{ reader, keysOf: keyring.keysOf, clock, random, workPolicy, filler: fillerOf(second) },
+    reader,
+    keysOf: keyring.keysOf,
+    clock,
+    random,
+    workPolicy,
+    backfiller: backfillerOf(second),
     clocks: clocksOf(second),
     write: (queries) => writer.write(queries),
     accept: (...call) => writer.accept(...call),
@@ -68,7 +73,12 @@ const conversation = (key: string, blobs: string[] = []) => ({
       parent: null,
       role: 'user' as const,
       parts: blobs.map((blob) => ({
-        ...{ type: 'attachment' as const, kind: 'image' as const, name: 'x.png', mime: 'image/png', pointer: 'x', blob },
+        type: 'attachment' as const,
+        kind: 'image' as const,
+        name: 'x.png',
+        mime: 'image/png',
+        pointer: 'x',
+        blob,
       })),
     },
   ],
@@ -108,7 +118,7 @@ it('syncs events but not files in saving mode, and the files afterwards', async 
   await sync()
   expect(await titles()).toEqual(['with a picture'])
   const filled = () => asked.filter((path) => path.endsWith('/fill')).length
-  const lacking = () => fillerOf(second).count(second.account.id)
+  const lacking = () => backfillerOf(second).count(second.account.id)
   expect([filled(), await lacking()]).toEqual([0, 1])
 
   workPolicy.set({ level: 'normal', sync: true })

@@ -36,7 +36,7 @@ export interface ReplicationDeps {
   random: RandomBytes
   write(queries: readonly Query[]): Promise<void>
   accept: OutboundDeps['accept']
-  filler: Backfiller
+  backfiller: Backfiller
   /** A device's authorization state according to the local log. */
   authorizationOf(account: number, device: Did): Promise<HostAuthorization>
   /** Resolves when an account has new events after the call, or the signal aborts. */
@@ -59,7 +59,7 @@ const PEER_WAIT_MS = 5000
 export type Replication = ReturnType<typeof createReplication>
 
 export function createReplication(parts: ReplicationDeps) {
-  const { reader, keysOf, clock, clocks, random, write, accept, filler, changed, after, peers, channels, workPolicy } = parts
+  const { reader, keysOf, clock, clocks, random, write, accept, backfiller, changed, after, peers, channels, workPolicy } = parts
   const { authorizationOf, onForked, onError } = parts
   const all = new Map<string, ReplicatedNode>()
   /** Loops deferred until the node is listening, so offline commands contact no peers. */
@@ -69,21 +69,35 @@ export function createReplication(parts: ReplicationDeps) {
   function follow(account: ReplicatedAccount, node: KnownNode): ReplicatedNode {
     const stop = new AbortController()
     const one: ReplicatedNode = {
-      ...{ account: account.id, node, stop, done: Promise.resolve(), host: undefined },
-      ...{ state: unknownPeer(), nudge: new AbortController(), round: new AbortController(), asked: [] },
-      ...{ live: false, lastSynced: null, trouble: null },
+      account: account.id,
+      node,
+      stop,
+      done: Promise.resolve(),
+      host: undefined,
+      state: unknownPeer(),
+      nudge: new AbortController(),
+      round: new AbortController(),
+      asked: [],
+      live: false,
+      lastSynced: null,
+      trouble: null,
     }
     const peer = peers.at(node.url, node.authority, node.instance)
     const first = () => readFirst(reader, accountIn(account.id), account.device)
     const own = {
-      ...{ reader, account: accountIn(account.id), accept },
+      reader,
+      account: accountIn(account.id),
+      accept,
       clocks: {
         times: () => clocks.times(account.id),
         heard: (theirs: ClockReport) => clocks.heard(account.id, node.instance, theirs),
       },
     }
     const who = {
-      ...{ ...account, account: account.did, instance: node.instance, first },
+      ...account,
+      account: account.did,
+      instance: node.instance,
+      first,
       async meets(host: Did, token: string) {
         const from = syncPeer(peer.transport(() => Promise.resolve(token)))
         await checkHost({ ...own, peer: from }, () => authorizationOf(account.id, host), stop.signal)
@@ -92,11 +106,14 @@ export function createReplication(parts: ReplicationDeps) {
     }
     const transport = peer.transport(peerTokens(peer, who, clock, stop.signal))
     const outbound = {
-      ...{ ...own, transport, channels, peer: syncPeer(transport) },
+      ...own,
+      transport,
+      channels,
+      peer: syncPeer(transport),
       filling: {
-        count: () => filler.count(account.id),
+        count: () => backfiller.count(account.id),
         once: (signal: AbortSignal) =>
-          whileAllowed(workPolicy, signal, (ends) => backfillOnce({ account, filler, peer: syncPeer(transport) }, ends)),
+          whileAllowed(workPolicy, signal, (ends) => backfillOnce({ account, backfiller, peer: syncPeer(transport) }, ends)),
       },
     }
     const pacing = {
@@ -106,7 +123,7 @@ export function createReplication(parts: ReplicationDeps) {
         one.nudge = new AbortController()
         return waitFor(after, milliseconds, AbortSignal.any([signal, one.nudge.signal]))
       },
-      chance: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
+      randomFraction: () => Buffer.from(random(4)).readUInt32BE() / 2 ** 32,
       onReport(report: SyncReport) {
         recordSyncReport(one, report, clock.now())
         notifyWaiters(one)
@@ -116,8 +133,8 @@ export function createReplication(parts: ReplicationDeps) {
       },
       onError(error: unknown) {
         const { code, title, detail } = toProblem(error)
-        const told = code === 'unavailable' ? (detail ?? title) : [title, detail].filter(Boolean).join(' ')
-        recordFailure(one, code, code === 'unauthenticated' ? unknownDeviceMessage : told, clock.now())
+        const reason = code === 'unavailable' ? (detail ?? title) : [title, detail].filter(Boolean).join(' ')
+        recordFailure(one, code, code === 'unauthenticated' ? unknownDeviceMessage : reason, clock.now())
         notifyWaiters(one)
         if (code === 'device-forked') onForked(account.id, node.instance)
         if (!isVivimError(error)) onError(error)
@@ -208,11 +225,11 @@ export function createReplication(parts: ReplicationDeps) {
       return toNodeStatus(one, await readLogSnapshot(reader, account), workPolicy)
     },
     /** Syncs with all of an account's nodes, waiting briefly for them. Returns false if replication has not started. */
-    async hearAll(account: number, signal: AbortSignal): Promise<boolean> {
+    async pullAll(account: number, signal: AbortSignal): Promise<boolean> {
       if (waiting) return false
-      const patience = new AbortController()
-      const cancelTimer = after(PEER_WAIT_MS, () => patience.abort())
-      const ends = AbortSignal.any([signal, patience.signal])
+      const deadline = new AbortController()
+      const cancelTimer = after(PEER_WAIT_MS, () => deadline.abort())
+      const ends = AbortSignal.any([signal, deadline.signal])
       const own = [...all.values()].filter((one) => one.account === account)
       if (workPolicy.allows('sync')) await Promise.all(own.map((one) => triggerSync(one, ends)))
       cancelTimer()

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
-import { doorOf, fillerOf, fillOf, outboundOf, rootOf, scopesOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
+import { backfillerOf, fillOf, outboundOf, rootOf, scopesOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import type { SignedEvent, SyncResponse, SyncScope } from '../../contract/api/sync.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import { decodeChunk } from '../../log/chunk.ts'
@@ -36,17 +36,17 @@ const conversation = (key: number, updated: number) => ({
 const idOf = (store: TestStore, key: number): string => store.idOf({ source: 'chatgpt', key: `c${key}` })
 
 /** A door by which everything is asked with a scope, and what came through it. */
-function scopedDoor(door: PeerTransport, scope: SyncScope) {
+function scopedTransport(transport: PeerTransport, scope: SyncScope) {
   const events: SignedEvent[] = []
   const scoped: PeerTransport = {
     async ask(path, body, ended) {
       const exchange = path === '/api/v1/sync' && body
-      const answer = await door.ask(path, exchange ? encode({ ...decode<object>(body), scope }) : body, ended)
+      const answer = await transport.ask(path, exchange ? encode({ ...decode<object>(body), scope }) : body, ended)
       if (exchange) events.push(...decode<SyncResponse>(answer.body).events)
       return answer
     },
   }
-  return { door: scoped, events }
+  return { transport: scoped, events }
 }
 /** Conversations of which events hold parts. */
 function conversationsIn(events: readonly SignedEvent[]): Set<string> {
@@ -70,25 +70,25 @@ async function expected(store: TestStore, { recent = 0, starred = false, convers
   )
 }
 /** Fetches what a scope has and a store lacks. */
-async function fillScope(store: TestStore, door: PeerTransport, scope: SyncScope): Promise<void> {
+async function fillScope(store: TestStore, transport: PeerTransport, scope: SyncScope): Promise<void> {
   const digests = new Set<string>()
   for (let after: number | null = null; ; ) {
-    const { body } = await door.ask('/api/v1/sync/parts', encode({ scope, after }), signal)
+    const { body } = await transport.ask('/api/v1/sync/parts', encode({ scope, after }), signal)
     const page = decode<{ parts: Uint8Array[]; next: number | null }>(body)
     for (const digest of page.parts) digests.add(Buffer.from(digest).toString('hex'))
     after = page.next
     if (after === null) break
   }
   const wanted: Uint8Array[] = []
-  for (let after = null as Awaited<ReturnType<ReturnType<typeof fillerOf>['lacking']>>['next']; ; ) {
-    const page = await fillerOf(store).lacking(store.account, after)
+  for (let after = null as Awaited<ReturnType<ReturnType<typeof backfillerOf>['lacking']>>['next']; ; ) {
+    const page = await backfillerOf(store).lacking(store.account, after)
     wanted.push(...page.wanted.parts.filter((digest) => digests.has(Buffer.from(digest).toString('hex'))))
     after = page.next
     if (after === null) break
   }
   for (let n = 0; n < wanted.length; n += 16) {
     const asked = { given: { parts: [], blobs: [] }, wanted: { parts: wanted.slice(n, n + 16), blobs: [] }, after: null }
-    await fillerOf(store).take(store.account, (await syncPeer(door).fill(asked, signal)).given)
+    await backfillerOf(store).take(store.account, (await syncPeer(transport).fill(asked, signal)).given)
   }
 }
 const unitsOf = (store: TestStore, id: string) => store.call('conversations.units', { conversation: id as never })
@@ -124,11 +124,14 @@ describe('a scope', () => {
             const named = ((step.scope.conversations ?? []) as unknown as number[]).map((one) => idOf(first, one))
             const scope = { ...step.scope, conversations: named as never[] }
             const within = await expected(first, scope)
-            const { door, events } = scopedDoor(doorOf(first), scope)
-            expect(await syncOnce(outboundOf(second, door), unknownPeer(), signal)).toMatchObject({ equal: true, refused: [] })
+            const { transport, events } = scopedTransport(transportOf(first), scope)
+            expect(await syncOnce(outboundOf(second, transport), unknownPeer(), signal)).toMatchObject({
+              equal: true,
+              refused: [],
+            })
             for (const id of conversationsIn(events)) expect(within).toContain(id)
             expect(await rootOf(second)).toBe(await rootOf(first))
-            await fillScope(second, doorOf(first), scope)
+            await fillScope(second, transportOf(first), scope)
             const shown = (await first.call('conversations.list', { limit: 100 })).items.map(({ id }) => id as string)
             for (const id of within) if (shown.includes(id)) expect(await unitsOf(second, id)).toEqual(await unitsOf(first, id))
           } else if (there.has(step.key)) {
@@ -141,12 +144,12 @@ describe('a scope', () => {
             }
           }
         }
-        await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
-        await backfillOnce(fillOf(second, doorOf(first)), signal)
+        await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
+        await backfillOnce(fillOf(second, transportOf(first)), signal)
         expect(await rootOf(second)).toBe(await rootOf(first))
         expect(await dumpShown(second)).toEqual(await dumpShown(first))
         expect(await dumpRows(second)).toEqual(await dumpRows(first))
-        expect(await fillerOf(second).count(second.account.id)).toBe(0)
+        expect(await backfillerOf(second).count(second.account.id)).toBe(0)
       }),
       { numRuns: 20 },
     )
@@ -157,19 +160,19 @@ describe('a scope', () => {
     await first.import([conversation(1, 1), conversation(2, 2), conversation(3, 3)])
     await first.call('conversations.edit', { conversation: idOf(first, 1) as never, starred: true })
     const scope = { recent: 1, starred: true }
-    const { door, events } = scopedDoor(doorOf(first), scope)
-    const { events: all } = await syncPeer(door).exchange({ cursor: null, vectorClock: {}, changes: [] }, signal)
+    const { transport, events } = scopedTransport(transportOf(first), scope)
+    const { events: all } = await syncPeer(transport).exchange({ cursor: null, vectorClock: {}, changes: [] }, signal)
     expect(all.length).toBeGreaterThan(2)
     expect(conversationsIn(events)).toEqual(new Set([idOf(first, 1), idOf(first, 3)]))
-    const none = scopedDoor(doorOf(first), {})
-    await syncPeer(none.door).exchange({ cursor: null, vectorClock: {}, changes: [] }, signal)
+    const none = scopedTransport(transportOf(first), {})
+    await syncPeer(none.transport).exchange({ cursor: null, vectorClock: {}, changes: [] }, signal)
     expect(conversationsIn(none.events)).toEqual(new Set())
   })
 
   it('also applies to events pushed over a live connection', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
-    const node = await liveDoor(first)
+    const node = await liveServer(first)
     try {
       using live = await node.connect(['read'])
       live.send('sync', { cursor: null, vectorClock: {}, changes: [], scope: { recent: 1 } }, 1)
@@ -178,17 +181,17 @@ describe('a scope', () => {
       await first.import([conversation(2, 1)])
       await first.import([conversation(3, 9)])
       node.tell()
-      const told: SignedEvent[] = []
-      while (conversationsIn(told).size === 0) {
+      const reported: SignedEvent[] = []
+      while (conversationsIn(reported).size === 0) {
         const { payload } = await live.next()
         for (const { envelope, chunks } of (payload as { events: { envelope: string; chunks: (string | null)[] }[] }).events)
-          told.push({
+          reported.push({
             envelope: Buffer.from(envelope, 'base64url'),
             chunks: chunks.map((chunk) => (chunk === null ? null : Buffer.from(chunk, 'base64url'))),
           })
       }
-      expect(conversationsIn(told)).toEqual(new Set([idOf(first, 3)]))
-      expect(told.length).toBeGreaterThan(1)
+      expect(conversationsIn(reported)).toEqual(new Set([idOf(first, 3)]))
+      expect(reported.length).toBeGreaterThan(1)
     } finally {
       await node[Symbol.asyncDispose]()
     }
@@ -205,7 +208,7 @@ describe('a scope', () => {
         return partsIn(account, scope)
       },
     }
-    const node = await liveDoor(first, counted)
+    const node = await liveServer(first, counted)
     try {
       using live = await node.connect(['read'])
       live.send('sync', { cursor: null, vectorClock: {}, changes: [] }, 1)

@@ -36,21 +36,21 @@ export function shareLink(link: PeerLink, account: number, channels: readonly Re
   /** The pending `next` call. The read loop waits until there is one. */
   let asked: PromiseWithResolvers<IncomingLiveMessage | undefined> | undefined
   let wake = (): void => {}
-  const hand = async (said: IncomingLiveMessage): Promise<void> => {
+  const deliver = async (reply: IncomingLiveMessage): Promise<void> => {
     while (!isResting && !asked)
       await new Promise<void>((resolve) => {
         wake = resolve
       })
-    asked?.resolve(said)
+    asked?.resolve(reply)
     asked = undefined
   }
   async function read(): Promise<undefined> {
     for (let bytes = await link.next(); bytes; bytes = await link.next()) {
-      const said = parseMessage(bytes)
-      const { type, id, payload } = said
+      const reply = parseMessage(bytes)
+      const { type, id, payload } = reply
       // Errors carry no channel name, so each channel checks the request ID.
       if (type === 'error' && id !== undefined) for (const end of ends.values()) end.refused(id)
-      if (type === 'sync' || (type === 'error' && id !== undefined)) await hand(said)
+      if (type === 'sync' || (type === 'error' && id !== undefined)) await deliver(reply)
       else ends.get(type)?.receive(payload)
     }
   }

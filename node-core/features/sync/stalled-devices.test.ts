@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
-import { clocksOf, doorOf, fillerOf, outboundOf, rootOf, scopesOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { backfillerOf, clocksOf, outboundOf, rootOf, scopesOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { syncHandlers } from './handlers.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { createStalledDevices } from './stalled-devices.ts'
@@ -11,12 +11,18 @@ it('flags a device that rejects newer events, until it is updated and has caught
   await using old = await secondNode(host, 'old')
   const stalled = createStalledDevices()
   const handlers = syncHandlers({
-    ...{ reader: host.reader, keysOf: host.keyring.keysOf, accountOf: host.accountOf, accept: host.writer.accept },
-    ...{ filler: fillerOf(host), scopes: scopesOf(host), clocks: clocksOf(host), stalled },
+    reader: host.reader,
+    keysOf: host.keyring.keysOf,
+    accountOf: host.accountOf,
+    accept: host.writer.accept,
+    backfiller: backfillerOf(host),
+    scopes: scopesOf(host),
+    clocks: clocksOf(host),
+    stalled,
   })
   const { signal } = new AbortController()
   const { did: account, device } = old.account
-  const deps = outboundOf(old, doorOf(host))
+  const deps = outboundOf(old, transportOf(host))
   deps.peer.exchange = (request) =>
     handlers['sync.exchange'](request, { caller: 'session', account, device, capabilities: ['write'], signal })
   const state = unknownPeer()

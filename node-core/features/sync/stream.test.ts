@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Event, eventsIn } from '../../../tests/kit/nodes/plain-http.ts'
 import { eventsOf } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { liveDoor } from '../../../tests/kit/sync/live-sync.ts'
+import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from '../../log/accept-check.ts'
 
@@ -23,11 +23,11 @@ const asJson = ({ envelope, chunks }: IncomingEvent) => ({
 })
 
 let store: TestStore
-let node: Awaited<ReturnType<typeof liveDoor>>
+let node: Awaited<ReturnType<typeof liveServer>>
 let token: string
 beforeEach(async () => {
   store = await testStore()
-  node = await liveDoor(store)
+  node = await liveServer(store)
   token = await node.token()
 })
 afterEach(async () => {

@@ -13,15 +13,15 @@ export function streamHandlers(parts: SyncUpdateDeps & { accountOf(did: Did): { 
       const epoch = await epochOf(parts.reader, id)
       const held = await readLogSnapshot(parts.reader, id)
       const last = lastEventId === undefined ? undefined : parseEventId(lastEventId)
-      const goesOn = last && Buffer.compare(last.epoch, epoch) === 0 && last.seq <= held.position
+      const continues = last && Buffer.compare(last.epoch, epoch) === 0 && last.seq <= held.position
       let given: SubscriberState = {
-        floor: goesOn ? last.seq : held.position,
+        floor: continues ? last.seq : held.position,
         scope: Object.keys(wanted).length > 0 ? wanted : undefined,
       }
-      if (!goesOn) {
+      if (!continues) {
         // A client with an invalid cursor must run an exchange to find what it is missing.
-        const begun = { events: [], position: last ? 0 : given.floor, more: last !== undefined }
-        const data = await pushResponse(parts, id, held, begun)
+        const started = { events: [], position: last ? 0 : given.floor, more: last !== undefined }
+        const data = await pushResponse(parts, id, held, started)
         yield { id: formatEventId({ epoch, seq: given.floor }), event: last ? 'exchange' : 'events', data }
       }
       const pages = watchUpdates(

@@ -2,12 +2,12 @@
 import { setImmediate } from 'node:timers/promises'
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { openDoor } from '../../../tests/kit/nodes/http-server.ts'
+import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import { doorOf, handlersOf, outboundOf, rootOf } from '../../../tests/kit/sync/synced-stores.ts'
+import { handlersOf, outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { SignedEvent, SyncResponse } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -38,9 +38,10 @@ const conversation = (key: string, text = key) => ({
   title: key,
   messages: [message('m', text)],
 })
-const exchange = (door: PeerTransport, request: object) =>
-  door.ask('/api/v1/sync', encode({ cursor: null, vectorClock: {}, changes: [], ...request }), signal)
-const answerOf = async (door: PeerTransport, request: object) => decode<SyncResponse>((await exchange(door, request)).body)
+const exchange = (transport: PeerTransport, request: object) =>
+  transport.ask('/api/v1/sync', encode({ cursor: null, vectorClock: {}, changes: [], ...request }), signal)
+const answerOf = async (transport: PeerTransport, request: object) =>
+  decode<SyncResponse>((await exchange(transport, request)).body)
 const same = async () => {
   expect(await rootOf(second)).toBe(await rootOf(first))
   expect(await dumpShown(second)).toEqual(await dumpShown(first))
@@ -53,7 +54,7 @@ describe('two nodes', () => {
     await second.import([conversation('b', 'pears'), conversation('c')])
     await first.call('conversations.edit', { conversation: first.idOf({ source: 'chatgpt', key: 'b' }), title: 'Mine' })
     const state = unknownPeer()
-    const parts = outboundOf(second, doorOf(first))
+    const parts = outboundOf(second, transportOf(first))
     const report = await syncOnce(parts, state, signal)
     expect(report).toMatchObject({ equal: true, refused: [] })
     expect(report.pulled).toBeGreaterThan(0)
@@ -65,13 +66,17 @@ describe('two nodes', () => {
   })
 
   it('sync over HTTP, page by page', async () => {
-    await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did], checkOutputs: false })
-    const { accessToken } = await door.signIn(first.account.did)
+    await using transport = await startHttpServer({
+      handlers: handlersOf(first),
+      accounts: [first.account.did],
+      checkOutputs: false,
+    })
+    const { accessToken } = await transport.signIn(first.account.did)
     const large = Array.from({ length: 40 }, (_, n) => conversation(`c${n}`, `${n} `.repeat(30_000)))
     for (const one of large) await first.import([one])
     await second.import([conversation('own')])
     const asked: number[] = []
-    const http = httpPeerTransport(`http://127.0.0.1:${door.port}`, async () => accessToken)
+    const http = httpPeerTransport(`http://127.0.0.1:${transport.port}`, async () => accessToken)
     const counted: PeerTransport = {
       async ask(...call) {
         const answer = await http.ask(...call)
@@ -87,10 +92,10 @@ describe('two nodes', () => {
   })
 
   it('can also sync with JSON', async () => {
-    await using door = await openDoor({ handlers: handlersOf(first), accounts: [first.account.did] })
-    const { accessToken: token } = await door.signIn(first.account.did)
+    await using transport = await startHttpServer({ handlers: handlersOf(first), accounts: [first.account.did] })
+    const { accessToken: token } = await transport.signIn(first.account.did)
     const [event] = await eventsOf(first)
-    const asJson = await door.ask('/api/v1/sync', { method: 'POST', token, body: '{}' })
+    const asJson = await transport.ask('/api/v1/sync', { method: 'POST', token, body: '{}' })
     expect(asJson.status).toBe(200)
     const { events, newCursor, vectorClock, merkleRoot, more, rejected } = asJson.json()
     expect(Buffer.from(events[0].envelope, 'base64url')).toEqual(Buffer.from(event?.envelope ?? []))
@@ -102,7 +107,7 @@ describe('two nodes', () => {
     })
     expect(Buffer.from(merkleRoot, 'base64url').toString('hex')).toBe(await rootOf(first))
     // what came as JSON goes back as JSON, and is known
-    const back = await door.ask('/api/v1/sync', {
+    const back = await transport.ask('/api/v1/sync', {
       method: 'POST',
       token,
       body: JSON.stringify({ changes: events, cursor: newCursor }),
@@ -114,8 +119,8 @@ describe('two nodes', () => {
       '{"cursor":{"epoch":"AA","seq":1}}',
       '{"vectorClock":{"x":1}}',
     ])
-      expect((await door.ask('/api/v1/sync', { method: 'POST', token, body })).status, body).toBe(400)
-    const cbor = await door.ask('/api/v1/sync', {
+      expect((await transport.ask('/api/v1/sync', { method: 'POST', token, body })).status, body).toBe(400)
+    const cbor = await transport.ask('/api/v1/sync', {
       method: 'POST',
       token,
       headers: { 'content-type': 'application/cbor' },
@@ -125,7 +130,7 @@ describe('two nodes', () => {
   })
 
   it('converge when one undoes an import that the other imports again', async () => {
-    const parts = outboundOf(second, doorOf(first))
+    const parts = outboundOf(second, transportOf(first))
     const { id } = await first.import([conversation('a', 'apples')])
     await first.import([{ ...conversation('a'), messages: [message('other', 'pears')] }])
     await syncOnce(parts, unknownPeer(), signal)
@@ -138,7 +143,7 @@ describe('two nodes', () => {
 
   it('accept pushes only with write access', async () => {
     await second.import([conversation('own')])
-    const report = syncOnce(outboundOf(second, doorOf(first, ['read'])), unknownPeer(), signal)
+    const report = syncOnce(outboundOf(second, transportOf(first, ['read'])), unknownPeer(), signal)
     await expect(report).rejects.toMatchObject({ code: 'forbidden' })
   })
 })
@@ -146,21 +151,21 @@ describe('two nodes', () => {
 describe('a node that receives a sync request', () => {
   it('uses the vector clock when the cursor is another node’s or from the future', async () => {
     await first.import([conversation('a')])
-    const door = doorOf(first)
-    const whole = await answerOf(door, {})
+    const transport = transportOf(first)
+    const whole = await answerOf(transport, {})
     expect(whole.events.length).toBeGreaterThan(2)
     const { vectorClock, newCursor } = whole
-    expect((await answerOf(door, { cursor: newCursor })).events).toEqual([])
-    expect((await answerOf(door, { vectorClock })).events).toEqual([])
+    expect((await answerOf(transport, { cursor: newCursor })).events).toEqual([])
+    expect((await answerOf(transport, { vectorClock })).events).toEqual([])
     for (const cursor of [
       { epoch: new Uint8Array(16), seq: newCursor.seq },
       { ...newCursor, seq: newCursor.seq + 1 },
     ]) {
-      expect((await answerOf(door, { cursor })).events).toEqual(whole.events)
-      expect((await answerOf(door, { cursor, vectorClock })).events).toEqual([])
+      expect((await answerOf(transport, { cursor })).events).toEqual(whole.events)
+      expect((await answerOf(transport, { cursor, vectorClock })).events).toEqual([])
     }
     const partly = { ...vectorClock, [first.account.device]: 1 }
-    expect((await answerOf(door, { vectorClock: partly })).events).toEqual(whole.events.slice(2))
+    expect((await answerOf(transport, { vectorClock: partly })).events).toEqual(whole.events.slice(2))
   })
 
   it('sends events in causal order', async () => {
@@ -177,12 +182,12 @@ describe('a node that receives a sync request', () => {
     const some = await eventsOf(first, { [first.account.did]: 1, [first.account.device]: 150 })
     expect(some).toHaveLength(all.length - 151)
     // the same events with the same parts, in the same order, whatever stands between them
-    const told = (events: readonly SignedEvent[]) =>
+    const reported = (events: readonly SignedEvent[]) =>
       events.map(({ envelope, chunks }) =>
         [envelope, ...chunks].map((bytes) => bytes && Buffer.from(bytes).toString('hex')).join(),
       )
-    const wanted = new Set(told(some))
-    expect(told(some)).toEqual(told(all).filter((one) => wanted.has(one)))
+    const wanted = new Set(reported(some))
+    expect(reported(some)).toEqual(reported(all).filter((one) => wanted.has(one)))
   })
 
   it('returns a result for each change', async () => {
@@ -193,7 +198,7 @@ describe('a node that receives a sync request', () => {
       { envelope: fine.envelope, chunks: [new Uint8Array(3)] },
       { envelope: new Uint8Array(3), chunks: [] },
     ]
-    const { rejected } = await answerOf(doorOf(first), { changes })
+    const { rejected } = await answerOf(transportOf(first), { changes })
     expect(rejected).toMatchObject([
       { change: 1, code: 'event-chunks', retryable: false },
       { change: 2, event: null, code: 'event-not-canonical', retryable: false },
@@ -205,7 +210,7 @@ describe('a failing sync', () => {
   it('resumes after a broken response without losing accepted events', async () => {
     await second.import([conversation('a')])
     await first.import([conversation('b')])
-    const whole = doorOf(first)
+    const whole = transportOf(first)
     let calls = 0
     const broken: PeerTransport = {
       async ask(...call) {
@@ -215,7 +220,7 @@ describe('a failing sync', () => {
     }
     const state = unknownPeer()
     await expect(syncOnce(outboundOf(second, broken), state, signal)).rejects.toMatchObject({ code: 'unavailable' })
-    expect(await syncOnce(outboundOf(second, doorOf(first)), state, signal)).toMatchObject({ equal: true })
+    expect(await syncOnce(outboundOf(second, transportOf(first)), state, signal)).toMatchObject({ equal: true })
     await same()
   })
 
@@ -229,10 +234,10 @@ describe('a failing sync', () => {
 
   it('does not resend accepted events after the peer disconnects between two pages', async () => {
     const state = unknownPeer()
-    await syncOnce(outboundOf(second, doorOf(first)), state, signal)
+    await syncOnce(outboundOf(second, transportOf(first)), state, signal)
     const did = await fillPages()
     await second.import([conversation('own')])
-    const parts = outboundOf(second, doorOf(first))
+    const parts = outboundOf(second, transportOf(first))
     const clocks: (number | undefined)[] = []
     const { peer } = parts
     parts.peer = {
@@ -246,13 +251,13 @@ describe('a failing sync', () => {
     await expect(syncOnce(parts, state, signal)).rejects.toMatchObject({ code: 'unavailable' })
     // a page is asked for by what is stored then: else the other looks through all pages before it
     expect(clocks).toEqual([undefined, undefined, expect.any(Number), expect.any(Number)])
-    expect(await syncOnce(outboundOf(second, doorOf(first)), state, signal)).toMatchObject({ equal: true, pushed: 0 })
+    expect(await syncOnce(outboundOf(second, transportOf(first)), state, signal)).toMatchObject({ equal: true, pushed: 0 })
     await same()
   })
 
   it('reports a full disk, and leaves no write pending', async () => {
     await fillPages()
-    const parts = outboundOf(second, doorOf(first))
+    const parts = outboundOf(second, transportOf(first))
     const { peer } = parts
     const next = Promise.withResolvers<void>()
     let waiting = 0
@@ -287,7 +292,7 @@ describe('a failing sync', () => {
     await first.writer.accept(1, [ahead], 'any')
     first.clock.advance(-200_000)
     const state = unknownPeer()
-    const parts = outboundOf(second, doorOf(first))
+    const parts = outboundOf(second, transportOf(first))
     const early = await syncOnce(parts, state, signal)
     expect(early.refused).toMatchObject([{ by: 'here', code: 'event-clock-ahead' }])
     expect(early.equal).toBe(false)
@@ -303,7 +308,7 @@ describe('a failing sync', () => {
     const [here, there] = [other.forge('future.thing', ['here'], next), other.forge('future.thing', ['there'], next)]
     await first.writer.accept(1, [here], 'any')
     await second.writer.accept(1, [there], 'any')
-    const report = await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
+    const report = await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
     expect(report).toMatchObject({ equal: true, fork: { device: other.did, seq: 6 } })
   })
 })
@@ -314,19 +319,19 @@ describe('following another node', () => {
     const ended = new AbortController()
     const waits: number[] = []
     const reports: SyncReport[] = []
-    const whole = doorOf(first)
+    const whole = transportOf(first)
     let failing = 12
-    const door: PeerTransport = {
+    const transport: PeerTransport = {
       async ask(...call) {
         if (failing > 0) throw new VivimError('unavailable')
         return whole.ask(...call)
       },
     }
     await runSyncLoop(
-      outboundOf(second, door),
+      outboundOf(second, transport),
       {
         changed: (signal) => wakeups.next(1, signal),
-        chance: () => 0,
+        randomFraction: () => 0,
         wait: (milliseconds, signal) =>
           new Promise((resolve) => {
             if (failing === 0) {

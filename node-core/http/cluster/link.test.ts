@@ -12,8 +12,13 @@ const logger = { info() {}, error() {} }
 const [first, holder] = [createLink(key, logger), createLink(key, logger)]
 const front = createServer()
 const stranger: Forwarding = {
-  ...{ remoteAddress: '192.0.2.1', localAddress: undefined, encrypted: false },
-  ...{ local: false, internal: false, byContent: false, hops: 1 },
+  remoteAddress: '192.0.2.1',
+  localAddress: undefined,
+  encrypted: false,
+  local: false,
+  internal: false,
+  byContent: false,
+  hops: 1,
 }
 let address: string
 let seen: string[]

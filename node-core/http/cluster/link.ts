@@ -133,8 +133,13 @@ export function createLink(key: Buffer, logger: Logger) {
     async requestSelf(url: URL, { body, headers, limit, timeout = TIMEOUT_MS, signal }: HttpRequest): Promise<HttpResponse> {
       if (!own) throw new VivimError('peer-unreachable', 'The node is not listening.')
       const forwarding: Forwarding = {
-        ...{ remoteAddress: '0.0.0.0', localAddress: undefined, encrypted: url.protocol === 'https:' },
-        ...{ local: false, internal: true, byContent: false, hops: 0 },
+        remoteAddress: '0.0.0.0',
+        localAddress: undefined,
+        encrypted: url.protocol === 'https:',
+        local: false,
+        internal: true,
+        byContent: false,
+        hops: 0,
       }
       const given = typeof headers === 'function' ? await headers(url) : headers
       const { request, response } = start(own, {

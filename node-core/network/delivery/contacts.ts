@@ -95,7 +95,8 @@ export function createContacts(
   }
 
   return {
-    ...{ get, save },
+    get,
+    save,
     /** Remembers a verified card, and returns the best one known. Error: `proof-invalid` if its signer was revoked. */
     learn: (account: Did, card: Card): Promise<Card> =>
       locked(`${account} ${card.account}`, async () => {

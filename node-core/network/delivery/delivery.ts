@@ -101,7 +101,13 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const identities = createIdentities(context, addresses)
   const contacts = createContacts(context, identities, tasks, grew)
   const discovery = createDiscovery(context, {
-    ...{ http, contacts, resolvers, permit, enabled, stopping, txt: deps.txt },
+    http,
+    contacts,
+    resolvers,
+    permit,
+    enabled,
+    stopping,
+    txt: deps.txt,
     ownCard: async (origin, who) => (origin === publicUrl() ? await localCard(who) : undefined),
   })
   const clocks = createPeerClocks(clock)
@@ -159,8 +165,14 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
 
   return {
     ...createCryptography(clock, identities, contacts),
-    ...{ http, publicUrl, allowsHost, addressesChanged, retryNow, onCard: maintenance.onCard },
-    ...{ activate: identities.activate, isHome: identities.isHome },
+    http,
+    publicUrl,
+    allowsHost,
+    addressesChanged,
+    retryNow,
+    onCard: maintenance.onCard,
+    activate: identities.activate,
+    isHome: identities.isHome,
     send: outbox.send,
     cancel: outbox.cancel,
     outstanding: outbox.outstanding,
@@ -168,8 +180,14 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     unpark: inbox.parking.unpark,
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
-    ...{ on: inbox.on, answer: inbox.answer, receive: inbox.receive, accept: inbox.accept },
-    ...{ resolve: discovery.resolve, verifiedHost: discovery.verifiedHost, contact: contacts.get, contacts: contacts.saved },
+    on: inbox.on,
+    answer: inbox.answer,
+    receive: inbox.receive,
+    accept: inbox.accept,
+    resolve: discovery.resolve,
+    verifiedHost: discovery.verifiedHost,
+    contact: contacts.get,
+    contacts: contacts.saved,
     learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
     longInvite: identities.invite,
     addFilter: (filter) => void filters.push(filter),

@@ -191,7 +191,8 @@ export function createDiscovery({ clock, config }: FeatureContext, deps: Discove
   }
 
   return {
-    ...{ refresh, confirmedHost },
+    refresh,
+    confirmedHost,
     async verifiedHost(account: Did, who: ActorId): Promise<string | undefined> {
       if (!isDid(who)) return URL.parse(who)?.host
       const card = await contacts.get(account, who)

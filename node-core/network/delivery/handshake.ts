@@ -81,8 +81,13 @@ export function createHandshake(
     async initiate(origin, signal) {
       const server = await ask(instanceSchema, `${origin}/.well-known/vivim`, { signal })
       const transcript: Transcript = {
-        ...{ client: instance.did, clientUrl: deps.publicUrl() ?? null, clientNonce: toText(random(16)) },
-        ...{ server: server.instance, serverUrl: origin, serverNonce: server.nonce, time: clock.now() },
+        client: instance.did,
+        clientUrl: deps.publicUrl() ?? null,
+        clientNonce: toText(random(16)),
+        server: server.instance,
+        serverUrl: origin,
+        serverNonce: server.nonce,
+        time: clock.now(),
       }
       const body = JSON.stringify({ ...transcript, signature: sign('client', transcript) })
       const { signature } = await ask(signatureSchema, origin + HANDSHAKE_PATH, {

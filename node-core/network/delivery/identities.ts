@@ -121,8 +121,14 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
     const before = signers.get(account)
     if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
     const fields: CardFields = {
-      ...{ account, term: home.term, instance: home.instance, key: home.key, ...chain },
-      ...{ urls: [...urls], peers: [...peers], relays: [...relays] },
+      account,
+      term: home.term,
+      instance: home.instance,
+      key: home.key,
+      ...chain,
+      urls: [...urls],
+      peers: [...peers],
+      relays: [...relays],
       sequence: here ? nextTime(before?.card.sequence) : 0,
     }
     const key = accountOf(account).deviceKey
@@ -132,7 +138,11 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
   }
 
   return {
-    ...{ get, required, claim, needsClaim, signer },
+    get,
+    required,
+    claim,
+    needsClaim,
+    signer,
     anyActive: (): boolean => active.size > 0,
     invalidate: (account: Did): void => void loaded.delete(account),
     forget(account: Did): void {

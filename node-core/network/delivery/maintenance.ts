@@ -93,7 +93,8 @@ export function createMaintenance(
   })
 
   return {
-    ...{ review, claimHome },
+    review,
+    claimHome,
     start() {
       started = true
       outbox.queue.start()

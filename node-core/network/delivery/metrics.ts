@@ -10,7 +10,9 @@ export interface DeliveryMetrics {
 export function createDeliveryMetrics({ metrics, reader }: FeatureContext): DeliveryMetrics {
   const registers = [metrics]
   new Gauge({
-    ...{ registers, name: 'vivim_delivery_pending', help: 'Deliveries in the queue.' },
+    registers,
+    name: 'vivim_delivery_pending',
+    help: 'Deliveries in the queue.',
     async collect() {
       this.set(
         (await reader.get<{ count: number }>('SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'))?.count ?? 0,

@@ -252,7 +252,8 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   }
 
   return {
-    ...{ recipientName, targetOf },
+    recipientName,
+    targetOf,
     start(): void {
       started = true
     },

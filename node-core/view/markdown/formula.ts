@@ -41,20 +41,20 @@ export function formulaText(): Syntax {
         if (code !== 40 && code !== 91) return nok(code)
         closing = code === 40 ? '\\)' : '\\]'
         effects.consume(code)
-        return begun
+        return started
       }
 
       function afterDollar(code: Code): State | undefined {
         if (code === dollar) {
           closing = '$$'
           effects.consume(code)
-          return begun
+          return started
         }
         closing = '$'
-        return isBlank(code) ? nok(code) : begun(code)
+        return isBlank(code) ? nok(code) : started(code)
       }
 
-      function begun(code: Code): State | undefined {
+      function started(code: Code): State | undefined {
         endless = closing === '$' ? `$${mark.start.line}` : closing
         if (known.has(endless) || (closing === '$$' && code === dollar)) return nok(code)
         effects.exit('mathTextSequence')

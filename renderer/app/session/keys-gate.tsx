@@ -38,16 +38,16 @@ function useKeysState(host: Host): KeysState | undefined {
   const [state, setState] = useState<KeysState | undefined>(host.offers('keys.state') ? undefined : { is: 'open' })
   useEffect(() => {
     if (!host.offers('keys.state')) return
-    let told = false
+    let reported = false
     const off = host.on((event) => {
       if (event.type !== 'keys') return
-      told = true
+      reported = true
       setState(event.state)
     })
     host.call('keys.state', undefined).then(
-      (first) => told || setState(first),
+      (first) => reported || setState(first),
       // Render anyway: failing requests show their own errors.
-      () => told || setState({ is: 'open' }),
+      () => reported || setState({ is: 'open' }),
     )
     return off
   }, [host])

@@ -21,15 +21,15 @@ function useNodeState(host: Host): NodeProcessState | undefined {
   const [currentState, setCurrentState] = useState<NodeProcessState>()
   useEffect(() => {
     if (!host.offers('node.standing')) return
-    let told = false
+    let reported = false
     const off = host.on((event) => {
       if (event.type !== 'node') return
-      told = true
+      reported = true
       setCurrentState(event.currentState)
     })
     // Ignore failure: other requests show their own errors.
     host.call('node.standing', undefined).then(
-      (first) => told || setCurrentState(first),
+      (first) => reported || setCurrentState(first),
       () => undefined,
     )
     return off

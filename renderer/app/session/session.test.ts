@@ -15,7 +15,7 @@ const challenge = 'c'.repeat(43)
 const problem = (code: string, status: number): Response => new Response(JSON.stringify({ code }), { status })
 
 /** The node's half of signing in, as the contract says it. */
-function door() {
+function server() {
   const state = {
     links: new Set([secret]),
     key: undefined as JsonWebKey | undefined,
@@ -88,7 +88,7 @@ const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device
 
 describe('the page’s session', () => {
   it('signs in with a link once, and with proof of its key afterwards', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
     await first.start({ link: secret })
@@ -105,7 +105,7 @@ describe('the page’s session', () => {
   })
 
   it('reports why there is no session', async () => {
-    const { fetch } = door()
+    const { fetch } = server()
     const none = pageOf(fetch)
     await none.start()
     expect(none.currentState).toEqual({ state: 'signed-out', why: 'no-session' })
@@ -114,7 +114,7 @@ describe('the page’s session', () => {
   })
 
   it('keeps its session when the link was already used', async () => {
-    const { fetch } = door()
+    const { fetch } = server()
     const store = storeInMemory<StoredSession>()
     await pageOf(fetch, { store }).start({ link: secret })
     const again = pageOf(fetch, { store })
@@ -123,7 +123,7 @@ describe('the page’s session', () => {
   })
 
   it('keeps a link’s secret until the node has responded', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     state.online = false
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -134,7 +134,7 @@ describe('the page’s session', () => {
   })
 
   it('renews once for all requests that were rejected together', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
     expect(await Promise.all([page.renew(), page.renew(), page.renew()])).toEqual([true, true, true])
@@ -142,7 +142,7 @@ describe('the page’s session', () => {
   })
 
   it('continues the renewal when the request that started it is aborted', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
     const given = new AbortController()
@@ -154,7 +154,7 @@ describe('the page’s session', () => {
   })
 
   it('forgets a session that the node has ended', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
@@ -166,7 +166,7 @@ describe('the page’s session', () => {
   })
 
   it('refuses to sign another node’s challenge, and keeps its own session', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
     state.audience = otherNode
@@ -179,7 +179,7 @@ describe('the page’s session', () => {
   })
 
   it('reports when a device reaches a different node, and signs nothing for it', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
     if (!keys) throw new Error('no Ed25519 here')
@@ -202,7 +202,7 @@ describe('the page’s session', () => {
   })
 
   it('reports a forked device key, and keeps the key for pending changes', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
     if (!keys) throw new Error('no Ed25519 here')
@@ -219,7 +219,7 @@ describe('the page’s session', () => {
   })
 
   it('keeps a new key when a late response about the old key arrives', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]
     if (!before || !next) throw new Error('no Ed25519 here')
@@ -244,7 +244,7 @@ describe('the page’s session', () => {
   })
 
   it('ends the session on the node and deletes its key on sign-out, even with an expired token', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })
@@ -257,7 +257,7 @@ describe('the page’s session', () => {
   })
 
   it('stays signed in when the node cannot be reached to end the session', async () => {
-    const { state, fetch } = door()
+    const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
     await page.start({ link: secret })

@@ -21,27 +21,28 @@ const device = (n: number, fields: Partial<Device> = {}): Device => ({
   current: false,
   ...fields,
 })
-const told = (devices: readonly Device[], known: string, own?: Did) => unknownDevices(devices, known, own).map(({ did }) => did)
+const reported = (devices: readonly Device[], known: string, own?: Did) =>
+  unknownDevices(devices, known, own).map(({ did }) => did)
 
 it('reports every new device, regardless of its grant’s time', () => {
   const before = [device(1), device(2)]
   const known = withKnown('', [didOf(1), didOf(2)], before)
-  expect(told(before, known)).toEqual([])
+  expect(reported(before, known)).toEqual([])
   const times = [0, Date.UTC(2001, 0, 1), Date.UTC(2026, 0, 1), Number.MAX_SAFE_INTEGER]
-  for (const granted of times) expect(told([...before, device(3, { granted })], known)).toEqual([didOf(3)])
-  expect(told([device(1, { granted: 0 }), device(2, { state: 'invited', granted: 0 })], '')).toEqual([didOf(1), didOf(2)])
+  for (const granted of times) expect(reported([...before, device(3, { granted })], known)).toEqual([didOf(3)])
+  expect(reported([device(1, { granted: 0 }), device(2, { state: 'invited', granted: 0 })], '')).toEqual([didOf(1), didOf(2)])
 })
 
 it('does not report this device, or revoked, expired and forked devices', () => {
   const gone = [device(1, { state: 'revoked' }), device(2, { state: 'expired' }), device(3, { state: 'forked' })]
-  expect(told([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
+  expect(reported([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
 it('remembers the account’s devices in a bounded list', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]
   const later = withKnown(known, [didOf(3)], now)
-  expect(told([device(1), ...now], later)).toEqual([didOf(1)])
+  expect(reported([device(1), ...now], later)).toEqual([didOf(1)])
   const many = Array.from({ length: 300 }, (_, n) => device(n))
   const all = withKnown(
     '',
@@ -50,5 +51,5 @@ it('remembers the account’s devices in a bounded list', () => {
   )
   const kept = shellMethods['preferences.save'].input.safeParse(JSON.stringify({ devicesKnown: all }))
   expect(kept.success).toBe(true)
-  expect(told(many, all)).toHaveLength(200)
+  expect(reported(many, all)).toHaveLength(200)
 })

@@ -13,11 +13,11 @@ export const unknownDevices = (devices: readonly Device[], known: string, own: D
     ({ did, current, state }) => !current && did !== own && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
   )
 
-/** Adds `told` to `known` and drops devices that are no longer on the account. */
-export function withKnown(known: string, told: readonly Did[], devices: readonly Device[]): string {
+/** Adds `acknowledged` to `known` and drops devices that are no longer on the account. */
+export function withKnown(known: string, acknowledged: readonly Did[], devices: readonly Device[]): string {
   const there = new Set(devices.filter(({ state }) => isAuthorized(state)).map(({ did }) => keySuffix(did)))
   const kept = parseSuffixes(known).filter((mark) => there.has(mark))
-  return serializeSuffixes([...told.map(keySuffix), ...kept])
+  return serializeSuffixes([...acknowledged.map(keySuffix), ...kept])
 }
 
 /** Marks exactly these devices as known, such as those of a restored account. */

@@ -9,7 +9,7 @@ export function UpdatePrompt() {
   const toast = useToast()
   const install = useOffline()?.install
   useEffect(() => {
-    install?.onNewer((letIn) => toast({ words: text('app.newer'), action: { words: text('app.newer.load'), act: letIn } }))
+    install?.onNewer((activate) => toast({ words: text('app.newer'), action: { words: text('app.newer.load'), act: activate } }))
   }, [install, toast, text])
   return null
 }

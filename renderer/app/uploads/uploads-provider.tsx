@@ -58,14 +58,14 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const [path] = useLocation()
   const where = useRef(path)
   where.current = path
-  const [said, setSaid] = useState('')
+  const [announcement, setAnnouncement] = useState('')
   useEffect(() => {
     const say = (run: ImportRun) => {
       const { id, name, state, conversations, unreadable = 0 } = run
       if (state !== 'done' && state !== 'failed') return
       if (state === 'done' && isWatchedSessionImport(run)) return
       const words = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
-      if (showsImport(where.current, id)) setSaid(words)
+      if (showsImport(where.current, id)) setAnnouncement(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
     }
     for (const run of runs ?? []) {
@@ -75,7 +75,7 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   }, [runs, expected, text, toast])
   return (
     <p className="visually-hidden" role="status">
-      {said}
+      {announcement}
     </p>
   )
 }

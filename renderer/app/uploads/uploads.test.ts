@@ -5,7 +5,7 @@ import { pickFiles } from './picking.ts'
 import { createUploads, type ImportRun, unreadable } from './uploads.ts'
 
 /** A node that answers when the test says so. */
-function door() {
+function server() {
   const asked: { input: unknown; body: Blob | FormData; resolve(): void; reject(error: unknown): void; aborted(): boolean }[] = []
   const upload = ((_method: unknown, input: unknown, body: Blob | FormData, { signal }: { signal: AbortSignal }) =>
     new Promise<unknown>((resolve, reject) => {
@@ -18,7 +18,7 @@ const settled = () => new Promise((resolve) => setTimeout(resolve, 0))
 const files = (...names: string[]) => pickFiles(names.map((name) => new File(['content'], name)))
 
 it('sends two files at a time, and starts the next when one finishes', async () => {
-  const { asked, client } = door()
+  const { asked, client } = server()
   const arrived: Pick<ImportRun, 'id'>[] = []
   const uploads = createUploads(client, async (run) => void arrived.push(run))
   uploads.add(files('a', 'b', 'c'))
@@ -37,7 +37,7 @@ it('sends two files at a time, and starts the next when one finishes', async () 
 })
 
 it('stops a cancelled upload, and can retry a failed one', async () => {
-  const { asked, client } = door()
+  const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   uploads.add(files('a', 'b'))
   uploads.cancel(1)
@@ -54,7 +54,7 @@ it('stops a cancelled upload, and can retry a failed one', async () => {
 })
 
 it('reports a file that is no longer readable, rather than a connection error', async () => {
-  const { asked, client } = door()
+  const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   const [picked] = files('a')
   const gone = { size: 7, slice: () => ({ arrayBuffer: () => Promise.reject(new Error('NotReadableError')) }) }
@@ -65,7 +65,7 @@ it('reports a file that is no longer readable, rather than a connection error', 
 })
 
 it('sends a folder as a form with its paths, and does not send an empty folder', async () => {
-  const { asked, client } = door()
+  const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   const folder = { name: 'p', folder: true, files: [{ path: 'p/x/1.jsonl', file: new File(['1'], '1.jsonl') }] }
   uploads.add([folder, { name: 'empty', folder: true, files: [] }])
@@ -79,7 +79,7 @@ it('sends a folder as a form with its paths, and does not send an empty folder',
 })
 
 it('opens local files in place, and uploads files that have no local path', async () => {
-  const { asked, client } = door()
+  const { asked, client } = server()
   const arrived: string[] = []
   const opened: string[] = []
   const open = async ([file]: readonly File[]) => {

@@ -6,10 +6,10 @@ it('formats times relative to now', () => {
   const intl = createIntl({ locale: 'en', messages: {} })
   const minute = 60_000
   const day = 24 * 60 * minute
-  const said = [0, -59_999, -minute, -3.9 * 60 * minute, -day, -13 * day, -45 * day, -800 * day, 5 * minute].map((distance) =>
+  const output = [0, -59_999, -minute, -3.9 * 60 * minute, -day, -13 * day, -45 * day, -800 * day, 5 * minute].map((distance) =>
     relativeTime(1e13 + distance, 1e13, intl),
   )
-  expect(said).toEqual([
+  expect(output).toEqual([
     'now',
     'now',
     '1 minute ago',

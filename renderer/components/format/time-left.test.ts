@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import { timeLeft } from './time-left.ts'
 
 it('rounds the remaining time to natural steps', () => {
-  const said = [0, 7.9, 8, 12, 54, 55, 89, 95, 3600, 5999, 6000, 40_000]
+  const output = [0, 7.9, 8, 12, 54, 55, 89, 95, 3600, 5999, 6000, 40_000]
     .map(timeLeft)
     .map(({ unit, count }) => `${count} ${unit}`)
-  expect(said).toEqual([
+  expect(output).toEqual([
     '0 moment',
     '0 moment',
     '10 seconds',

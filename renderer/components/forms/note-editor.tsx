@@ -98,7 +98,7 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
         onSave={save}
         onCancel={cancel}
         onGone={gone}
-        {...(note ? { note } : { begun: drafts.text(draft), onText: (words: string) => drafts.write(draft, words) })}
+        {...(note ? { note } : { initialText: drafts.text(draft), onText: (words: string) => drafts.write(draft, words) })}
       />
       {failed !== undefined && <p role="alert">{errorText(failed, text)}</p>}
       <div className={css.actions}>

@@ -34,24 +34,24 @@ interface Props {
 
 export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
-  const { draft, isBegun, save } = useShareDraft(place)
+  const { draft, hasDraft, save } = useShareDraft(place)
   const [sent, setSent] = useState<Share>()
   if (sent) return <Sent sent={sent} close={props.close} />
   return (
     <ErrorSubject value="share">
-      {draft && <Editor {...props} draft={draft} isBegun={isBegun} save={save} onSent={setSent} />}
+      {draft && <Editor {...props} draft={draft} hasDraft={hasDraft} save={save} onSent={setSent} />}
     </ErrorSubject>
   )
 }
 
 interface EditorProps extends Props {
   draft: ShareDraft
-  isBegun: boolean
+  hasDraft: boolean
   save(draft: ShareDraft | undefined): void
   onSent(share: Share): void
 }
 
-function Editor({ initial, share, circle, close, draft, isBegun, save, onSent }: EditorProps) {
+function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
   const text = useText()
   const client = useClient()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
@@ -150,7 +150,7 @@ function Editor({ initial, share, circle, close, draft, isBegun, save, onSent }:
         <p className={css.soft} role="status">
           {text(hint)}
         </p>
-        {isBegun && (
+        {hasDraft && (
           <Button
             kind="quiet"
             onClick={() => {

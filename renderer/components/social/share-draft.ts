@@ -35,5 +35,5 @@ export function useShareDraft(place: string) {
     setEdited(next)
     write(next ? JSON.stringify(next) : '')
   }
-  return { draft: edited ?? stored, isBegun: Boolean(text), save }
+  return { draft: edited ?? stored, hasDraft: Boolean(text), save }
 }

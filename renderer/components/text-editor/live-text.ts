@@ -252,14 +252,14 @@ export async function openLiveText(
     save,
     async close(waits) {
       await send().catch(() => {})
-      for (let told = false; isOwed() && !stopping.signal.aborted; told = true) {
+      for (let reported = false; isOwed() && !stopping.signal.aborted; reported = true) {
         const next = turned.promise
         const failed = await save().then(
           () => undefined,
           (error: unknown) => error,
         )
         if (failed === undefined || isVivimError(failed, 'not-found', 'unauthenticated', 'session-expired', 'forbidden')) break
-        if (!told) waits?.()
+        if (!reported) waits?.()
         await next
       }
       stopping.abort()

@@ -26,7 +26,7 @@ export interface TextEditorProps {
   /** The existing note. Omit for a new one. */
   readonly note?: { readonly id: NoteId; readonly text: string }
   /** Draft text of a new note. */
-  readonly begun?: string
+  readonly initialText?: string
   readonly label: string
   /** Called on each edit of a new note. */
   onText?(text: string): void
@@ -37,7 +37,7 @@ export interface TextEditorProps {
 }
 
 /** A collaborative editor that falls back to local editing if the note cannot be opened live. */
-export default function TextEditor({ handle, note, begun = '', label, onText, onSave, onCancel, onGone }: TextEditorProps) {
+export default function TextEditor({ handle, note, initialText = '', label, onText, onSave, onCancel, onGone }: TextEditorProps) {
   const text = useText()
   const client = useClient()
   const toast = useToast()
@@ -52,7 +52,7 @@ export default function TextEditor({ handle, note, begun = '', label, onText, on
   })
 
   const id = note?.id
-  const begin = useRef(note?.text ?? begun)
+  const begin = useRef(note?.text ?? initialText)
   useEffect(() => {
     let closed = false
     let live: LiveText | undefined

@@ -113,9 +113,9 @@ function caretListener(text: Y.Text, onCaret: (caret: Caret) => void): Extension
     if (!update.selectionSet && !update.focusChanged && !update.docChanged) return
     const { anchor, head } = update.state.selection.main
     const caret = update.view.hasFocus ? { anchor: place(anchor), head: place(head) } : null
-    const said = JSON.stringify(caret)
-    if (said === last) return
-    last = said
+    const serialized = JSON.stringify(caret)
+    if (serialized === last) return
+    last = serialized
     onCaret(caret)
   })
 }

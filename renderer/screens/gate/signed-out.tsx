@@ -37,11 +37,11 @@ export function SignedOut({ why, pair }: Props) {
 }
 
 /** Says why there is no session, and how to get a link. */
-function WithoutSession({ why: said, pair, showHosted }: Props & { showHosted: (() => void) | undefined }) {
+function WithoutSession({ why: reason, pair, showHosted }: Props & { showHosted: (() => void) | undefined }) {
   const text = useText()
   const [{ held }] = usePreference()
   // Preferences record a cache but the credentials are gone, so the browser evicted them.
-  const why = said === 'no-session' && held ? 'dropped' : said
+  const why = reason === 'no-session' && held ? 'dropped' : reason
   const { figures } = useOfflineState()
   const waiting = (figures?.waiting ?? 0) + (figures?.refused.length ?? 0)
   // This was a paired device that may have local data, so suggest pairing again.

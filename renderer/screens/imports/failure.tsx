@@ -46,8 +46,8 @@ export function Failure({ run: { error } }: { run: ImportRun }) {
 
 /** The error's location and reason. */
 function Where({ error: { finding, detail } }: { error: NonNullable<ImportRun['error']> }) {
-  const said = useReason()(finding ?? { ref: '', reason: detail ?? '' })
-  if (said.words === '') return null
+  const reason = useReason()(finding ?? { ref: '', reason: detail ?? '' })
+  if (reason.words === '') return null
   return (
     <p className={css.detail}>
       {finding && finding.ref !== '' && (
@@ -56,8 +56,8 @@ function Where({ error: { finding, detail } }: { error: NonNullable<ImportRun['e
           <br />
         </>
       )}
-      <span lang={said.lang} dir="auto">
-        {said.words}
+      <span lang={reason.lang} dir="auto">
+        {reason.words}
       </span>
     </p>
   )

@@ -32,7 +32,7 @@ export interface Actions {
 /** Row actions. `gone` is called when an action may remove a row. */
 export function useActions(parts: {
   open: ConversationId | undefined
-  tell: (told: StatusMessage) => void
+  tell: (status: StatusMessage) => void
   gone: () => void
 }): Actions {
   const { open, tell, gone } = parts

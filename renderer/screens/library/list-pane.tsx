@@ -49,12 +49,12 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
   const byTitle = asked !== ''
   const hits = useHits({ q: asked, kind: ['title'], ...input }, 50)
-  const [told, tell] = useState<StatusMessage>()
+  const [status, tell] = useState<StatusMessage>()
   useEffect(() => {
-    if (!told) return
-    const timer = setTimeout(() => tell(undefined), told.undo ? undoTime : statusTime)
+    if (!status) return
+    const timer = setTimeout(() => tell(undefined), status.undo ? undoTime : statusTime)
     return () => clearTimeout(timer)
-  }, [told])
+  }, [status])
   const left = useRef(false)
   const gone = useCallback(() => {
     left.current = true
@@ -213,9 +213,9 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
       )}
       {actions.element}
       <div className={css.told} role="status">
-        {told && <span>{told.words}</span>}
-        {told?.undo && (
-          <Button kind="quiet" onClick={told.undo}>
+        {status && <span>{status.words}</span>}
+        {status?.undo && (
+          <Button kind="quiet" onClick={status.undo}>
             {text('library.undo')}
           </Button>
         )}

@@ -18,7 +18,7 @@ const isClaimed = (pairing: PendingPairing): pairing is Claimed => pairing.claim
 export default function Pair({ session, secret }: { session: Session; secret: string | undefined }) {
   const text = useText()
   const { pairing: parts } = session
-  const [begun, setBegun] = useState<PendingPairing | 'none'>()
+  const [pending, setPending] = useState<PendingPairing | 'none'>()
   const [kept, setKept] = useState<PairedDevice>()
   const [failed, setFailed] = useState<unknown>()
   /** Retries with a new key if the node reports this one as forked. */
@@ -34,9 +34,9 @@ export default function Pair({ session, secret }: { session: Session; secret: st
   }
   const ask = (pairing: PendingPairing) => {
     setFailed(undefined)
-    claimAsNew(pairing).then(setBegun, (error: unknown) => {
+    claimAsNew(pairing).then(setPending, (error: unknown) => {
       setFailed(error)
-      setBegun(isVivimError(error, 'unavailable') ? pairing : 'none')
+      setPending(isVivimError(error, 'unavailable') ? pairing : 'none')
     })
   }
   useEffect(() => {
@@ -46,19 +46,19 @@ export default function Pair({ session, secret }: { session: Session; secret: st
       const kept = await parts.pending.load()
       return kept && (secret === undefined || kept.secret === secret) ? kept : ('none' as const)
     }
-    restore().then(setBegun, () => setBegun('none'))
+    restore().then(setPending, () => setPending('none'))
   }, [parts, secret])
   // biome-ignore lint/correctness/useExhaustiveDependencies: claims a pending pairing only once
   useEffect(() => {
-    if (begun !== undefined && begun !== 'none' && !isClaimed(begun) && failed === undefined) ask(begun)
-  }, [begun])
+    if (pending !== undefined && pending !== 'none' && !isClaimed(pending) && failed === undefined) ask(pending)
+  }, [pending])
 
   const leave = async () => {
     await parts.pending.clear()
     await session.start()
   }
-  if (begun === undefined) return <Gate busy>{text('app.starting')}</Gate>
-  if (begun !== 'none' && isClaimed(begun)) return <Waiting session={session} pairing={begun} leave={leave} />
+  if (pending === undefined) return <Gate busy>{text('app.starting')}</Gate>
+  if (pending !== 'none' && isClaimed(pending)) return <Waiting session={session} pairing={pending} leave={leave} />
   return (
     <Gate>
       <h1>{text(kept ? 'devices.pair.again.title' : 'devices.pair.new.title')}</h1>
@@ -68,7 +68,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
           : text('devices.pair.new.text')}
       </p>
       {failed !== undefined && <ErrorNotice error={failed} />}
-      {begun === 'none' ? (
+      {pending === 'none' ? (
         // After a link fails, ask for the code instead.
         <PairingForm
           fetch={parts.fetch}
@@ -79,7 +79,7 @@ export default function Pair({ session, secret }: { session: Session; secret: st
           forget={() => session.forget()}
         />
       ) : (
-        <Button kind="primary" onClick={() => ask(begun)}>
+        <Button kind="primary" onClick={() => ask(pending)}>
           {text('app.again')}
         </Button>
       )}

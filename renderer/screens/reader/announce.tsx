@@ -9,19 +9,19 @@ export const useAnnounce = () => useContext(Context)
 const stays = ({ length }: string): number => Math.max(2600, length * 75)
 
 export function Announcer({ children }: { children: ReactNode }) {
-  const [said, setSaid] = useState<{ words: string }>()
-  const announce = useCallback((words: string) => setSaid({ words }), [])
+  const [announcement, setAnnouncement] = useState<{ words: string }>()
+  const announce = useCallback((words: string) => setAnnouncement({ words }), [])
   useEffect(() => {
-    if (!said) return
-    const timer = setTimeout(() => setSaid(undefined), stays(said.words))
+    if (!announcement) return
+    const timer = setTimeout(() => setAnnouncement(undefined), stays(announcement.words))
     return () => clearTimeout(timer)
-  }, [said])
+  }, [announcement])
   return (
     <Context value={announce}>
       <div className={css.around}>
         {children}
-        <p className={css.said} role="status" data-shown={said !== undefined}>
-          {said?.words}
+        <p className={css.said} role="status" data-shown={announcement !== undefined}>
+          {announcement?.words}
         </p>
       </div>
     </Context>

@@ -3,8 +3,8 @@ const most = 10
 let searched: readonly string[] = []
 
 export function rememberSearch(words: string): void {
-  const said = words.trim()
-  if (said !== '') searched = [said, ...searched.filter((one) => one !== said)].slice(0, most)
+  const term = words.trim()
+  if (term !== '') searched = [term, ...searched.filter((one) => one !== term)].slice(0, most)
 }
 
 export const recentSearches = (): readonly string[] => searched

@@ -70,8 +70,8 @@ function StatusWarnings({ status: { warnings, integrity } }: { status: Status })
           </p>
         </Notice>
       )}
-      {warnings.map(({ code, text: said }) => (
-        <Notice kind="warning" key={said}>
+      {warnings.map(({ code, text: label }) => (
+        <Notice kind="warning" key={label}>
           <p>{text(`settings.warning.${code}`)}</p>
           <Remedy code={code} />
         </Notice>

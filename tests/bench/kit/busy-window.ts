@@ -49,7 +49,7 @@ const doings: Readonly<Record<string, (page: Page, round: number) => Promise<voi
 }
 
 /** Calls `begin`, and uses the window round by round until the work has `ended`. */
-export async function goOnUsing(
+export async function keepUsing(
   page: Page,
   work: { begin(): Promise<unknown>; ended(): Promise<boolean> },
 ): Promise<{ rounds: number; tasks: LongTask[] }> {

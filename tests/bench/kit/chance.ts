@@ -1,7 +1,7 @@
 /** Chance that a seed repeats. */
 
 /** Numbers from 0 to below 1 (mulberry32). */
-export function chanceOf(seed: number): () => number {
+export function seededChoices(seed: number): () => number {
   let state = seed >>> 0
   return () => {
     state = (state + 0x6d2b79f5) | 0

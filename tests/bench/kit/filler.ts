@@ -8,7 +8,10 @@ import type { Writing } from './writing.ts'
 
 export const fillerOf = ({ reader, writer }: Writing, keysOf: KeysOf): Backfiller =>
   createBackfiller({
-    ...{ reader, keysOf, writer, random: systemRandom },
+    reader,
+    keysOf,
+    writer,
+    random: systemRandom,
     blobs: new MemoryBlobs(),
     files: awaitedFiles({ reader, keysOf, writer }),
   })

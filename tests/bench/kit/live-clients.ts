@@ -11,7 +11,7 @@ import { writeUpdate } from 'y-protocols/sync'
 import { livePath, liveProtocols, tokenProtocol } from '../../../node-core/contract/http/live.ts'
 
 /** How one of the servers is spoken to. */
-export interface Speech {
+export interface Protocol {
   /** Connects; resolves when the document is open. */
   open(): Promise<WebSocket>
   change(update: Uint8Array): Uint8Array
@@ -20,28 +20,28 @@ export interface Speech {
 }
 
 /** Resolves when a message comes that `is` takes; several may come at once. */
-export function heard(socket: WebSocket, is: (message: Buffer) => boolean): Promise<void> {
+export function nextMessage(socket: WebSocket, is: (message: Buffer) => boolean): Promise<void> {
   return new Promise((resolve, reject) => {
-    const hear = (message: Buffer): void => {
+    const onMessage = (message: Buffer): void => {
       if (!is(message)) return
-      socket.off('message', hear)
+      socket.off('message', onMessage)
       socket.off('close', close)
       resolve()
     }
     const close = (code: number, reason: Buffer): void => reject(new Error(`closed: ${code} ${reason}`))
-    socket.on('message', hear)
+    socket.on('message', onMessage)
     socket.once('close', close)
   })
 }
 
 /** The node's, as programs speak it. */
-export function speechOfNode(origin: string, token: string, note: string) {
+export function nodeProtocol(origin: string, token: string, note: string) {
   return {
     async open() {
       const socket = new WebSocket(`${origin.replace('http', 'ws')}${livePath}`, [liveProtocols.cbor, tokenProtocol + token])
       await once(socket, 'open')
       socket.send(encode({ type: 'note', payload: { do: 'follow', note } }))
-      await heard(socket, (data) => data.includes('opened'))
+      await nextMessage(socket, (data) => data.includes('opened'))
       return socket
     },
     change: (update: Uint8Array) =>
@@ -54,7 +54,7 @@ export function speechOfNode(origin: string, token: string, note: string) {
 }
 
 /** The other's: a name, a kind of message, then y-protocols. */
-export function speechOfHocuspocus(port: number, name: string): Speech {
+export function hocuspocusProtocol(port: number, name: string): Protocol {
   const [SYNC, AUTH, TOKEN, STEP1, UPDATE] = [0, 2, 0, 0, 2]
   const message = (write: (encoder: encoding.Encoder) => void): Uint8Array => {
     const encoder = encoding.createEncoder()
@@ -87,7 +87,7 @@ export function speechOfHocuspocus(port: number, name: string): Speech {
           encoding.writeVarUint8Array(encoder, new Uint8Array([0]))
         }),
       )
-      await heard(socket, (data) => {
+      await nextMessage(socket, (data) => {
         const [kind, step] = kindOf(data)
         return kind === SYNC && step === 1
       })
@@ -106,19 +106,19 @@ export function speechOfHocuspocus(port: number, name: string): Speech {
 }
 
 /** Sends every update from one and waits until all readers have them; answers milliseconds. */
-export async function run(speech: Speech, updates: readonly Uint8Array[], readers: number, window: number): Promise<number> {
-  const sockets = await Promise.all(Array.from({ length: readers }, () => speech.open()))
-  const writer = await speech.open()
+export async function run(protocol: Protocol, updates: readonly Uint8Array[], readers: number, window: number): Promise<number> {
+  const sockets = await Promise.all(Array.from({ length: readers }, () => protocol.open()))
+  const writer = await protocol.open()
   const seen = sockets.map(() => 0)
   let wake = (): void => {}
   for (const [n, socket] of sockets.entries())
     socket.on('message', (data: Buffer) => {
-      if (!speech.isUpdate(data)) return
+      if (!protocol.isUpdate(data)) return
       const count = (seen[n] ?? 0) + 1
       seen[n] = count
       if (count % 64 === 0 || count === updates.length) wake()
     })
-  const messages = updates.map((update) => speech.change(update))
+  const messages = updates.map((update) => protocol.change(update))
   const started = performance.now()
   for (let sent = 0; ; ) {
     const slowest = Math.min(...seen)
@@ -143,7 +143,7 @@ export async function openNotes(origin: string, token: string) {
   return {
     async open(note: string): Promise<Uint8Array[]> {
       const updates: Uint8Array[] = []
-      const opened = heard(socket, (data) => {
+      const opened = nextMessage(socket, (data) => {
         const { payload } = decode<{ payload: { event?: string; data?: { update?: string } } }>(data)
         if (payload.data?.update !== undefined) updates.push(Buffer.from(payload.data.update, 'base64url'))
         return payload.event === 'opened'

@@ -3,7 +3,7 @@ import type { Did } from '../../../node-core/contract/ids.ts'
 import { conversationIdFor } from '../../../node-core/features/library/ids.ts'
 import { rewrite } from '../../../node-core/features/library/store/notes.ts'
 import type { Change } from '../../../node-core/log/append.ts'
-import { chanceOf, zipfOf } from './chance.ts'
+import { seededChoices, zipfOf } from './chance.ts'
 
 /** Of a hundred events. */
 const shares = { tags: 70, notes: 20 } as const
@@ -13,7 +13,7 @@ const MESSAGE_BYTES = 1024
 
 /** An endless log: 70 % tags, 20 % notes, 10 % messages of 1 KB. The same for the same seed, but for ids by chance. */
 export function* mixedChanges(owner: Did, seed: number, name = 'log'): Generator<Change, never> {
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   const rank = zipfOf(8000, chance)
   const word = (): string => spelled(rank())
   const sentence = (bytes: number): string => {

@@ -9,7 +9,7 @@ const found = z.object({ items: z.array(z.object({ conversation: z.object({ id: 
 const path = z.object({ total: z.number() })
 
 /** The conversation that has `word` in its title, and how many units its path has. */
-export async function findTalk(node: Served, word: string): Promise<{ id: string; units: number }> {
+export async function findConversation(node: Served, word: string): Promise<{ id: string; units: number }> {
   const hits = found.parse(JSON.parse((await node.get(`/api/v1/search?q=${word}&source=claude`)).body.toString()))
   const id = hits.items.find((item) => item.conversation)?.conversation?.id
   if (!id) throw new Error(`No conversation has “${word}”.`)

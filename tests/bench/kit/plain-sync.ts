@@ -57,6 +57,6 @@ const documentOf = (conversation: number): Omit<SearchDocument, 'text'> => ({ co
 function wordsOf(type: string, value: unknown): string | undefined {
   if (type === 'library.note-written') return textIn((value as { update: Uint8Array }).update)
   if (type !== 'library.conversations-imported') return undefined
-  const [, said] = value as [unknown, { messages: { parts: { text: string }[] }[] }]
-  return said.messages.map(({ parts }) => parts.map(({ text }) => text).join(' ')).join(' ')
+  const [, output] = value as [unknown, { messages: { parts: { text: string }[] }[] }]
+  return output.messages.map(({ parts }) => parts.map(({ text }) => text).join(' ')).join(' ')
 }

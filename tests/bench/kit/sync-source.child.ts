@@ -17,7 +17,7 @@ import { createClocks } from '../../../node-core/features/sync/clocks.ts'
 import { syncHandlers } from '../../../node-core/features/sync/handlers.ts'
 import { syncChannel } from '../../../node-core/features/sync/live.ts'
 import { createWakeups } from '../../../node-core/log/tail.ts'
-import { openDoor } from '../../kit/nodes/http-server.ts'
+import { startHttpServer } from '../../kit/nodes/http-server.ts'
 import { fillerOf } from './filler.ts'
 import { mixedChanges, tagChange, taken } from './mixed-log.ts'
 import { openWriting } from './writing.ts'
@@ -35,14 +35,14 @@ for (let made = 0; made < Number(size); made += 500)
   await writer.append(account.id, taken(changes, Math.min(500, Number(size) - made)))
 
 const accountOf = () => account
-const filler = fillerOf(writing, keyring.keysOf)
+const backfiller = fillerOf(writing, keyring.keysOf)
 const scopes = createScopes({ reader, keysOf: keyring.keysOf })
 const handlers = syncHandlers({
   reader,
   keysOf: keyring.keysOf,
   accountOf,
   accept: (...call) => writer.accept(...call),
-  filler,
+  backfiller,
   scopes,
   clocks: createClocks({ reader, clock: systemClock, redate: async () => 0, onAhead: async () => {} }),
 })
@@ -53,12 +53,12 @@ const live = syncChannel({
   exchange: (request, { caller, signal }) => handlers['sync.exchange'](request, { caller: 'session', ...caller, signal }),
   changed: wakeups.next,
   scopes,
-  lacking: filler.count,
+  lacking: backfiller.count,
   onError: (error) => process.send?.({ error: String(error) }),
 })
-await using door = await openDoor({ handlers, accounts: [account.did], live: [live] })
-const { accessToken: token } = await door.signIn(account.did)
-process.send?.({ origin: `http://127.0.0.1:${door.port}`, token, account: account.did })
+await using transport = await startHttpServer({ handlers, accounts: [account.did], live: [live] })
+const { accessToken: token } = await transport.signIn(account.did)
+process.send?.({ origin: `http://127.0.0.1:${transport.port}`, token, account: account.did })
 
 const order = z.union([
   z.object({ peer: z.literal(true) }),
@@ -71,7 +71,7 @@ process.on('message', async (message: unknown) => {
   if ('peer' in asked) {
     const peer = await (await import('../../kit/network/bare-peer.ts')).barePeer()
     process.once('disconnect', peer.stop)
-    serveSync({ use: (attach) => void attach(peer) }, door.http.acceptPeer)
+    serveSync({ use: (attach) => void attach(peer) }, transport.http.acceptPeer)
     process.send?.(peerUrlOf(peer.id, peer.addresses()))
     return
   }

@@ -6,10 +6,10 @@ import { z } from 'zod'
 import { did } from '../../../node-core/contract/api/fields.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 
-const said = z.object({ origin: z.string(), token: z.string(), account: did })
+const output = z.object({ origin: z.string(), token: z.string(), account: did })
 const moment = z.object({ nanoseconds: z.string() })
 const admitted = z.object({ grant: z.string() })
-export interface SyncSource extends z.output<typeof said>, AsyncDisposable {
+export interface SyncSource extends z.output<typeof output>, AsyncDisposable {
   /** Also serves sync over libp2p. Returns the peer URL. */
   startPeer(): Promise<string>
   /** Lets a device in; answers its grant, DAG-CBOR. */
@@ -38,7 +38,7 @@ export async function startSource(folder: string, size: number, seed: number): P
   }
   const timeOf = async (order: object): Promise<bigint> => BigInt(moment.parse(await ask(order)).nanoseconds)
   return {
-    ...said.parse(message),
+    ...output.parse(message),
     startPeer: async () => z.string().parse(await ask({ peer: true })),
     tag: (name) => timeOf({ tag: name }),
     arrival: (device, seq) => timeOf({ await: device, seq }),

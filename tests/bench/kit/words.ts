@@ -1,6 +1,6 @@
 /** What people type into a search box, drawn from the text that is searched. */
 import type Database from 'better-sqlite3'
-import { chanceOf } from './chance.ts'
+import { seededChoices } from './chance.ts'
 
 export const kinds = ['one', 'two', 'phrase', 'prefix'] as const
 export type Kind = (typeof kinds)[number]
@@ -21,7 +21,7 @@ const frequencies = ['common', 'middling', 'rare'] as const
 
 /** Draws queries from a database that {@link plainImport} has filled; the same for the same seed. */
 export function queriesOf(db: Database.Database, seed: number): (kind: Kind) => Query {
-  const chance = chanceOf(seed)
+  const chance = seededChoices(seed)
   const pick = <T>(all: readonly T[]): T => {
     const one = all[Math.floor(chance() * all.length)]
     if (one === undefined) throw new RangeError('There is nothing to draw from.')

@@ -9,7 +9,7 @@ export interface Handed {
 }
 
 /** Takes the lock, or hands over what this instance was started with; answers whether it has the lock. */
-export function takeLock(folder: string, mine: Handed, hear: (handed: Handed) => void): boolean {
+export function takeLock(folder: string, mine: Handed, onMessage: (handed: Handed) => void): boolean {
   const lock = join(folder, 'stand-in.lock')
   const inbox = join(folder, 'stand-in.handed')
   mkdirSync(inbox, { recursive: true })
@@ -25,7 +25,7 @@ export function takeLock(folder: string, mine: Handed, hear: (handed: Handed) =>
       const path = join(inbox, name)
       const handed: Handed = JSON.parse(readFileSync(path, 'utf8'))
       rmSync(path)
-      hear(handed)
+      onMessage(handed)
     }
   }
   for (const name of readdirSync(inbox)) rmSync(join(inbox, name))

@@ -7,13 +7,13 @@ import { performance } from 'node:perf_hooks'
 /** @type {unknown[]} */
 const early = []
 const port = new EventEmitter()
-const hear = (/** @type {unknown} */ data) => {
+const onMessage = (/** @type {unknown} */ data) => {
   if (port.listenerCount('message') > 0) port.emit('message', { data, ports: [] })
   else early.push(data)
 }
-process.on('message', hear)
+process.on('message', onMessage)
 port.on('newListener', (name) => {
-  if (name === 'message') queueMicrotask(() => early.splice(0).map(hear))
+  if (name === 'message') queueMicrotask(() => early.splice(0).map(onMessage))
 })
 // The port says nothing when the app dies: only its process is seen to be gone.
 process.on('disconnect', () => undefined)

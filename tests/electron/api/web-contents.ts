@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import type { Rectangle, Session, WebContents, WebFrameMain, WebPreferences } from 'electron'
 import { pack } from '../browser/clone.ts'
-import { openPage, type Page, type Said } from '../browser/page.ts'
+import { openPage, type Page, type PageMessage } from '../browser/page.ts'
 import { preloadScripts } from '../browser/preload-source.ts'
 import { shownUrl } from '../browser/scheme-server.ts'
 import { userData } from '../paths.ts'
@@ -86,7 +86,7 @@ export class StandInContents extends EventEmitter {
         this.emit(now ? 'did-start-loading' : 'did-stop-loading')
       },
       ready: (what) => this.emit(what === 'dom' ? 'dom-ready' : what === 'load' ? 'did-finish-load' : 'stand-in-painted'),
-      said: (message) => void this.#said(page, message),
+      onMessage: (message) => void this.#said(page, message),
       gone: (crash) => {
         if (this.#destroyed) return
         this.#page = undefined
@@ -111,7 +111,7 @@ export class StandInContents extends EventEmitter {
       ...({ top: null, origin: URL.canParse(this.#url) ? this.#url.split('/').slice(0, 3).join('/') : 'null' } as object),
     })
   }
-  async #said(page: Page, message: Said): Promise<void> {
+  async #said(page: Page, message: PageMessage): Promise<void> {
     const from = { sender: this.shown, senderFrame: this.mainFrame }
     if (message.type === 'send') sent(from, message.channel, message.args)
     else if (message.type === 'title') {
@@ -302,7 +302,7 @@ export class StandInContents extends EventEmitter {
   async setVisualZoomLevelLimits(): Promise<void> {}
 }
 
-function contextOf(message: Said): object {
+function contextOf(message: PageMessage): object {
   const selected = String(message['selectionText']) !== ''
   const editable = message['isEditable'] === true
   const editFlags = {

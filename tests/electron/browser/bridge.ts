@@ -65,7 +65,7 @@ export function bridge(mine: string, theirs: string): (key: string, value: unkno
     if (tag === 'object') return Object.fromEntries(first.map(([key, item]: Any) => [key, decode(item)]))
     return first
   }
-  const hear = (what: string, ...rest: Any[]) => {
+  const onMessage = (what: string, ...rest: Any[]) => {
     if (what === 'expose') {
       const [key, value] = rest
       if (key in globalThis) throw new Error(`Cannot bind an API on top of an existing property on the window object: ${key}`)
@@ -87,6 +87,6 @@ export function bridge(mine: string, theirs: string): (key: string, value: unkno
     }
   }
   document.addEventListener(`${mine} file`, (event) => files.set(files.size + 1, (event as DragEvent).dataTransfer?.files[0]))
-  document.addEventListener(mine, (event) => hear(...((event as Any).detail as [string, ...Any[]])))
+  document.addEventListener(mine, (event) => onMessage(...((event as Any).detail as [string, ...Any[]])))
   return (key, value) => post('expose', key, encode(value))
 }

@@ -34,7 +34,7 @@ export function connect(to: Writable, from: Readable): Connection {
   const every = new Set<(method: string, payload: unknown, session: string | undefined) => void>()
   let gone = false
 
-  const hear = (message: Message) => {
+  const onMessage = (message: Message) => {
     if (message.id !== undefined) {
       const asked = waiting.get(message.id)
       waiting.delete(message.id)
@@ -59,7 +59,7 @@ export function connect(to: Writable, from: Readable): Connection {
       const text = Buffer.concat(pieces).toString('utf8')
       pieces = []
       start = zero + 1
-      hear(JSON.parse(text))
+      onMessage(JSON.parse(text))
     }
     pieces.push(chunk.subarray(start))
   })

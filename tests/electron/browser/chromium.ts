@@ -55,15 +55,15 @@ export async function startChromium({ path, args, screen }: Program, folder: str
   const first = screen ? ['--no-startup-window', '--ozone-platform=x11'] : ['about:blank']
   const stdio = ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'] as const
   const child = spawn(path, [...args, ...own(profile, key), ...first], { env, stdio: [...stdio] })
-  const said: string[] = []
+  const reported: string[] = []
   const endpoint = await new Promise<string>((resolve, reject) => {
     createInterface(child.stderr as Readable).on('line', (line) => {
-      if (said.length < 200) said.push(line)
+      if (reported.length < 200) reported.push(line)
       const found = /^DevTools listening on (ws:\S+)/.exec(line)?.[1]
       if (found) resolve(found)
     })
     child.once('error', reject)
-    child.once('exit', (code) => reject(new Error(`Chromium ended with ${code}:\n${said.join('\n')}`)))
+    child.once('exit', (code) => reject(new Error(`Chromium ended with ${code}:\n${reported.join('\n')}`)))
   })
   const connection = connect(child.stdio[3] as Writable, child.stdio[4] as Readable)
   await connection.browser.send('Target.setDiscoverTargets', { discover: true })

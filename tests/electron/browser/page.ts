@@ -6,21 +6,21 @@ import type { Chromium } from './chromium.ts'
 import { binding, worldName } from './preload-source.ts'
 
 /** What a page tells its window. */
-export interface Hearer {
+export interface PageListener {
   /** A page wants to go elsewhere; answers whether it may. */
   navigates(url: string, kind: 'navigate' | 'redirect' | 'frame'): boolean
   opens(url: string): void
   navigated(url: string, within: boolean): void
   loading(now: boolean): void
   ready(what: 'dom' | 'load' | 'painted'): void
-  said(message: Said): void
+  onMessage(message: PageMessage): void
   /** The page was closed, or its process ended, with what the browser says of that. */
   gone(crash?: { status: string; errorCode: number }): void
 }
 
 /** What a preload's world says through its binding. */
-const saidSchema = z.looseObject({ type: z.string(), channel: z.string().default(''), args: z.string().default('') })
-export type Said = z.output<typeof saidSchema>
+const messageSchema = z.looseObject({ type: z.string(), channel: z.string().default(''), args: z.string().default('') })
+export type PageMessage = z.output<typeof messageSchema>
 
 export interface Page {
   readonly target: string
@@ -38,7 +38,7 @@ export async function openPage(
   { connection }: Chromium,
   scripts: { page: string; preload: string },
   { x, y, width, height }: Rectangle,
-  hearer: Hearer,
+  listener: PageListener,
 ): Promise<Page> {
   const { browser } = connection
   const place = { left: x, top: y, width, height }
@@ -54,7 +54,7 @@ export async function openPage(
     gone = true
     // What is left of a page that crashed answers nobody, and whoever looks for the window's page would wait for it.
     if (crash) browser.send('Target.closeTarget', { targetId: target }).catch(() => undefined)
-    hearer.gone(crash)
+    listener.gone(crash)
   }
   browser.on('Target.targetCrashed', (event) => event.targetId === target && leave(event))
   browser.on('Target.targetDestroyed', (event) => event.targetId === target && leave())
@@ -68,34 +68,34 @@ export async function openPage(
   })
   session.on('Runtime.bindingCalled', ({ payload, executionContextId }) => {
     // A world of a page that was left has nothing to say any more.
-    if (executionContextId === world) hearer.said(saidSchema.parse(JSON.parse(payload)))
+    if (executionContextId === world) listener.onMessage(messageSchema.parse(JSON.parse(payload)))
   })
   session.on('Page.frameNavigated', ({ frame }) => {
     if (frame.parentId === undefined && frame.url !== 'about:blank')
-      hearer.navigated(frame.url + (frame.urlFragment ?? ''), false)
+      listener.navigated(frame.url + (frame.urlFragment ?? ''), false)
   })
-  session.on('Page.navigatedWithinDocument', ({ frameId, url }) => void (frameId === target && hearer.navigated(url, true)))
-  session.on('Page.frameStartedLoading', ({ frameId }) => void (frameId === target && hearer.loading(true)))
-  session.on('Page.frameStoppedLoading', ({ frameId }) => void (frameId === target && hearer.loading(false)))
-  session.on('Page.domContentEventFired', () => hearer.ready('dom'))
-  session.on('Page.loadEventFired', () => hearer.ready('load'))
+  session.on('Page.navigatedWithinDocument', ({ frameId, url }) => void (frameId === target && listener.navigated(url, true)))
+  session.on('Page.frameStartedLoading', ({ frameId }) => void (frameId === target && listener.loading(true)))
+  session.on('Page.frameStoppedLoading', ({ frameId }) => void (frameId === target && listener.loading(false)))
+  session.on('Page.domContentEventFired', () => listener.ready('dom'))
+  session.on('Page.loadEventFired', () => listener.ready('load'))
   session.on('Page.lifecycleEvent', ({ name, frameId }) => {
-    if (frameId === target && name === 'firstPaint') hearer.ready('painted')
+    if (frameId === target && name === 'firstPaint') listener.ready('painted')
   })
-  session.on('Page.windowOpen', ({ url }) => hearer.opens(url))
+  session.on('Page.windowOpen', ({ url }) => listener.opens(url))
   // The app decides what the page may open: a browser with windows has opened it before anybody is asked.
   browser.on('Target.targetCreated', ({ targetInfo: { openerId, targetId } }) => {
     if (openerId === target) browser.send('Target.closeTarget', { targetId }).catch(() => undefined) // the browser is gone
   })
   session.on('Page.frameRequestedNavigation', ({ url, frameId }) => {
     // An address of a scheme that Chromium does not know never becomes a request.
-    if (!/^(https?|data|blob|about|file|javascript):/.test(url) && frameId === target) hearer.navigates(url, 'navigate')
+    if (!/^(https?|data|blob|about|file|javascript):/.test(url) && frameId === target) listener.navigates(url, 'navigate')
   })
   session.on('Fetch.requestPaused', ({ requestId, request, frameId, redirectedRequestId }) => {
     const url = request.url + (request.urlFragment ?? '')
     const asked = own.delete(url)
     const kind = frameId !== target ? 'frame' : redirectedRequestId === undefined ? 'navigate' : 'redirect'
-    const answer = asked || hearer.navigates(url, kind)
+    const answer = asked || listener.navigates(url, kind)
     const done = answer
       ? session.send('Fetch.continueRequest', { requestId })
       : session.send('Fetch.failRequest', { requestId, errorReason: 'Aborted' })

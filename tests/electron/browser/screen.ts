@@ -10,18 +10,18 @@ export async function openScreen(): Promise<string> {
   const args = ['--pdeathsig', 'KILL', 'Xvfb', '-displayfd', '3', '-screen', '0', size, '-nolisten', 'tcp']
   const server = spawn('setpriv', args, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] })
   process.once('exit', () => server.kill('SIGKILL'))
-  let said = ''
+  let output = ''
   server.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    said = (said + text).slice(-2000)
+    output = (output + text).slice(-2000)
   })
   return await new Promise((resolve, reject) => {
     let number = ''
-    const told = server.stdio[3] as Readable
-    told.setEncoding('utf8').on('data', (text: string) => {
+    const reported = server.stdio[3] as Readable
+    reported.setEncoding('utf8').on('data', (text: string) => {
       number += text
       if (number.endsWith('\n')) resolve(`:${number.trim()}`)
     })
     server.once('error', reject)
-    server.once('exit', (code) => reject(new Error(`Xvfb ended with ${code}:\n${said}`)))
+    server.once('exit', (code) => reject(new Error(`Xvfb ended with ${code}:\n${output}`)))
   })
 }

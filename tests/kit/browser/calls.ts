@@ -10,7 +10,7 @@ import { findProgram } from '../programs.ts'
 import { launchChromiumAt } from './chromium.ts'
 
 export const fakeDevices = ['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream']
-export const patient = { timeout: 60_000 }
+export const longPoll = { timeout: 60_000 }
 
 /** Chromium offers host candidates only for the interface of the default route. This route leads no further than the cable. */
 export function newCallNetwork(): Network {
@@ -48,12 +48,13 @@ export async function startCoturn(network: Network, secret: string): Promise<Asy
 export async function befriend(ada: NodeClient['call'], bo: NodeClient['call']): Promise<[ada: Did, bo: Did]> {
   await ada('profile.set', { handle: 'ada', name: 'Ada' })
   await bo('profile.set', { handle: 'bo', name: 'Bo' })
-  for (const call of [ada, bo]) await expect.poll(async () => (await call('delivery.invite', {})).reach, patient).not.toBe('none')
+  for (const call of [ada, bo])
+    await expect.poll(async () => (await call('delivery.invite', {})).reach, longPoll).not.toBe('none')
   const { id: circle } = await ada('circles.create', { name: 'Friends' })
   await ada('circles.invite', { circle, who: (await bo('delivery.invite', {})).link })
-  await expect.poll(async () => (await bo('circles.list', {})).items, patient).toHaveLength(1)
+  await expect.poll(async () => (await bo('circles.list', {})).items, longPoll).toHaveLength(1)
   await bo('circles.accept', { circle })
-  await expect.poll(async () => (await bo('circles.list', {})).items[0]?.state, patient).toBe('active')
+  await expect.poll(async () => (await bo('circles.list', {})).items[0]?.state, longPoll).toBe('active')
   return [(await ada('account.get', {})).did, (await bo('account.get', {})).did]
 }
 
@@ -86,7 +87,7 @@ export const statsOf = (page: Page) =>
 /** Waits until the page decodes the other person's picture, shows it, and plays their sound. */
 export async function seesAndHears(page: Page): Promise<void> {
   const picture = page.getByLabel('The other person’s camera')
-  await expect.poll(() => picture.evaluate((video: HTMLVideoElement) => video.videoWidth), patient).toBeGreaterThan(0)
-  await expect.poll(async () => (await statsOf(page)).frames, patient).toBeGreaterThan(3)
-  await expect.poll(async () => (await statsOf(page)).sound, patient).toBeGreaterThan(0)
+  await expect.poll(() => picture.evaluate((video: HTMLVideoElement) => video.videoWidth), longPoll).toBeGreaterThan(0)
+  await expect.poll(async () => (await statsOf(page)).frames, longPoll).toBeGreaterThan(3)
+  await expect.poll(async () => (await statsOf(page)).sound, longPoll).toBeGreaterThan(0)
 }

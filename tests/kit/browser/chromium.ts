@@ -27,7 +27,7 @@ const quiet = [
 ]
 
 /** What has not come by then does not come, in milliseconds; half of it is too little for a busy machine. */
-const patience = 60_000
+const timeoutMs = 60_000
 
 /** Animations are drawn in software here, so ordinary test runs turn them off. Soak runs and benchmarks keep them. */
 export const reducedMotion = process.env['VITEST'] && !soak ? 'reduce' : 'no-preference'
@@ -50,13 +50,13 @@ export async function chromiumMissing(): Promise<string | undefined> {
 
 /** Launches a headless browser whose profile is deleted with it. */
 export async function launchChromium(): Promise<Browser> {
-  return patient(await (await chromium()).launch(await launchOptions()))
+  return longPoll(await (await chromium()).launch(await launchOptions()))
 }
 
 /** Launches a headless browser on a profile folder that stays, for tests that look at what a browser keeps. */
 export async function launchChromiumWithProfile(folder: string): Promise<BrowserContext> {
   const context = await (await chromium()).launchPersistentContext(folder, await launchOptions())
-  context.setDefaultTimeout(patience)
+  context.setDefaultTimeout(timeoutMs)
   return context
 }
 
@@ -67,7 +67,7 @@ export async function launchChromiumAt(folder: string, place: (line: readonly st
   const script = join(folder, 'chromium.sh')
   const words = place([executablePath]).map((word) => `'${word.replaceAll("'", `'\\''`)}'`)
   await writeFile(script, `#!/bin/sh\nexec ${words.join(' ')} "$@"\n`, { mode: 0o755 })
-  return patient(await (await chromium()).launch({ ...rest, executablePath: script, env: { ...process.env, HOME: folder } }))
+  return longPoll(await (await chromium()).launch({ ...rest, executablePath: script, env: { ...process.env, HOME: folder } }))
 }
 
 /**
@@ -89,11 +89,11 @@ export async function chromiumProgram(headless = false): Promise<{ path: string;
 }
 
 /** Lets what is waited for in its pages take its time. */
-function patient(browser: Browser): Browser {
+function longPoll(browser: Browser): Browser {
   const newContext = browser.newContext.bind(browser)
   browser.newContext = async (options) => {
     const context = await newContext({ reducedMotion, ...options })
-    context.setDefaultTimeout(patience)
+    context.setDefaultTimeout(timeoutMs)
     return context
   }
   return browser

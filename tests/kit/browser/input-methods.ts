@@ -1,7 +1,7 @@
 /** Ways in which a person works a page: by mouse, by keyboard alone, by touch. Each waits for what it works. */
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 
-export interface Hand {
+export interface InputMethod {
   readonly name: string
   /** What a browser of somebody who works so looks like. */
   readonly context: BrowserContextOptions
@@ -24,7 +24,7 @@ async function tabTo(target: Locator): Promise<void> {
   throw new Error(`Tab does not lead to ${target}.`)
 }
 
-export const mouse: Hand = {
+export const mouse: InputMethod = {
   name: 'mouse',
   context: { viewport: { width: 1440, height: 900 } },
   press: (target) => target.click(),
@@ -34,7 +34,7 @@ export const mouse: Hand = {
   },
 }
 
-export const keyboard: Hand = {
+export const keyboard: InputMethod = {
   name: 'keyboard',
   context: { viewport: { width: 1024, height: 700 } },
   async press(target) {
@@ -47,7 +47,7 @@ export const keyboard: Hand = {
   },
 }
 
-export const touch: Hand = {
+export const touch: InputMethod = {
   name: 'touch, on a phone',
   context: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true },
   press: (target) => target.tap(),
@@ -58,7 +58,7 @@ export const touch: Hand = {
 }
 
 /** Presses a button that lets files be chosen, and chooses `paths`. */
-export async function choose(page: Page, hand: Hand, button: string, paths: string | string[]): Promise<void> {
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), hand.press(page.getByRole('button', { name: button }))])
+export async function choose(page: Page, input: InputMethod, button: string, paths: string | string[]): Promise<void> {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), input.press(page.getByRole('button', { name: button }))])
   await chooser.setFiles(paths)
 }

@@ -1,17 +1,17 @@
 import type { Page } from 'playwright-core'
 
 /** Holds back what the page asks of addresses until the function that is answered lets it go on. */
-export async function holdBack(page: Page, address: RegExp): Promise<() => Promise<void>> {
-  let letGo = () => {}
+export async function delayRequests(page: Page, address: RegExp): Promise<() => Promise<void>> {
+  let release = () => {}
   const held = new Promise<void>((resolve) => {
-    letGo = resolve
+    release = resolve
   })
   await page.route(address, async (route) => {
     await held
     await route.continue()
   })
   return async () => {
-    letGo()
+    release()
     await page.unrouteAll({ behavior: 'wait' })
   }
 }

@@ -6,7 +6,7 @@ import type { Output } from '../../../node-core/contract/method.ts'
 type Answer = Output<(typeof nodes)['nodes.add']>
 
 /** Answers each request by the next one of `answers`, and the last one again. Returns what was asked, as it comes. */
-export async function answerAddNode(page: Page, ...answers: readonly [Answer, ...Answer[]]): Promise<readonly unknown[]> {
+export async function mockAddNode(page: Page, ...answers: readonly [Answer, ...Answer[]]): Promise<readonly unknown[]> {
   const asked: unknown[] = []
   await page.route('**/api/v1/nodes', (route) => {
     if (route.request().method() !== 'POST') return route.fallback()

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { vi } from 'vitest'
 import WebSocket from 'ws'
-import { patient } from '../nodes/paired-nodes.ts'
+import { longPoll } from '../nodes/paired-nodes.ts'
 
 export interface Tab {
   goto(url: string): Promise<unknown>
@@ -28,7 +28,7 @@ async function startDriver(line: (port: number) => string[], home: string, clean
     if (child.pid && child.exitCode === null) process.kill(-child.pid)
     await exited
   })
-  await vi.waitFor(() => fetch(`http://127.0.0.1:${port}/status`), { ...patient, interval: 200 })
+  await vi.waitFor(() => fetch(`http://127.0.0.1:${port}/status`), { ...longPoll, interval: 200 })
   return `127.0.0.1:${port}`
 }
 
@@ -86,7 +86,7 @@ export async function firefoxSession(home: string, cleanup: AsyncDisposableStack
     const opening = new WebSocket(`ws://${host}/session`)
     await once(opening, 'open')
     return opening
-  }, patient)
+  }, longPoll)
   cleanup.defer(() => socket.terminate())
   let lastId = 0
   async function send(method: string, params: object) {

@@ -19,8 +19,15 @@ export async function phoneIn(store: TestStore) {
   const account = store.account.did
   const grant = signGrant(
     {
-      ...{ account, device: keys.did, name: 'phone', kind: 'phone', capabilities: ['read', 'write'] },
-      ...{ notBefore: 0, expires: null, encryption: new Uint8Array(32), issuer: root.did },
+      account,
+      device: keys.did,
+      name: 'phone',
+      kind: 'phone',
+      capabilities: ['read', 'write'],
+      notBefore: 0,
+      expires: null,
+      encryption: new Uint8Array(32),
+      issuer: root.did,
     },
     root.key,
   )

@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core'
  * Leads a loaded page to another address as a link in it would, by way of the help, which holds nothing: what stands there
  * afterwards is of the new address, and whatever was open is closed. `help` is that screen's heading in the page's language.
  */
-export async function goInside(page: Page, path: string, help = 'Help'): Promise<void> {
+export async function pushRoute(page: Page, path: string, help = 'Help'): Promise<void> {
   const go = (address: string) =>
     page.evaluate((to) => {
       history.pushState(null, '', to)

@@ -3,7 +3,7 @@ import type { BrowserContext, Page } from 'playwright-core'
 import { type Machine, newMachine, type Serving } from '../nodes/machine.ts'
 import { launchChromium } from './chromium.ts'
 
-export interface Browsed extends AsyncDisposable {
+export interface SignedInBrowser extends AsyncDisposable {
   readonly machine: Machine
   readonly node: Serving
   /** Its pages are signed in. */
@@ -13,7 +13,9 @@ export interface Browsed extends AsyncDisposable {
 }
 
 /** Sets one up; `prepare` is done on the machine before its node runs. Disposing of it ends and removes all of it. */
-export async function browseNode(prepare: (machine: Machine) => Promise<unknown> = async () => {}): Promise<Browsed> {
+export async function signedInBrowser(
+  prepare: (machine: Machine) => Promise<unknown> = async () => {},
+): Promise<SignedInBrowser> {
   await using undone = new AsyncDisposableStack()
   const machine = undone.use(await newMachine())
   await prepare(machine)

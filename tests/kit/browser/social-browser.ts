@@ -25,7 +25,9 @@ export async function socialUser(cleanup: AsyncDisposableStack, browser: Browser
   await page.goto(node.link)
   await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
   return {
-    ...{ machine, node, page },
+    machine,
+    node,
+    page,
     call: socketClient(socketOf(machine), undefined).call,
     address: `${handle}@${host}`,
     traffic: () => Buffer.concat(captured).toString('latin1'),

@@ -41,5 +41,5 @@ export async function bridgeTo(page: Page, token: string, answers: Readonly<Reco
     })
     Reflect.set(window, 'vivim', { platform: 'linux', version: '1.0.0', call, on, openFiles: async () => ({ value: undefined }) })
   }, answers)
-  return { calls, tell: (event) => page.evaluate((told) => Reflect.get(window, 'tellPage')(told), event) }
+  return { calls, tell: (event) => page.evaluate((reported) => Reflect.get(window, 'tellPage')(reported), event) }
 }

@@ -9,7 +9,7 @@ const forms = (secret: Uint8Array): Buffer[] => {
   return [bytes, ...(['hex', 'base64', 'base64url'] as const).map((form) => Buffer.from(bytes.toString(form)))]
 }
 /** Where secrets must not be: in what processes were started with, in what they said, in files. */
-export async function whereFound(app: LaunchedApp, secrets: readonly Uint8Array[]): Promise<string[]> {
+export async function findLeaks(app: LaunchedApp, secrets: readonly Uint8Array[]): Promise<string[]> {
   const places = new Map<string, Buffer>([['output', Buffer.from(app.output())]])
   for (const name of globSync('**/*', { cwd: app.folder })) {
     const path = join(app.folder, name)

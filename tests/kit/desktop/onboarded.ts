@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Place } from '../../electron/launched.ts'
 
-export async function welcomed({ userData }: Place): Promise<void> {
+export async function markOnboarded({ userData }: Place): Promise<void> {
   await mkdir(userData, { recursive: true })
   await writeFile(join(userData, 'preferences.json'), '{"welcomed":true}')
 }

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { zipOf } from './zip.ts'
 
-export interface Talk {
+export interface SampleConversation {
   readonly key: string
   readonly title?: string
   readonly messages: readonly object[]
@@ -12,7 +12,7 @@ export interface Talk {
 }
 
 /** `broken`: so many conversations besides that nobody can read. */
-export function ownExport(talks: readonly Talk[], broken = 0): Promise<Buffer> {
+export function ownExport(talks: readonly SampleConversation[], broken = 0): Promise<Buffer> {
   const counts = { conversations: talks.length + broken, documents: 0, messages: 0, notes: 0, blobs: 0 }
   const unreadable = Array.from({ length: broken }, (_, n) => [`conversations/broken-${n}.json`, { source: 'nowhere' }])
   return zipOf({
@@ -23,7 +23,7 @@ export function ownExport(talks: readonly Talk[], broken = 0): Promise<Buffer> {
 }
 
 /** Writes it into a folder; answers its path. */
-export async function writeOwnExport(folder: string, ...talks: Talk[]): Promise<string> {
+export async function writeOwnExport(folder: string, ...talks: SampleConversation[]): Promise<string> {
   const path = join(folder, `${talks[0]?.key}.zip`)
   await writeFile(path, await ownExport(talks))
   return path

@@ -22,14 +22,14 @@ const talks = {
   ],
 }
 
-export type Talk = keyof typeof talks
+export type SampleConversation = keyof typeof talks
 
 /** Imports them; answers their ids. */
-export async function importTalks(machine: Machine): Promise<Record<Talk, string>> {
-  const talk = (key: Talk) => ({ key, title: `About ${key}`, created: 1000, messages: talks[key] })
+export async function importSamples(machine: Machine): Promise<Record<SampleConversation, string>> {
+  const talk = (key: SampleConversation) => ({ key, title: `About ${key}`, created: 1000, messages: talks[key] })
   await machine.done(['import', await writeOwnExport(machine.folder, talk('bread'), talk('moon'))])
   const { items } = (await machine.done(['list', '--json'])).json()
-  const idOf = (key: Talk): string => items.find(({ title }: { title: string }) => title === `About ${key}`).id
+  const idOf = (key: SampleConversation): string => items.find(({ title }: { title: string }) => title === `About ${key}`).id
   return { bread: idOf('bread'), moon: idOf('moon') }
 }
 

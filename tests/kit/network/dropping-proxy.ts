@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
-export interface CutAnswers extends AsyncDisposable {
+export interface DroppingProxy extends AsyncDisposable {
   /** Where the node is reached through it. */
   readonly origin: string
   /** The node does what it is asked next, and its answer is lost on the way. */
@@ -10,7 +10,7 @@ export interface CutAnswers extends AsyncDisposable {
 }
 
 /** A way to a node on which the connection can break after a request has arrived and before its answer does. */
-export async function cutAnswers(node: string): Promise<CutAnswers> {
+export async function droppingProxy(node: string): Promise<DroppingProxy> {
   const { host } = new URL(node)
   let cutting = false
   const server = createServer((asked, answer) => {

@@ -36,7 +36,10 @@ export async function stubHost() {
     },
   }
   return {
-    ...{ responses, requests, dialed, outbound },
+    responses,
+    requests,
+    dialed,
+    outbound,
     close(): void {
       server.close().closeAllConnections()
     },

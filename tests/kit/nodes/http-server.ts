@@ -95,7 +95,7 @@ export function echoHandlers(methods: Readonly<Record<string, Method>>): Handler
   return handlers as unknown as Handlers<Api>
 }
 
-export interface DoorOptions {
+export interface HttpServerOptions {
   handlers?: Partial<Handlers<Api>>
   config?: Partial<HttpConfig>
   accounts?: Did[]
@@ -105,7 +105,7 @@ export interface DoorOptions {
   tls?: Tls
 }
 
-export async function openDoor({
+export async function startHttpServer({
   handlers = {},
   config = {},
   accounts = [newDid(), newDid()],
@@ -113,7 +113,7 @@ export async function openDoor({
   live,
   checkOutputs = false,
   tls,
-}: DoorOptions = {}) {
+}: HttpServerOptions = {}) {
   const nodeKeys = generateKeyPairSync('ed25519')
   const nodeKey = { did: didOf(nodeKeys.publicKey), ...nodeKeys }
   const clock = fakeClock()
@@ -216,4 +216,4 @@ export async function openDoor({
     },
   }
 }
-export type Door = Awaited<ReturnType<typeof openDoor>>
+export type HttpServer = Awaited<ReturnType<typeof startHttpServer>>

@@ -14,7 +14,7 @@ export interface LiveOptions {
   /** Whether pings are answered. */
   autoPong?: boolean
 }
-export interface Said {
+export interface LiveMessage {
   type: string
   id?: number
   eventId?: string
@@ -28,11 +28,11 @@ export async function openLive(port: number, options: LiveOptions = {}) {
   const offered = [protocol, ...(token !== undefined && by === 'subprotocol' ? [tokenProtocol + token] : [])]
   const bearer = token !== undefined && by === 'header' ? { authorization: `Bearer ${token}` } : {}
   const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, offered, { headers: { ...bearer, ...headers }, autoPong })
-  const said: Said[] = []
-  let heard: (() => void) | undefined
+  const received: LiveMessage[] = []
+  let events: (() => void) | undefined
   socket.on('message', (data: Buffer, binary) => {
-    if (!binary) said.push(JSON.parse(data.toString()))
-    heard?.()
+    if (!binary) received.push(JSON.parse(data.toString()))
+    events?.()
   })
   const closed = once(socket, 'close').then(([code, reason]) => ({ code: code as number, reason: String(reason) }))
   await new Promise<void>((resolve, reject) => {
@@ -48,17 +48,17 @@ export async function openLive(port: number, options: LiveOptions = {}) {
   return {
     socket,
     /** What the node said and nobody took yet. */
-    said,
+    received,
     closed,
     send: (type: string, payload: unknown, id?: number) =>
       socket.send(JSON.stringify({ type, ...(id === undefined ? {} : { id }), payload })),
     /** The next message. */
-    async next(): Promise<Said> {
+    async next(): Promise<LiveMessage> {
       for (;;) {
-        const first = said.shift()
+        const first = received.shift()
         if (first) return first
         await new Promise<void>((resolve) => {
-          heard = resolve
+          events = resolve
         })
       }
     },

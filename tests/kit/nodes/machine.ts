@@ -14,9 +14,9 @@ import { PASSPHRASE, writeQuickKeychain } from './quick-keychain.ts'
 const currentProgram = join(import.meta.dirname, '../../../out/node/vivim.js')
 const linkPattern = /http:\/\/127\.0\.0\.1:\d+\/#link=[A-Za-z0-9_-]{43}/
 /** After so long a command that should have ended is killed, in milliseconds. */
-const patience = 300_000
+const timeoutMs = 300_000
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number | null
   readonly stdout: string
   readonly stderr: string
@@ -58,9 +58,9 @@ export interface Machine extends AsyncDisposable {
   /** Starts a command and leaves it to the caller. */
   start(args: readonly string[], options?: RunOptions): ChildProcess
   /** Runs a command to its end. */
-  vivim(args: readonly string[], options?: RunOptions): Promise<Ran>
+  vivim(args: readonly string[], options?: RunOptions): Promise<CommandResult>
   /** Runs one that must do what it was asked. */
-  done(args: readonly string[], options?: RunOptions): Promise<Ran>
+  done(args: readonly string[], options?: RunOptions): Promise<CommandResult>
   /** Starts the node and waits for its link; `more` are further options of `vivim serve`. */
   serve(more?: readonly string[], options?: RunOptions): Promise<Serving>
 }
@@ -130,7 +130,7 @@ export async function newMachine({
     const texts = { stdout: '', stderr: '' }
     for (const name of ['stdout', 'stderr'] as const)
       child[name].setEncoding('utf8').on('data', (text: string) => (texts[name] += text))
-    const timer = setTimeout(() => child.kill('SIGKILL'), patience)
+    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
     await once(child, 'close')
     clearTimeout(timer)
     return { code: child.exitCode, ...texts, json: () => JSON.parse(texts.stdout) }

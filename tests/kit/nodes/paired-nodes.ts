@@ -5,7 +5,7 @@ import type { Machine } from './machine.ts'
 import { socketOf } from './socket-path.ts'
 
 /** For what happens in other processes; a busy machine is slow. */
-export const patient = { timeout: 60_000 } as const
+export const longPoll = { timeout: 60_000 } as const
 
 /** Opens a pairing at a node that runs at `origin`; answers what to give to the other one, and what confirms whoever claims it. */
 export async function openPairing(machine: Machine, origin: string) {
@@ -18,7 +18,7 @@ export async function openPairing(machine: Machine, origin: string) {
     claimed,
     /** Answers the number that was confirmed. */
     async confirm(): Promise<string> {
-      await expect.poll(claimed, patient).toBeTruthy()
+      await expect.poll(claimed, longPoll).toBeTruthy()
       const fingerprint = (await claimed())?.fingerprint ?? ''
       await local.call('pairings.confirm', { pairing, fingerprint })
       return fingerprint

@@ -80,7 +80,15 @@ export async function socialNode({
   if (handle) await call('profile.set', { handle })
 
   return {
-    ...{ did, url, host, data, errors, client, call, stop, close },
+    did,
+    url,
+    host,
+    data,
+    errors,
+    client,
+    call,
+    stop,
+    close,
     address: `${handle}@${host}`,
     get node() {
       return node

@@ -22,7 +22,9 @@ export async function chatNode(options: SocialOptions) {
   /** Empty while the chat is unknown. */
   const texts = async (chat: string) => (await messages()).flatMap((one) => (one.chat === chat && !one.event ? [one.text] : []))
   return Object.assign(node, {
-    ...{ captured: { data, updates }, messages, texts },
+    captured: { data, updates },
+    messages,
+    texts,
     say: (chat: string, text: string) => node.call('chats.send', { chat, text }),
     sees: (chat: string, ...expected: string[]) => expect.poll(() => texts(chat), soon).toEqual(expected),
     seesLast: (chat: string, expected: string) => expect.poll(async () => (await texts(chat)).at(-1), soon).toBe(expected),

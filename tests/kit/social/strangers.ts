@@ -19,8 +19,17 @@ export function stranger(
   const account = changes.account ?? issuer
   const encryption = new Uint8Array(x25519Of(randomBytes(32)).publicKey)
   const fields: CardFields = {
-    ...{ account, device, instance: device, key: encryption, term: 1, sequence: 1 },
-    ...{ urls: [], peers: [], relays: [], roots: null, revocations: [] },
+    account,
+    device,
+    instance: device,
+    key: encryption,
+    term: 1,
+    sequence: 1,
+    urls: [],
+    peers: [],
+    relays: [],
+    roots: null,
+    revocations: [],
     grants: [
       signGrant(
         {

@@ -157,9 +157,9 @@ export interface Expected {
   texts: string[]
   picture: boolean
 }
-/** `said`: versions of living imports, in the order in which they were imported. */
-export function expectedOf(said: readonly Version[]): Expected {
-  const order = said
+/** `versions`: versions of living imports, in the order in which they were imported. */
+export function expectedOf(versions: readonly Version[]): Expected {
+  const order = versions
     .map((version, at) => ({ version, at }))
     .sort((a, b) => orderOf(a.version) - orderOf(b.version) || a.at - b.at)
   const last = <F extends 'title' | 'archived' | 'tag' | 'project' | 'extra'>(field: F): Version[F] | null =>
@@ -173,6 +173,6 @@ export function expectedOf(said: readonly Version[]): Expected {
     project: last('project'),
     extra: last('extra'),
     texts: [...texts.values()].sort(),
-    picture: said.some((version) => version.picture && version.messages.includes(1)),
+    picture: versions.some((version) => version.picture && version.messages.includes(1)),
   }
 }

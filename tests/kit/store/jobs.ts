@@ -57,11 +57,11 @@ export function testJobs(store: TestStore, { directory, sources = {}, gate }: Te
     append: (account, changes) => store.writer.append(account, changes),
     start(asked) {
       const stopping = new AbortController()
-      const begun = (async () => {
+      const started = (async () => {
         await gate?.(asked)
         return run(asked, stopping.signal)
       })()
-      return { done: begun, cancel: () => stopping.abort(new VivimError('cancelled')) }
+      return { done: started, cancel: () => stopping.abort(new VivimError('cancelled')) }
     },
     staged: { put: (_, bytes, onBytes) => staging.put(bytes, onBytes), remove: (_, name) => staging.remove(name) },
     clock: store.clock,

@@ -4,7 +4,7 @@ import { verifyLog } from '../../../node-core/log/verify.ts'
 import { sized } from '../soak.ts'
 import { dumpRows, dumpShown } from '../store/library-dump.ts'
 import type { TestStore } from '../store/store.ts'
-import { type Family, makeFamily } from './simulated-devices.ts'
+import { type SimulatedDevices, simulatedDevices } from './simulated-devices.ts'
 import { idsOf, partsIn, runSchedule } from './sync-simulator.ts'
 import { rootOf } from './synced-stores.ts'
 
@@ -18,27 +18,25 @@ async function stateOf(store: TestStore, whole: boolean) {
 }
 
 /** Throws with the schedule where two nodes differ. */
-async function checkSchedule(family: Family, seed: number): Promise<void> {
-  const {
-    stores,
-    reports,
-    done,
-    said: acknowledged,
-  } = await runSchedule(family, seed, { devices: 2 + (seed % 3), steps: 8 + (seed % 11) })
-  const said = `SYNC_SEED=${seed} SYNC_SCHEDULES=1\n${done.join('\n')}`
-  expect(reports, said).toEqual(stores.slice(1).map(() => expect.objectContaining({ equal: true, refused: [] })))
+async function checkSchedule(family: SimulatedDevices, seed: number): Promise<void> {
+  const { stores, reports, done, acknowledged } = await runSchedule(family, seed, {
+    devices: 2 + (seed % 3),
+    steps: 8 + (seed % 11),
+  })
+  const trace = `SYNC_SEED=${seed} SYNC_SCHEDULES=1\n${done.join('\n')}`
+  expect(reports, trace).toEqual(stores.slice(1).map(() => expect.objectContaining({ equal: true, refused: [] })))
   for (const store of stores) {
     const held = new Set([...(await idsOf(store)), ...(await partsIn(store))])
     expect(
       [...acknowledged].filter((id) => !held.has(id)),
-      said,
+      trace,
     ).toEqual([])
   }
   const whole = seed % WHOLE === 0
   const [one, ...others] = stores
   if (!one) return
   const expected = await stateOf(one, whole)
-  for (const other of others) expect(await stateOf(other, whole), said).toEqual(expected)
+  for (const other of others) expect(await stateOf(other, whole), trace).toEqual(expected)
   if (!whole) return
   // a device that was put back may have been the only one to hold the tombstone of what it had sent without its parts
   const forgot = done.some((step) => step.endsWith('is put back to its copy'))
@@ -46,7 +44,7 @@ async function checkSchedule(family: Family, seed: number): Promise<void> {
     const { problems } = await verifyLog(store.reader, store.account, store.keys.sealer, signal)
     expect(
       problems.filter(({ detail }) => !(forgot && detail.startsWith('A part is missing'))),
-      said,
+      trace,
     ).toEqual([])
   }
 }
@@ -61,9 +59,9 @@ export function schedulesTest(half: 0 | 1): void {
   const seeds = Array.from({ length: schedules }, (_, n) => first + n).filter((seed) => seed % 2 === half)
   const block = 250
   describe.skipIf(seeds.length === 0)(`${seeds.length} schedules from seed ${seeds[0] ?? first}`, () => {
-    let family: Family
+    let family: SimulatedDevices
     beforeAll(async () => {
-      family = await makeFamily(4)
+      family = await simulatedDevices(4)
     })
     afterAll(async () => {
       await family[Symbol.asyncDispose]()

@@ -2,7 +2,7 @@
 import type { PlainHttp } from '../nodes/plain-http.ts'
 
 /** Until neither gives the other anything; answers what was refused, and whether both say the same root at the end. */
-export async function carry(a: PlainHttp, b: PlainHttp): Promise<{ refused: unknown[]; equal: boolean }> {
+export async function copyEvents(a: PlainHttp, b: PlainHttp): Promise<{ refused: unknown[]; equal: boolean }> {
   const refused: unknown[] = []
   for (let turn = 0; turn < 100; turn++) {
     const clocks = await Promise.all([a, b].map(async (one) => (await one.json('sync.exchange')).vectorClock))

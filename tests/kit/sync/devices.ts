@@ -75,8 +75,8 @@ export function signedHistory() {
     /** The granter says it, and the device begins with it. By the root: the device alone. */
     grant(granter: KeyObject, device: KeyObject, fields: Partial<Grant> = {}): Made[] {
       const grant = grantOf(granter, device, fields)
-      const said = granter === keyOf(1) || didOf(granter) === owner ? [] : [sign(granter, 'device.granted', grant)]
-      return [...said, sign(device, 'device.granted', grant)]
+      const announcement = granter === keyOf(1) || didOf(granter) === owner ? [] : [sign(granter, 'device.granted', grant)]
+      return [...announcement, sign(device, 'device.granted', grant)]
     },
     write: (key: KeyObject, deps: Head[] = []) => sign(key, 'library.tagged', { n: 1 }, deps),
     revoke: (by: KeyObject, device: KeyObject, cut: { seq: number; id: Uint8Array | null }) =>

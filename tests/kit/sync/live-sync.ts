@@ -4,13 +4,13 @@ import { syncChannel } from '../../../node-core/features/sync/live.ts'
 import { streamHandlers } from '../../../node-core/features/sync/stream.ts'
 import { createWakeups } from '../../../node-core/log/tail.ts'
 import type { LiveChannel } from '../../../node-core/ports/live.ts'
-import { openDoor } from '../nodes/http-server.ts'
+import { startHttpServer } from '../nodes/http-server.ts'
 import { openLive } from '../nodes/live.ts'
 import type { TestStore } from '../store/store.ts'
-import { fillerOf, handlersOf, scopesOf } from './synced-stores.ts'
+import { backfillerOf, handlersOf, scopesOf } from './synced-stores.ts'
 
 /** `tell` says that the store has new events, as the writer does after each commit. */
-export async function liveDoor(store: TestStore, scopes = scopesOf(store), channels: readonly LiveChannel[] = []) {
+export async function liveServer(store: TestStore, scopes = scopesOf(store), channels: readonly LiveChannel[] = []) {
   const handlers = handlersOf(store, undefined, scopes)
   const wakeups = createWakeups()
   const faults: unknown[] = []
@@ -24,7 +24,7 @@ export async function liveDoor(store: TestStore, scopes = scopesOf(store), chann
     scopes,
     lacking(account: number) {
       pages++
-      return fillerOf(store).count(account)
+      return backfillerOf(store).count(account)
     },
   }
   const channel = syncChannel({
@@ -32,20 +32,20 @@ export async function liveDoor(store: TestStore, scopes = scopesOf(store), chann
     exchange: (request, { caller, signal }) => handlers['sync.exchange'](request, { caller: 'session', ...caller, signal }),
     onError: (error) => faults.push(error),
   })
-  const door = await openDoor({
+  const transport = await startHttpServer({
     handlers: { ...handlers, ...streamHandlers(news) },
     accounts: [did],
     live: [channel, ...channels],
   })
-  const token = async (granted: Capability[] = ['read', 'write']) => (await door.signIn(did, granted)).accessToken
+  const token = async (granted: Capability[] = ['read', 'write']) => (await transport.signIn(did, granted)).accessToken
   return {
-    ...door,
-    origin: `http://127.0.0.1:${door.port}`,
+    ...transport,
+    origin: `http://127.0.0.1:${transport.port}`,
     faults,
     /** How many messages of new events were made. */
     pages: () => pages,
     tell: () => wakeups.wake(id),
     token,
-    connect: async (granted?: Capability[]) => openLive(door.port, { token: await token(granted) }),
+    connect: async (granted?: Capability[]) => openLive(transport.port, { token: await token(granted) }),
   }
 }

@@ -26,7 +26,7 @@ export async function notePage(store: TestStore, live: LiveNotes, note: NoteId, 
   const doc = new Y.Doc()
   doc.clientID = client
   const shared = doc.getText('note')
-  const heard: RoomMessage[] = []
+  const received: RoomMessage[] = []
   let gone = new AbortController()
   let peer = ''
   let reading: Promise<void> = Promise.resolve()
@@ -44,7 +44,7 @@ export async function notePage(store: TestStore, live: LiveNotes, note: NoteId, 
   const self = {
     doc,
     shared,
-    heard,
+    received,
     get peer() {
       return peer
     },
@@ -55,7 +55,7 @@ export async function notePage(store: TestStore, live: LiveNotes, note: NoteId, 
       const letters = await live.handlers['notes.follow']({ note }, callOf(store, signal))
       reading = (async () => {
         for await (const letter of letters) {
-          heard.push(letter)
+          received.push(letter)
           if (letter.event === 'changed') Y.applyUpdate(doc, bytes(letter.data.update), 'heard')
           if (letter.event !== 'opened') continue
           peer = letter.data.peer

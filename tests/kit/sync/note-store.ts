@@ -3,13 +3,13 @@ import { writeOwnExport } from '../exports/own-export.ts'
 import type { Machine } from '../nodes/machine.ts'
 
 /** Imports a conversation of one message; answers its id. */
-export async function importTalk(machine: Machine): Promise<string> {
+export async function importOneMessage(machine: Machine): Promise<string> {
   const message = { id: 'm', parent: null, role: 'user', time: 1000, parts: [{ type: 'text', text: 'How do I bake?' }] }
   await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'About bread', messages: [message] })])
   return (await machine.done(['list', '--json'])).json().items[0].id
 }
 
-export interface NotePlace {
+export interface NoteStore {
   context: BrowserContext
   page: Page
   field: Locator
@@ -19,7 +19,7 @@ export interface NotePlace {
   edit(): Promise<void>
 }
 /** Signs a browser in by a node’s `link`. */
-export async function notePlace(context: BrowserContext, link: string, conversation: string): Promise<NotePlace> {
+export async function noteStore(context: BrowserContext, link: string, conversation: string): Promise<NoteStore> {
   const page = await context.newPage()
   await page.goto(link)
   await page.locator('nav').first().waitFor()

@@ -101,7 +101,7 @@ export async function copyOf(http: PlainHttp, key: KeyObject): Promise<RemoteDev
 }
 
 /** Lets a device in by the node itself, and begins its chain. */
-export async function letIn(http: PlainHttp, device: RemoteDevice, name: string, capabilities: readonly Capability[]) {
+export async function authorize(http: PlainHttp, device: RemoteDevice, name: string, capabilities: readonly Capability[]) {
   const encryption = base64(new Uint8Array(32).fill(9))
   const { grant } = await http.json('devices.grant', { device: device.did, name, kind: 'phone', capabilities, encryption })
   device.begin(decode(Buffer.from(grant, 'base64url')) as Grant)

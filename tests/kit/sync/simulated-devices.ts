@@ -28,7 +28,7 @@ export interface Device {
   copy(): Promise<() => Promise<void>>
 }
 
-export async function makeFamily(size: number) {
+export async function simulatedDevices(size: number) {
   const first = await testStore({ seed: 'family', clock: fakeClock(beginning) })
   await first.import(
     keys.map((key) => ({
@@ -65,7 +65,7 @@ export async function makeFamily(size: number) {
     },
   }
 }
-export type Family = Awaited<ReturnType<typeof makeFamily>>
+export type SimulatedDevices = Awaited<ReturnType<typeof simulatedDevices>>
 
 /** Answers how to put a store back to what it holds now. */
 async function snapshot(storage: Storage): Promise<() => Promise<void>> {

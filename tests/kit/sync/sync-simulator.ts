@@ -20,11 +20,11 @@ import { isForked } from '../../../node-core/log/forks.ts'
 import type { PeerTransport } from '../../../node-core/ports/peer-transport.ts'
 import { conversationOf } from '../store/histories.ts'
 import type { TestStore } from '../store/store.ts'
-import { type Device, type Family, keys } from './simulated-devices.ts'
-import { doorOf, fillerOf, fillOf, outboundOf } from './synced-stores.ts'
+import { type Device, keys, type SimulatedDevices } from './simulated-devices.ts'
+import { backfillerOf, fillOf, outboundOf, transportOf } from './synced-stores.ts'
 
 /** Numbers by a seed: mulberry32. */
-export function chanceOf(seed: number) {
+export function seededChoices(seed: number) {
   let state = seed >>> 0
   const next = (): number => {
     state = (state + 0x6d2b79f5) >>> 0
@@ -44,13 +44,17 @@ export function chanceOf(seed: number) {
     },
   }
 }
-type Chance = ReturnType<typeof chanceOf>
+type SeededChoices = ReturnType<typeof seededChoices>
 
 const signal = new AbortController().signal
 
 /** Runs one schedule; answers the devices that were not revoked, healed, with the last report of each sync. */
-export async function runSchedule(family: Family, seed: number, { devices: count, steps }: { devices: number; steps: number }) {
-  const chance = chanceOf(seed)
+export async function runSchedule(
+  family: SimulatedDevices,
+  seed: number,
+  { devices: count, steps }: { devices: number; steps: number },
+) {
+  const chance = seededChoices(seed)
   const devices = await family.begin(seed, count, () => chance.below(240_000) - 120_000)
   const done: string[] = []
   const nameOf = (device: Device): number => devices.indexOf(device)
@@ -69,9 +73,9 @@ export async function runSchedule(family: Family, seed: number, { devices: count
     if (what < 11) done.push(`${nameOf(one)} ${await write(one, chance)}`)
     else if (what < 20) {
       done.push(`${nameOf(one)} <> ${nameOf(other)}`)
-      const door = badDoor(doorOf(other.store, undefined, one.store.account.device), chance)
-      await syncOnce(outboundOf(one.store, door), unknownPeer(), signal).catch(onlyNetwork)
-      if (chance.once(2)) await backfillOnce(fillOf(one.store, door), signal).catch(onlyNetwork)
+      const transport = faultyTransport(transportOf(other.store, undefined, one.store.account.device), chance)
+      await syncOnce(outboundOf(one.store, transport), unknownPeer(), signal).catch(onlyNetwork)
+      if (chance.once(2)) await backfillOnce(fillOf(one.store, transport), signal).catch(onlyNetwork)
       for (const device of [one, other]) await settle(device.store)
       for (const device of [one, other]) await renewed(device, family)
     } else if (what === 20) {
@@ -79,7 +83,7 @@ export async function runSchedule(family: Family, seed: number, { devices: count
       one.store = await family.restarted(one)
     } else if (what === 21) {
       done.push(`${nameOf(one)} stops as ${nameOf(other)} gives it something`)
-      await syncOnce(outboundOf(other.store, stoppingDoor(one, other, chance)), unknownPeer(), signal).catch(onlyNetwork)
+      await syncOnce(outboundOf(other.store, stoppingTransport(one, other, chance)), unknownPeer(), signal).catch(onlyNetwork)
       one.store = await family.restarted(one)
       for (const device of [one, other]) await settle(device.store)
       for (const device of [one, other]) await renewed(device, family)
@@ -117,15 +121,15 @@ export async function runSchedule(family: Family, seed: number, { devices: count
   }
   for (const device of devices) setRight(device)
   const healed = devices.filter((device) => device !== revoked)
-  const said = new Set<string>()
+  const acknowledged = new Set<string>()
   for (const { store, clock } of healed) {
     const latest = clock.now() + 2 * limits.clockAheadMs
-    for (const id of await idsOf(store, latest)) said.add(id)
+    for (const id of await idsOf(store, latest)) acknowledged.add(id)
     // what a person wrote stays as it was signed, unless another key has to say it
-    if (!copied) for (const digest of await writtenAfter(store, latest)) said.add(digest)
+    if (!copied) for (const digest of await writtenAfter(store, latest)) acknowledged.add(digest)
   }
   const reports = await heal(healed, family)
-  return { stores: healed.map(({ store }) => store), reports, done, said }
+  return { stores: healed.map(({ store }) => store), reports, done, acknowledged }
 }
 
 /** Every event that a store holds: whoever was told that it is there must find it for ever. One that is far ahead gets another name. */
@@ -148,7 +152,7 @@ export const partsIn = async ({ reader }: TestStore): Promise<string[]> =>
   (await reader.all<{ digest: Uint8Array }>('SELECT digest FROM chunk')).map(({ digest }) => Buffer.from(digest).toString('hex'))
 
 /** A device that learned that its key was in use twice takes another. Answers whether it did. */
-async function renewed(device: Device, family: Family): Promise<boolean> {
+async function renewed(device: Device, family: SimulatedDevices): Promise<boolean> {
   const { reader, account, accountDeps, keys } = device.store
   if (!(await isForked(reader, account.id, account.device))) return false
   await renewDevice({ ...accountDeps, alongside: [] }, account, keys.sealer, { ends: false })
@@ -157,7 +161,7 @@ async function renewed(device: Device, family: Family): Promise<boolean> {
 }
 
 /** Everybody syncs with the first one, until what the last one brought has come to all. Answers the last reports. */
-async function heal([hub, ...others]: Device[], family: Family): Promise<SyncReport[]> {
+async function heal([hub, ...others]: Device[], family: SimulatedDevices): Promise<SyncReport[]> {
   let reports: SyncReport[] = []
   if (!hub) return reports
   for (let pass = 0; pass < 12; pass++) {
@@ -165,10 +169,10 @@ async function heal([hub, ...others]: Device[], family: Family): Promise<SyncRep
     let moved = 0
     for (const device of others) {
       const { store } = device
-      const door = doorOf(hub.store, undefined, store.account.device)
-      const report = await syncOnce(outboundOf(store, door), unknownPeer(), signal)
-      const lacking = report.lacks + (await fillerOf(store).count(store.account.id))
-      if (lacking > 0) moved += (await backfillOnce(fillOf(store, door), signal)).pushed
+      const transport = transportOf(hub.store, undefined, store.account.device)
+      const report = await syncOnce(outboundOf(store, transport), unknownPeer(), signal)
+      const lacking = report.lacks + (await backfillerOf(store).count(store.account.id))
+      if (lacking > 0) moved += (await backfillOnce(fillOf(store, transport), signal)).pushed
       for (const both of [hub, device]) {
         await settle(both.store)
         // its new key is said after this sync: the others have yet to hear of it
@@ -223,14 +227,14 @@ async function revoke(store: TestStore, device: string): Promise<void> {
 }
 
 /** A door that loses, cuts, repeats and reorders. */
-function badDoor(door: PeerTransport, chance: Chance): PeerTransport {
+function faultyTransport(transport: PeerTransport, chance: SeededChoices): PeerTransport {
   return {
     async ask(path, body, signal) {
       if (chance.once(12)) throw new VivimError('unavailable', 'lost on the way there')
       const exchange = path.endsWith('/sync')
       const sent = body && exchange && chance.once(4) ? disordered(body, 'changes', chance) : body
-      if (chance.once(8)) await door.ask(path, sent, signal)
-      const answer = await door.ask(path, sent, signal)
+      if (chance.once(8)) await transport.ask(path, sent, signal)
+      const answer = await transport.ask(path, sent, signal)
       if (chance.once(12)) throw new VivimError('unavailable', 'lost on the way back')
       if (chance.once(12)) return { ...answer, body: answer.body.subarray(0, chance.below(answer.body.length)) }
       return body && exchange && chance.once(4) && answer.status === 200
@@ -241,22 +245,22 @@ function badDoor(door: PeerTransport, chance: Chance): PeerTransport {
 }
 
 /** A node that ends while it takes in what it is given. */
-function stoppingDoor(node: Device, by: Device, chance: Chance): PeerTransport {
-  const door = doorOf(node.store, undefined, by.store.account.device)
+function stoppingTransport(node: Device, by: Device, chance: SeededChoices): PeerTransport {
+  const transport = transportOf(node.store, undefined, by.store.account.device)
   let calls = 0
   return {
     async ask(path, body, signal) {
-      if (!body || ++calls < 2) return door.ask(path, body, signal)
+      if (!body || ++calls < 2) return transport.ask(path, body, signal)
       const message = decode<{ changes: unknown[] }>(body)
       message.changes.splice(chance.below(message.changes.length + 1))
-      await door.ask(path, encode(message), signal)
+      await transport.ask(path, encode(message), signal)
       throw new VivimError('unavailable', 'it stopped')
     },
   }
 }
 
 /** A message whose events are in another order, some of them twice. */
-function disordered(body: Uint8Array, field: 'changes' | 'events', chance: Chance): Uint8Array {
+function disordered(body: Uint8Array, field: 'changes' | 'events', chance: SeededChoices): Uint8Array {
   const message = decode<Record<string, unknown>>(body)
   const events = message[field] as unknown[]
   message[field] = chance.shuffled([...events, ...events.filter(() => chance.once(3))])
@@ -264,7 +268,7 @@ function disordered(body: Uint8Array, field: 'changes' | 'events', chance: Chanc
 }
 
 /** One thing that a person does; answers what. */
-async function write({ store, blobs, imports }: Device, chance: Chance): Promise<string> {
+async function write({ store, blobs, imports }: Device, chance: SeededChoices): Promise<string> {
   // most of it about one conversation
   const key = chance.once(3) ? chance.pick(keys) : 0
   const conversation = store.idOf({ source: 'chatgpt', key: `c${key}` })

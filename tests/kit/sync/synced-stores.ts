@@ -28,7 +28,7 @@ export const handlersOf = (store: TestStore, acknowledged?: Acknowledged, scopes
     keysOf: store.keyring.keysOf,
     accountOf: store.accountOf,
     accept: (...call) => store.writer.accept(...call),
-    filler: fillerOf(store),
+    backfiller: backfillerOf(store),
     scopes,
     clocks: clocksOf(store),
     ...(acknowledged ? { acknowledged } : {}),
@@ -41,7 +41,8 @@ export function clocksOf(store: TestStore): Clocks {
   const known = clocks.get(writer)
   if (known) return known
   const made = createClocks({
-    ...{ reader, clock },
+    reader,
+    clock,
     async redate(id, latest) {
       const count = await writer.redate(id, latest)
       if (count > 0) await store.rebuild()
@@ -62,23 +63,23 @@ export const scopesOf = ({ reader, keyring }: TestStore) => createScopes({ reade
 
 const fillers = new WeakMap<TestStore['writer'], Backfiller>()
 /** What a store fetches and gives of parts and files. */
-export function fillerOf(store: TestStore): Backfiller {
+export function backfillerOf(store: TestStore): Backfiller {
   const { reader, keyring, blobs, random, writer } = store
   const known = fillers.get(writer)
   const files = awaitedFiles({ reader, keysOf: keyring.keysOf, writer })
-  const filler = known ?? createBackfiller({ reader, keysOf: keyring.keysOf, blobs, files, random, writer })
-  fillers.set(writer, filler)
-  return filler
+  const backfiller = known ?? createBackfiller({ reader, keysOf: keyring.keysOf, blobs, files, random, writer })
+  fillers.set(writer, backfiller)
+  return backfiller
 }
 /** What a store needs to fill itself and the one behind a door. */
-export const fillOf = (store: TestStore, door: PeerTransport): FillPeerDeps => ({
+export const fillOf = (store: TestStore, transport: PeerTransport): FillPeerDeps => ({
   account: { id: store.account.id, did: store.account.did },
-  filler: fillerOf(store),
-  peer: syncPeer(door),
+  backfiller: backfillerOf(store),
+  peer: syncPeer(transport),
 })
 
 /** A store's sync methods as its HTTP door would answer, without the sockets. */
-export function doorOf(
+export function transportOf(
   store: TestStore,
   granted: readonly (typeof capabilities)[number][] = capabilities,
   device?: Did,
@@ -116,11 +117,11 @@ const bytesAsText = (_: string, value: unknown) =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64url') : value
 
 /** What a store needs to sync with the one behind a door. */
-export const outboundOf = (store: TestStore, door: PeerTransport): OutboundDeps => ({
+export const outboundOf = (store: TestStore, transport: PeerTransport): OutboundDeps => ({
   reader: store.reader,
   account: { id: store.account.id, sealer: store.keys.sealer },
   accept: (...call) => store.writer.accept(...call),
-  peer: syncPeer(door),
+  peer: syncPeer(transport),
   clocks: {
     times: () => clocksOf(store).times(store.account.id),
     heard: (theirs) => clocksOf(store).heard(store.account.id, 'the other', theirs),

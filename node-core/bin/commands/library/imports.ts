@@ -84,14 +84,14 @@ const undo = command({
 async function change(
   id: string,
   method: 'imports.cancel' | 'imports.undo',
-  said: string,
+  heading: string,
   { terminal, signal, connect }: Context,
 ) {
   const parsed = parseImport(id)
   await using node = await connect()
   const run = await node.call(method, { import: parsed }, signal)
   if (terminal.json) terminal.printJson(run)
-  else terminal.say(said)
+  else terminal.say(heading)
   return 0 as const
 }
 

@@ -104,10 +104,10 @@ async function showMessage(
 }
 
 async function showUnit({ terminal, signal }: Context, node: NodeClient, id: UnitId, { original }: ShowOptions): Promise<void> {
-  const came = await node.call('units.get', { unit: id }, signal)
-  if (terminal.json) return terminal.printJson(came)
+  const received = await node.call('units.get', { unit: id }, signal)
+  if (terminal.json) return terminal.printJson(received)
   const asEdited = original ? withoutEdits : await loadEdits(node, id, signal)
-  const { unit } = asEdited(came)
+  const { unit } = asEdited(received)
   // Sanitize for a terminal only. Redirected output stays exact.
   const text = unit.code ?? unit.text
   const shown = terminal.shown ? escapeControls(text) : text

@@ -110,7 +110,10 @@ const up = command({
     if (target !== undefined)
       validateArgument('TARGET', accepting('a server like me@example.org, or a tunnel’s name', tunnelChoice.shape.target), target)
     const choice = tunnelChoice.parse({
-      ...{ provider, target, url: values.url, tls: values.tls },
+      provider,
+      target,
+      url: values.url,
+      tls: values.tls,
       remotePort: values['remote-port'] && Number(values['remote-port']),
       federate: values['no-federate'] ? false : values.federate || undefined,
     })

@@ -53,12 +53,12 @@ describe('Codex', () => {
     type: 'session_meta',
     payload: { id: 't', timestamp: at(second), ...more },
   })
-  const said = (second: number, role: string, text: string) => ({
+  const message = (second: number, role: string, text: string) => ({
     timestamp: at(second),
     type: 'response_item',
     payload: { type: 'message', role, content: [{ type: 'input_text', text }] },
   })
-  const turn = (second: number, word: string) => [said(second, 'user', word), said(second + 1, 'assistant', `${word}!`)]
+  const turn = (second: number, word: string) => [message(second, 'user', word), message(second + 1, 'assistant', `${word}!`)]
   const turns = (...words: string[]) => words.flatMap((word) => [`user: ${word}`, `assistant: ${word}!`])
   const base = (end: number) => ({ history_base: { thread_id: 't', end_ordinal_exclusive: end } })
   const first = jsonLines(meta(0), ...turn(1, 'one'))
@@ -102,7 +102,7 @@ describe('Codex', () => {
 
   it('takes back several turns at the end, not counting injected messages', async () => {
     const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
-    const aborted = said(7, 'user', '<turn_aborted>x</turn_aborted>')
+    const aborted = message(7, 'user', '<turn_aborted>x</turn_aborted>')
     const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
     expect(shownTurns(thread)).toEqual(turns('one'))
   })
@@ -110,8 +110,8 @@ describe('Codex', () => {
   it('folds unlisted injected text, but not a wrapper that the person typed', async () => {
     const own = '<my_data>1</my_data>'
     const echo = { type: 'event_msg', payload: { type: 'user_message', message: own } }
-    const added = [said(1, 'user', '<new_notice>x</new_notice>'), said(1, 'user', 'Warning: low disk')]
-    const [thread] = await read({ 'a.jsonl': jsonLines(meta(0), ...added, said(2, 'user', own), echo) })
+    const added = [message(1, 'user', '<new_notice>x</new_notice>'), message(1, 'user', 'Warning: low disk')]
+    const [thread] = await read({ 'a.jsonl': jsonLines(meta(0), ...added, message(2, 'user', own), echo) })
     expect(shownTurns(thread)).toEqual([`user: ${own}`])
   })
 

@@ -89,9 +89,9 @@ describe('no exported data is lost', () => {
     const read = (text: string, content: unknown[]) =>
       first(claude, [{ uuid: 'c', name: 'T', chat_messages: [{ uuid: 'm', sender: 'human', text, content }] }])
     const call = { type: 'tool_use', id: 'tool-9', name: 'artifacts', input: { id: 'a', content: 'x' } }
-    const said = await read('Really said', [call])
-    expect(said.parts.at(-1)).toEqual({ type: 'text', text: 'Really said' })
-    expect(said.extra).toMatchObject({ raw: { 'content.0': { id: 'tool-9' } } })
+    const reported = await read('Really said', [call])
+    expect(reported.parts.at(-1)).toEqual({ type: 'text', text: 'Really said' })
+    expect(reported.extra).toMatchObject({ raw: { 'content.0': { id: 'tool-9' } } })
     const notice = await read('```\nThis block is not supported on your current device yet.\n```', [call])
     expect(notice.parts.map(({ type }) => type)).toEqual(['artifact'])
     const odd = await read('T', [{ type: 'text', text: 'T', citations: { url: 'u' } }])
@@ -253,10 +253,10 @@ describe('no exported data is lost', () => {
     const [drawn] = [...design.conversations, ...design.documents]
     expect(drawn?.messages[0]?.extra).toEqual({ sender: { name: 'Ann', owner: true }, raw: { content: { id: 'inner' } } })
 
-    const said = { id: 'm', author: { role: 'user', name: 'a' }, sender: 'Ann', role: 'owner', content: 'Hi you', text: 'Hi' }
+    const reported = { id: 'm', author: { role: 'user', name: 'a' }, sender: 'Ann', role: 'owner', content: 'Hi you', text: 'Hi' }
     const group = await readAll(
       chatgpt,
-      sourceOf({ 'conversations.json': [], 'group_chats.json': [{ id: 'g', name: 'G', messages: [said] }] }),
+      sourceOf({ 'conversations.json': [], 'group_chats.json': [{ id: 'g', name: 'G', messages: [reported] }] }),
     )
     const [shared] = [...group.conversations, ...group.documents]
     expect(shared?.messages[0]?.extra).toEqual({ sender: 'Ann', role: 'owner', text: 'Hi' })

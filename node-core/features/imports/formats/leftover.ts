@@ -43,7 +43,7 @@ export function keepLeftovers(
   raws: readonly (readonly [path: string, raw: JsonObject])[],
   known: ReadonlySet<string>,
 ): void {
-  const { strings: held, flags: said } = contentsOf([
+  const { strings: held, flags: setFlags } = contentsOf([
     message.parts,
     message.extra ?? null,
     message.author ?? null,
@@ -93,7 +93,7 @@ export function keepLeftovers(
       if (held.has(String(value)) || (at !== undefined && (at === message.time || at === message.updated))) return
       keep(path, field, value)
     } else if (typeof value === 'boolean') {
-      if (!flags.has(field) && usual.get(field) !== value && !said.has(`${field}=${value}`)) keep(path, field, value)
+      if (!flags.has(field) && usual.get(field) !== value && !setFlags.has(`${field}=${value}`)) keep(path, field, value)
     } else if (typeof value === 'object' && value !== null)
       waiting.push({ path: path === '' ? field : `${path}.${field}`, key: around, value })
   }

@@ -26,7 +26,7 @@ const cases: [string, Format][] = [
   ['jan', jan],
 ]
 /** The fields that stay stable across exports of a conversation. */
-const told = ({ id, role, time, parts }: { id: string; role: string; time?: number; parts: unknown }) => ({
+const reported = ({ id, role, time, parts }: { id: string; role: string; time?: number; parts: unknown }) => ({
   id,
   role,
   time,
@@ -44,7 +44,7 @@ describe.each(cases)('%s', (name, format) => {
         // The generator's later export may diverge from its first renamed conversation onwards.
         if (!same || same.created !== conversation.created) continue
         const count = conversation.messages.length
-        expect(same.messages.slice(0, count).map(told)).toEqual(conversation.messages.map(told))
+        expect(same.messages.slice(0, count).map(reported)).toEqual(conversation.messages.map(reported))
         if (same.messages.length === count) continue
         grown++
         if (format !== lmstudio) expect(same.updated).toBeGreaterThan(conversation.updated ?? 0)

@@ -56,8 +56,8 @@ describe.each(Object.keys(exportFormats) as ExportFormat[])('%s', (name) => {
       return
     }
     const read = await readAll(format, damaged)
-    const said = read.unreadable.filter(({ reason }) => reason.includes(`not valid UTF-8, at byte ${place}`))
-    expect(said).toHaveLength(1)
+    const output = read.unreadable.filter(({ reason }) => reason.includes(`not valid UTF-8, at byte ${place}`))
+    expect(output).toHaveLength(1)
     expect(read.unreadable).toHaveLength(before.unreadable.length + 1)
     // Gemini's log lists turns, so only the affected turn is skipped.
     const expected = name === 'gemini' ? before.conversations.length : before.conversations.length - 1

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { type ConversationId, toBase32 } from '../../../contract/ids.ts'
 import type { PersonalRecord } from '../../../ports/intake.ts'
@@ -96,7 +96,7 @@ describe('re-imported user annotations', () => {
       await intake.flush()
     }
     const signal = new AbortController().signal
-    for (let n = 0; n < 2; n++) await syncOnce(outboundOf(second, doorOf(store)), unknownPeer(), signal)
+    for (let n = 0; n < 2; n++) await syncOnce(outboundOf(second, transportOf(store)), unknownPeer(), signal)
     for (const one of [store, second])
       expect((await one.call('notes.list', { target: id })).items.map(({ text }) => text).sort()).toEqual([
         'A note of then',

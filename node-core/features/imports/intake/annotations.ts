@@ -41,10 +41,10 @@ export async function annotationChanges(parts: AnnotationDeps, record: PersonalR
 
 type AnnotationContext = AnnotationDeps & { id: Uint8Array; whole: EventTarget; row: StoredRow | undefined }
 
-function edits({ account, keys, id, row }: AnnotationContext, { edits: said = {} }: PersonalRecord): Change[] {
+function edits({ account, keys, id, row }: AnnotationContext, { edits: edited = {} }: PersonalRecord): Change[] {
   const known = row && headOf(account.id, keys, row)?.edits
   if (!row || !known) return []
-  const { title, archived, starred } = said
+  const { title, archived, starred } = edited
   const fresh = {
     ...(title !== undefined && !known.title ? { title } : {}),
     ...(archived !== undefined && !known.archived ? { archived } : {}),

@@ -303,7 +303,9 @@ describe('an import', () => {
 it('stores and finds every message of a conversation that fills several search segments', async () => {
   await using store = await testStore()
   const messages = Array.from({ length: 300 }, (_, n) => ({
-    ...{ id: `m${n}`, parent: n > 0 ? `m${n - 1}` : null, role: 'user' as const },
+    id: `m${n}`,
+    parent: n > 0 ? `m${n - 1}` : null,
+    role: 'user' as const,
     parts: [{ type: 'text' as const, text: `number${n} ${'padding '.repeat(2000)}` }],
   }))
   const given = { source: 'chatgpt' as const, key: 'long', messages }

@@ -97,9 +97,9 @@ describe.each(formats)('%s', (name) => {
       })
       if (undecided === 0) expect(brought(await dumpShown(store))).toEqual(brought(shown))
       // Another import adds no duplicates.
-      const said = await kept(store)
+      const output = await kept(store)
       await store.run(source)
-      expect(await kept(store)).toEqual(said)
+      expect(await kept(store)).toEqual(output)
       expect((await verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)).problems).toEqual([])
       await store[Symbol.asyncDispose]()
     },

@@ -18,12 +18,12 @@ afterEach(() => {
 it('detects new and growing files in watched folders', async () => {
   const inside = join(folder.path, 'inside')
   mkdirSync(inside)
-  let heard = (): void => {}
+  let received = (): void => {}
   const next = () =>
     new Promise<void>((resolve) => {
-      heard = resolve
+      received = resolve
     })
-  changes = changeWatcherFactory(false)(() => heard())
+  changes = changeWatcherFactory(false)(() => received())
   expect(changes.cover([folder.path, inside])).toBe(true)
   let change = next()
   writeFileSync(join(inside, 's.jsonl'), '1')
@@ -38,16 +38,16 @@ it('detects new and growing files in watched folders', async () => {
 
 it('keeps watching a folder that was deleted and recreated between two scans', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
-  let heard = 0
-  changes = changeWatcherFactory(false)(() => heard++)
+  let received = 0
+  changes = changeWatcherFactory(false)(() => received++)
   changes.cover([folder.path])
   rmSync(folder.path, { recursive: true })
   mkdirSync(folder.path)
-  await expect.poll(() => heard).toBeGreaterThan(0)
+  await expect.poll(() => received).toBeGreaterThan(0)
   expect(changes.cover([folder.path])).toBe(true)
-  heard = 0
+  received = 0
   writeFileSync(join(folder.path, 'new.zip'), '1')
-  await expect.poll(() => heard).toBeGreaterThan(0)
+  await expect.poll(() => received).toBeGreaterThan(0)
 })
 
 it('reports a folder that it cannot watch, and continues', () => {

@@ -15,7 +15,7 @@ export async function scanExtractedExport(root: string, name: string): Promise<S
   let size = 0
   let written = 0n
   /** Latest ctime. Extracted files keep the archive's mtime, so only ctime shows when they arrived. */
-  let came = 0
+  let received = 0
 
   async function walk(folder: string, depth: number): Promise<void> {
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
@@ -28,10 +28,10 @@ export async function scanExtractedExport(root: string, name: string): Promise<S
       if (!facts) continue
       size += Number(facts.size)
       if (facts.mtimeNs > written) written = facts.mtimeNs
-      came = Math.max(came, Number(facts.ctimeMs))
+      received = Math.max(received, Number(facts.ctimeMs))
     }
   }
   await walk(join(root, name), 1)
   if (entries > MAX_ENTRIES) return undefined
-  return { path: `${name}/`, size, modified: came, state: `${entries}/${size}/${written}` }
+  return { path: `${name}/`, size, modified: received, state: `${entries}/${size}/${written}` }
 }

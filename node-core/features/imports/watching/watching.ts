@@ -79,7 +79,7 @@ export function createWatching(parts: WatchingDeps): Watching {
   const { reader, keysOf, write, clock, workPolicy, scheduler } = parts
   const tasks = scheduler.scope('importing from a watched folder')
   const all = new Map<string, Watched>()
-  let begun = false
+  let started = false
   let resting = false
   let importing: Watched | undefined
 
@@ -88,7 +88,12 @@ export function createWatching(parts: WatchingDeps): Watching {
 
   function take(account: ImportOwner, kept: StoredFolder): Watched {
     const folder = watchedFolder({
-      ...{ reader, write, clock, scheduler, folder: kept, owner: ownerOf(account) },
+      reader,
+      write,
+      clock,
+      scheduler,
+      folder: kept,
+      owner: ownerOf(account),
       listen: parts.listen,
       onReady: () => turnIn(0),
       onError: parts.onError,
@@ -163,11 +168,11 @@ export function createWatching(parts: WatchingDeps): Watching {
     async start(account) {
       for (const kept of await readFolders(reader, ownerOf(account))) {
         const { folder } = take(account, kept)
-        if (begun) folder.begin()
+        if (started) folder.begin()
       }
     },
     begin() {
-      begun = true
+      started = true
       for (const { folder } of all.values()) folder.begin()
     },
     async add(account, { path, kind }, given) {
@@ -178,7 +183,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       await write([putFolder(ownerOf(account), kept)])
       const watched = take(account, kept)
       if (kind === 'exports' && !given) await watched.folder.pass(files)
-      if (begun) watched.folder.begin()
+      if (started) watched.folder.begin()
       return statusOf(watched)
     },
     async remove(account, path) {

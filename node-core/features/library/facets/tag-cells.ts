@@ -91,5 +91,5 @@ async function tagsIn({ tx, event: { account }, keys }: WriteContext, conversati
     'SELECT k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1',
     [account, conversation],
   )
-  return distinctTags(rows.map((said) => tagOf(account, keys, said)).sort()).sort()
+  return distinctTags(rows.map((tagging) => tagOf(account, keys, tagging)).sort()).sort()
 }

@@ -32,14 +32,14 @@ const tagCache = new WeakMap<AccountKeys, Map<string, string>>()
 const MAX_CACHED_TAGS = 20_000
 
 /** Like {@link openTagging}, but returns only the tag. Cached by ciphertext prefix, which is unique. */
-export function tagOf(account: number, keys: AccountKeys, said: SealedTagging): string {
+export function tagOf(account: number, keys: AccountKeys, tagging: SealedTagging): string {
   const known = tagCache.get(keys) ?? new Map<string, string>()
   tagCache.set(keys, known)
-  const { sealed } = said
+  const { sealed } = tagging
   const key = Buffer.from(sealed.buffer, sealed.byteOffset, Math.min(16, sealed.length)).toString('latin1')
   const before = known.get(key)
   if (before !== undefined) return before
-  const { tag } = openTagging(account, keys, said)
+  const { tag } = openTagging(account, keys, tagging)
   if (known.size >= MAX_CACHED_TAGS) known.clear()
   known.set(key, tag)
   return tag

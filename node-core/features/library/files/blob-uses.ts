@@ -23,10 +23,11 @@ interface WriteContext {
 const blobUseAad = (account: number, conversation: number): string => `blob_use/${account}/${conversation}/sealed`
 
 /** Blob ids that a contribution references: attachments and values too large for a chunk. Ignores malformed ids. */
-export function blobsIn(said: Pick<ContributionValue, 'blobs' | 'extra'> & { messages: readonly object[] }): Set<string> {
-  const ids = new Set(Object.values(said.blobs))
-  for (const message of said.messages) if ('spilled' in message && typeof message.spilled === 'string') ids.add(message.spilled)
-  if (typeof said.extra?.spilled === 'string') ids.add(said.extra.spilled)
+export function blobsIn(contribution: Pick<ContributionValue, 'blobs' | 'extra'> & { messages: readonly object[] }): Set<string> {
+  const ids = new Set(Object.values(contribution.blobs))
+  for (const message of contribution.messages)
+    if ('spilled' in message && typeof message.spilled === 'string') ids.add(message.spilled)
+  if (typeof contribution.extra?.spilled === 'string') ids.add(contribution.extra.spilled)
   return new Set([...ids].filter(isBlobId))
 }
 

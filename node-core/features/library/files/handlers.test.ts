@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
-import { doorOf, fillOf, outboundOf } from '../../../../tests/kit/sync/synced-stores.ts'
+import { fillOf, outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { backfillOnce } from '../../sync/fill-peer.ts'
 import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
@@ -43,14 +43,14 @@ it('reports a file as pending until it syncs from another node, and an unknown f
   }
   const message = { id: 'm', parent: null, role: 'user' as const, parts: [picture] }
   await first.import([{ source: 'chatgpt', key: 'a', updated: 1, messages: [message] }])
-  await syncOnce(outboundOf(second, doorOf(first)), unknownPeer(), signal)
+  await syncOnce(outboundOf(second, transportOf(first)), unknownPeer(), signal)
 
   expect(await ask(first, id)).toMatchObject({ size: 9 })
   await expect(ask(second, id)).rejects.toMatchObject({ code: 'blob-awaited' })
   const unused = 'bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy' as BlobId
   await expect(ask(second, unused)).rejects.toMatchObject({ code: 'blob-not-found' })
 
-  await backfillOnce(fillOf(second, doorOf(first)), signal)
+  await backfillOnce(fillOf(second, transportOf(first)), signal)
   expect(await ask(second, id)).toMatchObject({ size: 9 })
   // what nobody is to send any more is not there
   await second.blobs.delete(second.account.did, id)

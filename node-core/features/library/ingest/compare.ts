@@ -95,9 +95,9 @@ function competingValues(contributions: readonly Contribution[]) {
   const entries = new Map<string, { value: string; stamp: Stamp }[]>()
   const fields = new Map<string, { value: unknown; stamp: Stamp }[]>()
   const add = <T>(all: Map<string, T[]>, key: string, one: T): void => void all.set(key, [...(all.get(key) ?? []), one])
-  for (const { stamp, ...said } of contributions) {
-    for (const { id, hash, updated } of said.entries) add(entries, id, { value: hash, stamp: { ...stamp, updated } })
-    for (const [name, value] of Object.entries(said.fields)) add(fields, name, { value, stamp })
+  for (const { stamp, ...rest } of contributions) {
+    for (const { id, hash, updated } of rest.entries) add(entries, id, { value: hash, stamp: { ...stamp, updated } })
+    for (const [name, value] of Object.entries(rest.fields)) add(fields, name, { value, stamp })
   }
   return { entries, fields }
 }

@@ -175,8 +175,8 @@ const millis = (time: number | undefined): number | undefined =>
  * to the message count, since conversations only grow.
  */
 function orderOf({ updated, asOf, messages }: Conversation): number {
-  const said = Math.max(millis(updated) ?? -1, millis(asOf) ?? -1)
-  if (said >= 0) return said
+  const claimedTime = Math.max(millis(updated) ?? -1, millis(asOf) ?? -1)
+  if (claimedTime >= 0) return claimedTime
   let newest = 0
   for (const message of messages) newest = Math.max(newest, millis(message.updated) ?? 0, millis(message.time) ?? 0)
   return newest > 0 ? newest : messages.length

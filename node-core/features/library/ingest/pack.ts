@@ -33,25 +33,25 @@ const TARGET_PART_COUNT = 400
 const CHUNK_HEAD = 18
 
 /** Returns at least one part. The first carries the fields. Error: `import-too-large`. */
-export function encodeParts(meta: PartMeta, said: ConversationDelta): EncodedPart[] {
+export function encodeParts(meta: PartMeta, delta: ConversationDelta): EncodedPart[] {
   const head = encode(meta)
-  const total = said.messages.reduce((sum, { size }) => sum + size, 0)
+  const total = delta.messages.reduce((sum, { size }) => sum + size, 0)
   const groups = groupsOf(
-    said.messages,
+    delta.messages,
     ({ size }) => size,
     Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES),
   )
-  const pointers = groupsOf(Object.entries(said.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
+  const pointers = groupsOf(Object.entries(delta.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
   const parts: EncodedPart[] = []
   for (let n = 0; n < Math.max(groups.length, pointers.length, 1); n++) {
     const group = groups[n] ?? []
-    const fields = n === 0 ? said.fields : {}
+    const fields = n === 0 ? delta.fields : {}
     const blobs = Object.fromEntries(pointers[n] ?? [])
     const value = partValue(
       head,
       {
         ...(Object.keys(blobs).length > 0 ? { blobs } : {}),
-        ...(said.extra && fields.extra !== undefined ? { extra: said.extra } : {}),
+        ...(delta.extra && fields.extra !== undefined ? { extra: delta.extra } : {}),
         ...(Object.keys(fields).length > 0 ? { fields } : {}),
       },
       group,

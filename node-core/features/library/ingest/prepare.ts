@@ -99,18 +99,18 @@ export async function prepareConversation(context: PrepareContext, conversation:
   const covered = coversState(encoded, state, stampOf)
   const shown = covered ? [] : await contributionsOf(existing)
   const held = covered ? undefined : shown.filter((one) => coversContribution(encoded, one))
-  const said = computeDelta(encoded, held ? mergeIntoEmpty(held, empty) : state, stampOf, shown)
+  const delta = computeDelta(encoded, held ? mergeIntoEmpty(held, empty) : state, stampOf, shown)
   const numbers = held && new Set(held.map(({ n }) => n))
   const vouches = { local, holds: (n: number): boolean => (numbers ? numbers.has(n) : known(n)) }
   // The import must write or vouch for at least one part, even an empty one, to record that the conversation exists.
-  if (isEmptyDelta(said) && (!held || held.length > 0)) return { vouches }
+  if (isEmptyDelta(delta) && (!held || held.length > 0)) return { vouches }
   const place = { local, base: version, replaces: null, incarnation, fingerprint: covered ? fingerprint : null }
   return {
     vouches,
     additions: buildPrepared(
       context,
       encoded.updated,
-      said,
+      delta,
       { state, stampOf, titleBefore: viewOf(state).title, shown: true, firstN: contributions },
       place,
     ),
@@ -121,8 +121,8 @@ export async function prepareConversation(context: PrepareContext, conversation:
 async function contributionsOf(existing: ExistingConversation): Promise<Contribution[]> {
   const found: Contribution[] = []
   for (const { n, stamp, value } of await existing.shown()) {
-    const said = value()
-    if (said) found.push(contributionFrom(said, n, stamp))
+    const delta = value()
+    if (delta) found.push(contributionFrom(delta, n, stamp))
   }
   return found
 }
@@ -169,7 +169,7 @@ type RowIdentity = Pick<PreparedConversation, 'local' | 'base' | 'replaces' | 'i
 function buildPrepared(
   context: PrepareContext,
   updated: number,
-  said: ConversationDelta,
+  delta: ConversationDelta,
   { state, stampOf, titleBefore, shown, firstN }: Base,
   place: RowIdentity,
 ): Prepared {
@@ -182,7 +182,7 @@ function buildPrepared(
     key: state.key,
     updated,
   }
-  const parts = encodeParts(meta, said)
+  const parts = encodeParts(meta, delta)
   const contributions = parts.map(({ fields, blobs, entries }, at) => ({
     n: firstN + at,
     stamp: pendingStamp(updated),
@@ -193,7 +193,7 @@ function buildPrepared(
   const { changed, dead, added, changes } = mergeAll(state, contributions, (n) =>
     n < firstN ? stampOf(n) : pendingStamp(updated),
   )
-  const messages = new Map(said.messages.map(({ entry, message }): [string, Message] => [entry.id, message]))
+  const messages = new Map(delta.messages.map(({ entry, message }): [string, Message] => [entry.id, message]))
   const view = viewOf(state)
   const documents = [...documentsOf(place.local, changed, messages), ...retitle(state, titleBefore, dead, place.local, view)]
   return {
@@ -207,7 +207,7 @@ function buildPrepared(
       outcome: !shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged,
       added,
       facets: importedFacets(account, place.local, keys, view),
-      blobs: [...blobsIn({ blobs: said.blobs, extra: said.extra, messages: said.messages })],
+      blobs: [...blobsIn({ blobs: delta.blobs, extra: delta.extra, messages: delta.messages })],
       dead,
     },
   }

@@ -27,21 +27,21 @@ import { insertContribution, recordImportOutcome, writeRow } from './write.ts'
 export interface DecodedPart {
   event: StoredEvent
   part: StoredPart
-  said: ContributionValue
+  contribution: ContributionValue
 }
 
 /** Decodes an event's parts. Error: `event-schema`. */
 export const decodeParts = (event: StoredEvent, parts: readonly { part: StoredPart; value: unknown }[]): DecodedPart[] =>
   parts
-    .map(({ part, value }) => ({ event, part, said: contributionOf(value, part.parsed) }))
+    .map(({ part, value }) => ({ event, part, contribution: contributionOf(value, part.parsed) }))
     // A newer version's source stays in the log. `upgrade.ts` has it replayed once the source is known.
-    .filter(({ said }) => sources.includes(said.source))
+    .filter(({ contribution }) => sources.includes(contribution.source))
 
 /** Groups parts by conversation, incarnation and import, in arrival order. */
 export function groupParts(parts: readonly DecodedPart[]): DecodedPart[][] {
   const runs = new Map<string, DecodedPart[]>()
   for (const one of parts) {
-    const { conversation, incarnation, import: importId } = one.said
+    const { conversation, incarnation, import: importId } = one.contribution
     const key = `${hexOf(conversation)}/${incarnation}/${hexOf(importId)}`
     const run = runs.get(key)
     if (run) run.push(one)
@@ -54,39 +54,43 @@ export function groupParts(parts: readonly DecodedPart[]): DecodedPart[][] {
 export async function applyContributions(context: ApplyContext, run: readonly DecodedPart[]): Promise<void> {
   const { tx, event, keys } = context
   const { account } = event
-  const said = run[0]?.said
-  if (!said) return
-  const row = await findRow(tx, account, conversationHash(keys, said.conversation))
+  const contribution = run[0]?.contribution
+  if (!contribution) return
+  const row = await findRow(tx, account, conversationHash(keys, contribution.conversation))
   // Late parts never revive a deleted incarnation.
-  if (row && (said.incarnation < row.incarnation || (said.incarnation === row.incarnation && row.state === states.deleted))) {
+  if (
+    row &&
+    (contribution.incarnation < row.incarnation || (contribution.incarnation === row.incarnation && row.state === states.deleted))
+  ) {
     for (const { part } of run) await markLeftover(tx, account, part.chunk)
     return
   }
-  const goesOn = row?.head != null && said.incarnation === row.incarnation ? row : undefined
-  const local = goesOn?.id ?? (await nextLocalId(context))
-  if (row && !goesOn) await removeIncarnation(context, row.id)
-  const firstN = goesOn?.contributions ?? 0
+  const continued = row?.head != null && contribution.incarnation === row.incarnation ? row : undefined
+  const local = continued?.id ?? (await nextLocalId(context))
+  if (row && !continued) await removeIncarnation(context, row.id)
+  const firstN = continued?.contributions ?? 0
   for (const [at, one] of run.entries()) {
     await insertContribution(tx, one.event, {
       conversation: local,
       n: firstN + at,
       chunk: one.part.chunk,
-      import: one.said.import,
-      updated: one.said.updated,
+      import: one.contribution.import,
+      updated: one.contribution.updated,
     })
   }
-  await addBlobUses(context, local, new Set(run.flatMap((one) => [...blobsIn(one.said)])))
-  const known = goesOn && (await loadState(tx, account, keys, goesOn))
-  const place: MergeTarget = { local, firstN, goesOn, known, total: firstN + run.length }
-  if (await isUndone(context, said.import)) {
-    await keepHidden(context, said, place)
+  await addBlobUses(context, local, new Set(run.flatMap((one) => [...blobsIn(one.contribution)])))
+  const known = continued && (await loadState(tx, account, keys, continued))
+  const place: MergeTarget = { local, firstN, continued, known, total: firstN + run.length }
+  if (await isUndone(context, contribution.import)) {
+    await keepHidden(context, contribution, place)
     // An erased import's remaining parts belong to the imports that vouch for them.
-    if (!(await isErased(context, said.import))) await recordImportOutcome(tx, account, said.import, local, outcomes.unchanged, 0)
+    if (!(await isErased(context, contribution.import)))
+      await recordImportOutcome(tx, account, contribution.import, local, outcomes.unchanged, 0)
     return
   }
-  const { added, changes } = await merge(context, run, said, place)
-  const outcome = goesOn?.state !== states.shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged
-  await recordImportOutcome(tx, account, said.import, local, outcome, added)
+  const { added, changes } = await merge(context, run, contribution, place)
+  const outcome = continued?.state !== states.shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged
+  await recordImportOutcome(tx, account, contribution.import, local, outcome, added)
 }
 
 interface MergeTarget {
@@ -95,7 +99,7 @@ interface MergeTarget {
   firstN: number
   total: number
   /** The existing row being extended. `known` is its state. */
-  goesOn: StoredRow | undefined
+  continued: StoredRow | undefined
   known: ConversationState | undefined
 }
 
@@ -104,19 +108,19 @@ async function merge(
   context: ApplyContext,
   run: readonly DecodedPart[],
   { conversation, source, key, incarnation }: ContributionValue,
-  { local, firstN, total, goesOn, known }: MergeTarget,
+  { local, firstN, total, continued, known }: MergeTarget,
 ): Promise<{ added: number; changes: boolean }> {
   const { tx, event, keys } = context
   const { account } = event
-  const shown = goesOn?.state === states.shown ? known : undefined
+  const shown = continued?.state === states.shown ? known : undefined
   const state = shown ?? carryOverEdits(emptyState(conversation, source, key), known)
   const stampOf = stampFrom(await loadStamps(tx, account, local))
   const before = viewOf(state).title
-  const contributions = run.map(({ said }, at) => contributionFrom(said, firstN + at, stampOf(firstN + at)))
+  const contributions = run.map(({ contribution }, at) => contributionFrom(contribution, firstN + at, stampOf(firstN + at)))
   const merged = mergeAll(state, contributions, stampOf)
   const messages = new Map<string, Message>()
-  for (const [at, { said }] of run.entries())
-    await readMessages(context, local, said, contributions[at]?.entries ?? [], merged.changed, messages)
+  for (const [at, { contribution }] of run.entries())
+    await readMessages(context, local, contribution, contributions[at]?.entries ?? [], merged.changed, messages)
   const view = viewOf(state)
   const documents = [...documentsOf(local, merged.changed, messages), ...retitle(state, before, merged.dead, local, view)]
   const dead = known && !shown ? [...merged.dead, ...ordinalsOf(known)] : merged.dead
@@ -125,7 +129,7 @@ async function merge(
   const row = rowOf(state, account, keys, view)
   await writeRow(tx, event, {
     local,
-    base: goesOn?.version ?? 0,
+    base: continued?.version ?? 0,
     incarnation,
     state: states.shown,
     contributions: total,
@@ -140,10 +144,10 @@ async function merge(
 async function keepHidden(
   { tx, event, keys }: ApplyContext,
   { conversation, source, key, incarnation }: ContributionValue,
-  { local, total, goesOn, known }: MergeTarget,
+  { local, total, continued, known }: MergeTarget,
 ): Promise<void> {
   const { account, position } = event
-  if (goesOn?.state === states.shown) {
+  if (continued?.state === states.shown) {
     await tx.run('UPDATE conversation SET contributions = ?, version = ? WHERE account = ? AND id = ?', [
       total,
       position,
@@ -155,7 +159,7 @@ async function keepHidden(
   const row = rowOf({ ...(known ?? emptyState(conversation, source, key)), source, key }, account, keys)
   await writeRow(tx, event, {
     local,
-    base: goesOn?.version ?? 0,
+    base: continued?.version ?? 0,
     incarnation,
     state: states.hidden,
     contributions: total,
@@ -171,13 +175,13 @@ async function keepHidden(
 export async function readMessages(
   context: ApplyContext,
   conversation: number,
-  said: ContributionValue,
+  contribution: ContributionValue,
   entries: readonly Pick<TreeEntry, 'id' | 'hash'>[],
   wanted: readonly Pick<TreeEntry, 'id' | 'hash' | 'ordinal'>[],
   into: Map<string, Message>,
 ): Promise<void> {
   const known = new Map(wanted.map((entry) => [entry.id, entry]))
-  for (const [index, stored] of said.messages.entries()) {
+  for (const [index, stored] of contribution.messages.entries()) {
     const entry = entries[index]
     const place = entry && known.get(entry.id)
     if (!place || place.hash !== entry.hash) continue

@@ -37,7 +37,7 @@ export async function applyNoteWritten(
   }
   const before = known?.sealed ? openNote(account, keys, name, known.sealed) : undefined
   const merged = before ? mergeUpdates(before.update, update) : update
-  const stands = before?.edits ?? edits
+  const current = before?.edits ?? edits
   const ordinal = await context.ordinals(tx, account)
   const created = Math.min(known?.created ?? time[0], written.created ?? time[0], time[0])
   const updated = Math.max(known?.updated ?? 0, Math.min(written.updated ?? time[0], time[0]))
@@ -55,7 +55,7 @@ export async function applyNoteWritten(
         id: note,
         target: before?.target ?? target,
         update: merged,
-        ...(stands && { edits: stands }),
+        ...(current && { edits: current }),
       }),
     ],
   )

@@ -52,15 +52,15 @@ async function breakTie(
   { digest }: Pick<StoredPart, 'digest'>,
   { tag, on }: Pick<PartOf<'library.tagged'>, 'tag' | 'on'>,
 ): Promise<number> {
-  const said = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [known.chunk])
-  if (!said) return -1
+  const tagging = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [known.chunk])
+  if (!tagging) return -1
   return (
-    compareText(said.did, event.device) ||
+    compareText(tagging.did, event.device) ||
     // A cloned device key can sign two events with one timestamp. Removal wins.
     Number(on) - known.is_on ||
-    compareText(openTagging(event.account, keys, said).tag, tag) ||
+    compareText(openTagging(event.account, keys, tagging).tag, tag) ||
     // Identical taggings: pick the same one on every device.
-    Buffer.compare(said.digest, digest) ||
+    Buffer.compare(tagging.digest, digest) ||
     1
   )
 }

@@ -128,8 +128,8 @@ async function recomputeFrom(context: ApplyContext, row: StoredRow, shown: reado
   const state = carryOverEdits(emptyState(before.id, sources[row.source] ?? 'vivim', before.key), before)
   const stamps = new Map(shown.map((one): [number, Stamp] => [one.n, one.stamp]))
   const values = shown.flatMap(({ n, stamp, value }) => {
-    const said = value()
-    return said ? [{ said, contribution: contributionFrom(said, n, stamp) }] : []
+    const payload = value()
+    return payload ? [{ payload, contribution: contributionFrom(payload, n, stamp) }] : []
   })
   mergeAll(
     state,
@@ -137,8 +137,8 @@ async function recomputeFrom(context: ApplyContext, row: StoredRow, shown: reado
     stampFrom(stamps),
   )
   const messages = new Map<string, Message>()
-  for (const { said, contribution } of values)
-    await readMessages(context, row.id, said, contribution.entries, state.entries, messages)
+  for (const { payload, contribution } of values)
+    await readMessages(context, row.id, payload, contribution.entries, state.entries, messages)
   const documents = documentsOf(row.id, state.entries, messages)
   documents.push(...retitle(state, null, [], row.id))
   await context.documents.put(tx, account, documents)

@@ -49,9 +49,9 @@ async function made(steps: readonly Step[]): Promise<{ store: TestStore; events:
     }
     const { n: of, message, incarnation: of2 } = one
     const meta = { conversation, incarnation: of2, import: started, source: 'chatgpt', key: `c${of}`, updated: 5 + message }
-    const said = { id: `m${message}`, parent: null, role: 'user', parts: [{ type: 'text', text: `words ${message}` }] }
+    const makeMessage = { id: `m${message}`, parent: null, role: 'user', parts: [{ type: 'text', text: `words ${message}` }] }
     return other.make('library.conversations-imported', [
-      [meta, { fields: { title: `title ${message}` }, messages: [said], orders: [message] }],
+      [meta, { fields: { title: `title ${message}` }, messages: [makeMessage], orders: [message] }],
     ])
   })
   return { store, events: [other.grant, ...events] }
@@ -72,7 +72,7 @@ async function shown({ storage, account, keys }: TestStore) {
       wanted: distinctTags(
         taggings
           .filter(({ conversation }) => conversation === id)
-          .map((said) => openTagging(account.id, keys, said).tag)
+          .map((makeMessage) => openTagging(account.id, keys, makeMessage).tag)
           .sort(),
       ).sort(),
     })),

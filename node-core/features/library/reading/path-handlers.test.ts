@@ -10,7 +10,7 @@ import { entriesOf, headingOf } from './outline.ts'
 
 type PageOf<Name extends keyof typeof conversations> = Output<(typeof conversations)[Name]> & { next: Cursor | null }
 
-const said = (id: string, role: Message['role'], text: string, more: Partial<Message> = {}): Message => ({
+const makeMessage = (id: string, role: Message['role'], text: string, more: Partial<Message> = {}): Message => ({
   id,
   parent: null,
   role,
@@ -23,16 +23,18 @@ const chain = (messages: Message[]): Conversation => ({
   messages: messages.map((message, n) => ({ ...message, parent: n === 0 ? null : (messages[n - 1]?.id ?? null) })),
 })
 const conversation = chain([
-  said('1', 'user', '  How do I\n\nbake *bread*? '),
-  said(
+  makeMessage('1', 'user', '  How do I\n\nbake *bread*? '),
+  makeMessage(
     '2',
     'assistant',
     'Well.\n\n# Flour #\n\nSome.\n\nThe `oven`\n--------\n\nHot.\n\n### See [this](https://example.org) **now**',
   ),
-  said('3', 'tool', '# A tool’s own', { folded: true }),
-  said('4', 'user', '', { parts: [{ type: 'attachment', kind: 'image', name: 'loaf.png', mime: 'image/png', pointer: 'p' }] }),
-  said('5', 'assistant', '# Not shown', { hidden: true }),
-  said('6', 'user', `${'é'.repeat(200)}`),
+  makeMessage('3', 'tool', '# A tool’s own', { folded: true }),
+  makeMessage('4', 'user', '', {
+    parts: [{ type: 'attachment', kind: 'image', name: 'loaf.png', mime: 'image/png', pointer: 'p' }],
+  }),
+  makeMessage('5', 'assistant', '# Not shown', { hidden: true }),
+  makeMessage('6', 'user', `${'é'.repeat(200)}`),
 ])
 const filled = async (given: Conversation): Promise<{ store: TestStore; id: ConversationId }> => {
   const store = await testStore()
@@ -79,7 +81,7 @@ describe('pages of units', () => {
         const { store, id } = await filled(
           chain(
             messages.map((texts, n) =>
-              said(`${n}`, 'assistant', '', { parts: texts.map((one) => ({ type: 'text', text: one })) }),
+              makeMessage(`${n}`, 'assistant', '', { parts: texts.map((one) => ({ type: 'text', text: one })) }),
             ),
           ),
         )
@@ -123,9 +125,9 @@ describe('the outline', () => {
     const { store, id } = await filled({
       ...conversation,
       messages: [
-        said('a', 'user', 'Why?'),
-        { ...said('b', 'assistant', '# One'), parent: 'a' },
-        { ...said('c', 'assistant', '# Two'), parent: 'a' },
+        makeMessage('a', 'user', 'Why?'),
+        { ...makeMessage('b', 'assistant', '# One'), parent: 'a' },
+        { ...makeMessage('c', 'assistant', '# Two'), parent: 'a' },
       ],
       current: 'c',
     })
@@ -157,7 +159,7 @@ describe('the outline', () => {
     )
     fc.assert(
       fc.property(fc.array(line, { maxLength: 12 }), fc.constantFrom('\n', '\r\n', '\r'), (lines, end) => {
-        const message = said('m', 'assistant', lines.join(end))
+        const message = makeMessage('m', 'assistant', lines.join(end))
         const found = entriesOf(message)
         expect(found.map(({ unit }) => unit)).toEqual(
           unitsOf(message)

@@ -9,8 +9,21 @@ import { NONE, TreeIndex } from './tree-index.ts'
 
 const idOf = (n: number): string => hash('sha256', String(n)).slice(0, 16)
 const entryOf = (n: number, fields: Partial<TreeEntry>): TreeEntry => ({
-  ...{ id: idOf(n), parent: null, role: 'user', time: undefined, updated: 0, hash: idOf(n), contribution: 0, index: n },
-  ...{ units: 1, order: n, ordinal: n + 1, model: undefined, hidden: false, folded: false, ...fields },
+  id: idOf(n),
+  parent: null,
+  role: 'user',
+  time: undefined,
+  updated: 0,
+  hash: idOf(n),
+  contribution: 0,
+  index: n,
+  units: 1,
+  order: n,
+  ordinal: n + 1,
+  model: undefined,
+  hidden: false,
+  folded: false,
+  ...fields,
 })
 function indexOf(entries: readonly TreeEntry[], current?: string): TreeIndex {
   const { models, records } = encodeTree(entries)

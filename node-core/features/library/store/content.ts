@@ -51,13 +51,13 @@ function contributionIn([meta, body]: StoredValue): ContributionValue {
 }
 
 /** Converts a decoded part to the input of the merge rules. */
-export const contributionFrom = (said: ContributionValue, n: number, stamp: Stamp): Contribution => ({
+export const contributionFrom = (contribution: ContributionValue, n: number, stamp: Stamp): Contribution => ({
   n,
   stamp,
-  fields: said.fields,
-  blobs: said.blobs,
-  entries: said.messages.map((message, index) => ({
-    ...entryOfStored(message, said.orders[index] ?? index, said.updated),
+  fields: contribution.fields,
+  blobs: contribution.blobs,
+  entries: contribution.messages.map((message, index) => ({
+    ...entryOfStored(message, contribution.orders[index] ?? index, contribution.updated),
     index,
   })),
 })

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
-import { doorOf, outboundOf } from '../../../../tests/kit/sync/synced-stores.ts'
+import { outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import { verifyLog } from '../../../log/verify.ts'
 import { initialTextUpdate } from '../../../text/initial-update.ts'
 import { compactNotes, eraseLateNoteWrites } from '../../notes/compaction.ts'
@@ -12,7 +12,7 @@ import { syncOnce, unknownPeer } from '../../sync/outbound.ts'
 import { mergeUpdates, rewrite, textAndRevision, textIn } from './notes.ts'
 
 const signal = new AbortController().signal
-const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, doorOf(other)), unknownPeer(), signal)
+const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, transportOf(other)), unknownPeer(), signal)
 
 const together = (updates: readonly Uint8Array[]): Uint8Array => updates.reduce((a, b) => mergeUpdates(a, b))
 

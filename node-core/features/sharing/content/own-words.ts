@@ -64,8 +64,8 @@ export async function rolledBack(messages: AsyncIterable<StoredMessage>): Promis
   const turns: string[][] = []
   const gone = new Set<string>()
   for await (const { id, role, folded, parts, extra } of messages) {
-    const spoke = parts.some(({ type, text }) => type !== 'text' || withoutInjected(String(text)))
-    if (role === 'user' && !folded && spoke) turns.push([])
+    const hasContent = parts.some(({ type, text }) => type !== 'text' || withoutInjected(String(text)))
+    if (role === 'user' && !folded && hasContent) turns.push([])
     turns.at(-1)?.push(id)
     for (const line of Array.isArray(extra?.['lines']) ? extra['lines'] : []) {
       const count = rollback.safeParse(line).data?.payload.num_turns

@@ -20,7 +20,7 @@ export interface NodeDeps extends NodeAuthorizerDeps {
   accountOf(did: Did): ReplicatedAccount
   peers: Peers
   /** Replaces this node's invalid device key and returns the updated account. */
-  reauthorized(account: number, letIn: Reauthorization): Promise<ReplicatedAccount>
+  reauthorized(account: number, reauthorization: Reauthorization): Promise<ReplicatedAccount>
   after(milliseconds: number, run: () => void): () => void
 }
 
@@ -41,8 +41,8 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
       }
       const { authority } = vouching
       const peer = peers.at(url, authority)
-      let letIn = waiting.get(did)
-      if (letIn?.secret !== secret) {
+      let reauthorization = waiting.get(did)
+      if (reauthorization?.secret !== secret) {
         const { device, claimed } = await claim(peer, secret, account, signal)
         const { instance } = claimed
         if (claimed.account !== did) throw new VivimError('other-account', otherAccount)
@@ -61,16 +61,16 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
           return
         }
         await bringProof(peer, account, { ...device, account: did, instance }, signal)
-        letIn = { secret, instance, seeds, grant }
-        waiting.set(did, letIn)
+        reauthorization = { secret, instance, seeds, grant }
+        waiting.set(did, reauthorization)
       }
       const revoked = changes ? 0 : await countRevoked(reader, account, keysOf(account.id).sealer)
       if (revoked > 0) {
         yield { event: 'revoked' as const, data: { changes: revoked } }
         return
       }
-      const { instance } = letIn
-      const renewed = await parts.reauthorized(account.id, { ...letIn, vouches: changes === 'bring' })
+      const { instance } = reauthorization
+      const renewed = await parts.reauthorized(account.id, { ...reauthorization, vouches: changes === 'bring' })
       waiting.delete(did)
       yield { event: 'done' as const, data: await following.add(renewed, { url, instance, authority }, { again: true }) }
     },

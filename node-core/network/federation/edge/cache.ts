@@ -87,7 +87,9 @@ export function createEdgeCache({ origin, clock, maxBytes, staleMs, base, onFail
     const { account, issued, versions, expires = Infinity } = statement
     const entry = {
       ...(await contentOf(path, statement)),
-      ...{ account, issued, versions },
+      account,
+      issued,
+      versions,
       freshUntil: Math.min(expires, now + MAX_AGE_SECONDS * 1000),
       usableUntil: Math.min(expires, now + Math.max(staleMs, MAX_AGE_SECONDS * 1000)),
     }

@@ -97,10 +97,10 @@ export function summaryOf(post: PostView, author: string): { title: string; desc
  * its start. The link precedes every other one, because Mastodon builds its card from the first.
  */
 export function portableHtml(post: PostView, mentions: ReadonlyMap<string, string> = new Map()): string {
-  const said = spoken(post)
-  const long = post.truncated || leadingUnits(said, WHOLE).cut
+  const messages = spoken(post)
+  const long = post.truncated || leadingUnits(messages, WHOLE).cut
   for (let budget = 3000; ; budget = Math.floor(budget / 2)) {
-    const { units, cut } = leadingUnits(said, Math.min(budget, long ? EXCERPT : WHOLE))
+    const { units, cut } = leadingUnits(messages, Math.min(budget, long ? EXCERPT : WHOLE))
     while (cut && units.at(-1)?.kind === 'heading') units.pop()
     const comment = excerpt(post.comment, budget * 2)
     const commentHtml = renderComment(comment, (name) => mentions.get(name) ?? hashtagUrl(post, name))

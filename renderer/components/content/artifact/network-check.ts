@@ -26,16 +26,16 @@ async function probe(page: Document, answers: () => Promise<boolean>): Promise<b
   return await new Promise<boolean>((resolve) => {
     const settle = (closes: boolean) => {
       clearTimeout(timer)
-      window.removeEventListener('message', hear)
+      window.removeEventListener('message', onMessage)
       frame.remove()
       resolve(closes)
     }
-    const hear = ({ source, origin, data }: MessageEvent<unknown>) => {
+    const onMessage = ({ source, origin, data }: MessageEvent<unknown>) => {
       if (source !== frame.contentWindow || origin !== location.origin) return
       settle(typeof data === 'object' && data !== null && 'closed' in data && data.closed === true)
     }
     const timer = setTimeout(() => settle(false), timeoutMs)
-    window.addEventListener('message', hear)
+    window.addEventListener('message', onMessage)
     page.body.append(frame)
   })
 }

@@ -11,16 +11,16 @@ import { TagField } from './tag-field.tsx'
 /** Conversation-level notes and tags, including imported tags. */
 export function HeadAnnotations(props: {
   conversation: Conversation
-  said: Annotations
+  annotations: Annotations
   editor: Editor | undefined
   /** Receives focus when the focused element is removed. */
   title: RefObject<HTMLElement | null>
 }) {
-  const { conversation, said, editor, title } = props
+  const { conversation, annotations, editor, title } = props
   const kept = useFocusFallback(title)
-  const own = said.tagsOn(conversation.id)
+  const own = annotations.tagsOn(conversation.id)
   const imported = conversation.tags.filter((tag) => !own.includes(tag))
-  const notes = said.notesOn(conversation.id)
+  const notes = annotations.notesOn(conversation.id)
   const here = editor?.target === conversation.id ? editor : undefined
   if (own.length + imported.length + notes.length === 0 && !here) return null
   return (

@@ -14,7 +14,12 @@ const most = 400
  * Handles the browser's print command, which cannot wait for data. Prints a fully loaded conversation, or else the screen
  * with a hint on printing everything.
  */
-export function BrowserPrint(props: { conversation: Conversation; units: LoadedUnits; said: Annotations; showHidden: boolean }) {
+export function BrowserPrint(props: {
+  conversation: Conversation
+  units: LoadedUnits
+  annotations: Annotations
+  showHidden: boolean
+}) {
   const text = useText()
   const [printed, setPrinted] = useState<readonly Unit[] | 'partly'>()
   const latest = useRef(props.units)
@@ -41,7 +46,7 @@ export function BrowserPrint(props: { conversation: Conversation; units: LoadedU
       <PrintLayout
         conversation={props.conversation}
         units={printed}
-        said={props.said}
+        annotations={props.annotations}
         shown={printed.length}
         showHidden={props.showHidden}
       />

@@ -18,7 +18,7 @@ interface PrintLayoutProps {
   /** Undefined while loading. */
   readonly units: readonly Unit[] | undefined
   /** Includes user edits, which are printed instead of the originals. */
-  readonly said: Annotations
+  readonly annotations: Annotations
   /** Number of units to render so far. */
   readonly shown: number
   readonly showHidden: boolean
@@ -27,7 +27,7 @@ interface PrintLayoutProps {
 }
 
 /** The print layout. While mounted, it replaces the screen in printouts. */
-export function PrintLayout({ conversation, units, said, shown, showHidden, left }: PrintLayoutProps) {
+export function PrintLayout({ conversation, units, annotations, shown, showHidden, left }: PrintLayoutProps) {
   const text = useText()
   const intl = useIntl()
   const { source, models, created } = conversation
@@ -37,7 +37,7 @@ export function PrintLayout({ conversation, units, said, shown, showHidden, left
     <div className={css.paper} aria-hidden data-print={units && shown >= units.length ? 'ready' : 'soon'}>
       <h1 dir="auto">{useTitle(conversation.id, conversation.title)}</h1>
       <p className={css.facts}>{facts.join(' · ')}</p>
-      {units && <Printed units={units} said={said} shown={shown} source={source} showHidden={showHidden} />}
+      {units && <Printed units={units} annotations={annotations} shown={shown} source={source} showHidden={showHidden} />}
       {left && <p className={css.facts}>{text('reader.print.limit', left)}</p>}
     </div>
   )
@@ -45,13 +45,13 @@ export function PrintLayout({ conversation, units, said, shown, showHidden, left
 
 function Printed({
   units,
-  said,
+  annotations,
   shown,
   source,
   showHidden,
 }: {
   units: readonly Unit[]
-  said: Annotations
+  annotations: Annotations
   shown: number
   source: Conversation['source']
   showHidden: boolean
@@ -59,7 +59,7 @@ function Printed({
   const text = useText()
   const intl = useIntl()
   const speaker = useSpeaker(source)
-  const drawn = useMemo(() => units.map((unit) => unitForDisplay(unit, said.editsOf(unit.id))), [units, said])
+  const drawn = useMemo(() => units.map((unit) => unitForDisplay(unit, annotations.editsOf(unit.id))), [units, annotations])
   // Omit collapsed system and tool messages.
   const rows = useMemo(
     () => rowsOf({ total: drawn.length, at: (index) => drawn[index] }, { opened: new Set(), showHidden }),

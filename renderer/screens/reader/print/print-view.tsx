@@ -24,13 +24,13 @@ export function PrintView(props: {
   conversation: Conversation
   path: UnitPath
   total: number
-  said: Annotations
+  annotations: Annotations
   showHidden: boolean
   /** The browser's print dialog, or PDF export by the host. */
   how: 'print' | 'pdf'
   done: () => void
 }) {
-  const { conversation, path, total, said, showHidden, how, done } = props
+  const { conversation, path, total, annotations, showHidden, how, done } = props
   const host = useHost()
   const text = useText()
   const title = useTitle(conversation.id, conversation.title)
@@ -57,7 +57,7 @@ export function PrintView(props: {
   }, [queries, client, path, wanted])
 
   // Wait for the user's edits to load.
-  const ready = units !== undefined && shown >= units.length && !said.pending
+  const ready = units !== undefined && shown >= units.length && !annotations.pending
   useEffect(() => {
     if (!units) return
     if (shown < units.length) {
@@ -99,7 +99,7 @@ export function PrintView(props: {
       <PrintLayout
         conversation={conversation}
         units={units}
-        said={said}
+        annotations={annotations}
         shown={shown}
         showHidden={showHidden}
         left={total > most ? { count: most, total } : undefined}

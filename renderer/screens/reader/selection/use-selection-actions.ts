@@ -20,7 +20,7 @@ export function useSelectionActions(options: {
   choosing: SelectionState
   actions: RowActions
   here: { unit: Unit; index: number } | undefined
-  copy: (words: string, said: string) => Promise<void>
+  copy: (words: string, confirmation: string) => Promise<void>
   /** Applies the user's edits. */
   shown: (one: SelectedUnit) => SelectedUnit
 }) {

@@ -4,7 +4,7 @@ import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
 import type { Unit } from '../../../queries/units.ts'
 import { type Row, rowsOf } from './rows.ts'
 
-interface Said {
+interface SampleMessage {
   role?: Unit['role']
   units?: number
   folded?: boolean
@@ -15,8 +15,8 @@ interface Said {
 const messageId = (number: number) => `m-${number}` as MessageId
 
 /** The units of messages, one after the other. */
-const talk = (...said: Said[]): Unit[] =>
-  said.flatMap(({ role = 'assistant', units = 1, folded, hidden, author, text = 'Words' }, number) =>
+const talk = (...output: SampleMessage[]): Unit[] =>
+  output.flatMap(({ role = 'assistant', units = 1, folded, hidden, author, text = 'Words' }, number) =>
     Array.from({ length: units }, (_, index) => ({
       id: `${messageId(number)}-${index}` as UnitId,
       message: messageId(number),
@@ -76,7 +76,7 @@ describe('rows', () => {
   })
   it('derives a heading’s depth from the headings above it in its message, not from its markup', () => {
     const headings = ['## a', 'words', '#### b', 'c\n---', '### d', '###### e', '# f', '## g']
-    const said: Unit[] = headings.map((text, index) => ({
+    const output: Unit[] = headings.map((text, index) => ({
       id: `m-1-${index}` as UnitId,
       message: messageId(1),
       role: 'assistant',
@@ -85,7 +85,7 @@ describe('rows', () => {
       part: 0,
       ...(index === 0 ? { first: true } : {}),
     }))
-    const rows = rowsFor([...talk({ role: 'user' }), ...said])
+    const rows = rowsFor([...talk({ role: 'user' }), ...output])
     const under = headings.map((_, index) => {
       const row = rows.at(index + 1)
       return row.kind === 'unit' && row.under
@@ -106,8 +106,8 @@ describe('rows', () => {
   })
   it('names a speaker once for consecutive messages, and marks where a message ends', () => {
     const rows = rowsFor(talk({ role: 'user' }, { units: 2 }, {}, { role: 'user' }))
-    const told = [0, 1, 2, 3, 4].map((index) => rows.at(index)).map((row) => row.kind === 'unit' && [row.named, row.last])
-    expect(told).toEqual([
+    const reported = [0, 1, 2, 3, 4].map((index) => rows.at(index)).map((row) => row.kind === 'unit' && [row.named, row.last])
+    expect(reported).toEqual([
       [true, true],
       [true, false],
       [false, true],
@@ -128,26 +128,33 @@ describe('rows', () => {
   })
 
   it('describes each unit consistently for any requested range, and omits no message of a collapsed group', () => {
-    const said = fc.record({
+    const output = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),
       folded: fc.boolean(),
       hidden: fc.boolean(),
     })
     fc.assert(
-      fc.property(fc.array(said, { maxLength: 12 }), fc.boolean(), fc.infiniteStream(fc.nat()), (messages, showHidden, order) => {
-        const units = talk(...messages)
-        const forwards = rowsFor(units, [], showHidden)
-        const there = units.map((_, index) => forwards.at(index))
-        const mixed = rowsFor(units, [], showHidden)
-        for (let n = 0; n < units.length; n++) mixed.at((order.next().value ?? 0) % units.length)
-        expect(units.map((_, index) => mixed.at(index))).toEqual(there)
-        const shown = new Set(
-          there.flatMap((row: Row) => (row.kind === 'unit' ? [row.unit.message] : row.kind === 'fold' ? row.fold.messages : [])),
-        )
-        const wanted = messages.flatMap(({ hidden }, number) => (hidden && !showHidden ? [] : [messageId(number)]))
-        expect([...shown].sort()).toEqual([...wanted].sort())
-      }),
+      fc.property(
+        fc.array(output, { maxLength: 12 }),
+        fc.boolean(),
+        fc.infiniteStream(fc.nat()),
+        (messages, showHidden, order) => {
+          const units = talk(...messages)
+          const forwards = rowsFor(units, [], showHidden)
+          const there = units.map((_, index) => forwards.at(index))
+          const mixed = rowsFor(units, [], showHidden)
+          for (let n = 0; n < units.length; n++) mixed.at((order.next().value ?? 0) % units.length)
+          expect(units.map((_, index) => mixed.at(index))).toEqual(there)
+          const shown = new Set(
+            there.flatMap((row: Row) =>
+              row.kind === 'unit' ? [row.unit.message] : row.kind === 'fold' ? row.fold.messages : [],
+            ),
+          )
+          const wanted = messages.flatMap(({ hidden }, number) => (hidden && !showHidden ? [] : [messageId(number)]))
+          expect([...shown].sort()).toEqual([...wanted].sort())
+        },
+      ),
     )
   })
 })

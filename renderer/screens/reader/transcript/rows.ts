@@ -184,15 +184,15 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     const start = above?.run ? above.start : index
     const opens = source.at(start)?.first === true
     const previous = opens ? before(start) : undefined
-    const spoke = previous === undefined ? undefined : source.at(previous)
+    const previousUnit = previous === undefined ? undefined : source.at(previous)
     const next = source.at(index + 1)
     return {
       kind: 'unit',
       unit,
       head,
       last: next ? next.first === true : index + 1 === total,
-      named: !fold?.run && (unit.siblings !== undefined || (opens && (!spoke || !sameSpeaker(spoke, head)))),
-      before: spoke?.time,
+      named: !fold?.run && (unit.siblings !== undefined || (opens && (!previousUnit || !sameSpeaker(previousUnit, head)))),
+      before: previousUnit?.time,
       fold: fold?.start === index ? fold : undefined,
       folded: fold !== undefined,
       under: headingsOver(index, unit),

@@ -16,14 +16,14 @@ export function TranscriptHead(props: {
   units: LoadedUnits
   /** Undefined only before the first load, so later loads do not change the header. */
   total: number | undefined
-  said: Annotations
+  annotations: Annotations
   editor: Editor | undefined
   editing: boolean
   edit: (editing: boolean) => void
   /** Whether the URL names a missing unit. */
   goneUnit: boolean
 }) {
-  const { conversation, units, total, said, editor, editing, edit, goneUnit } = props
+  const { conversation, units, total, annotations, editor, editing, edit, goneUnit } = props
   const text = useText()
   const title = useRef<HTMLHeadingElement>(null)
   const failed = total === undefined && units.error
@@ -39,7 +39,7 @@ export function TranscriptHead(props: {
         }}
         titleRef={title}
       >
-        <HeadAnnotations conversation={conversation} said={said} editor={editor} title={title} />
+        <HeadAnnotations conversation={conversation} annotations={annotations} editor={editor} title={title} />
       </Head>
       {goneUnit && <Notice kind="warning">{text('reader.unit-gone')}</Notice>}
       {failed && <ErrorNotice error={failed} again={units.again} />}

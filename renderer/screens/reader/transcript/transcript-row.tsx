@@ -19,11 +19,11 @@ export function TranscriptRow(props: {
   choosing: SelectionState
   current: boolean
   marked: boolean
-  said: Annotations
+  annotations: Annotations
   editor: Editor | undefined
   failed: boolean
 }) {
-  const { index, row, total, source, choosing, current, marked, said, editor, failed } = props
+  const { index, row, total, source, choosing, current, marked, annotations, editor, failed } = props
   const speaker = useSpeaker(source)
   const { again } = useRowActions()
   if (row.kind === 'none') return null
@@ -44,11 +44,11 @@ export function TranscriptRow(props: {
         choosing={choosing.chosen.size > 0}
         current={current}
         marked={marked}
-        notes={said.notesOn(unit.id)}
-        edits={said.editsOf(unit.id)}
-        messageNotes={unit.first ? said.notesOn(unit.message) : nothing}
-        tags={said.tagsOn(unit.id)}
-        messageTags={unit.first ? said.tagsOn(unit.message) : nothing}
+        notes={annotations.notesOn(unit.id)}
+        edits={annotations.editsOf(unit.id)}
+        messageNotes={unit.first ? annotations.notesOn(unit.message) : nothing}
+        tags={annotations.tagsOn(unit.id)}
+        messageTags={unit.first ? annotations.tagsOn(unit.message) : nothing}
         editor={editor}
       />
     </>

@@ -67,11 +67,14 @@ export function Transcript(props: {
   const reveal = useCallback((message: MessageId) => setOpened((before) => new Set(before).add(message)), [])
   const jump = useJump({ path, total: known, virtual, scroller })
   const choosing = useSelection(path, (index) => rows.at(index).kind === 'unit')
-  const said = useAnnotations(conversation.id)
+  const annotations = useAnnotations(conversation.id)
   const finding = useFindBar({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
   const scrollTop = () => scroller.current?.scrollTo({ top: 0 })
-  const shown = ({ unit, index }: SelectedUnit): SelectedUnit => ({ unit: unitForExport(unit, said.editsOf(unit.id)), index })
-  const { actions, editor, goTo, goOn, copy } = useRowActionsOf({
+  const shown = ({ unit, index }: SelectedUnit): SelectedUnit => ({
+    unit: unitForExport(unit, annotations.editsOf(unit.id)),
+    index,
+  })
+  const { actions, editor, goTo, resumeDraft, copy } = useRowActionsOf({
     conversation,
     shown,
     path,
@@ -119,7 +122,7 @@ export function Transcript(props: {
     if (!ready || returned.current) return
     returned.current = true
     // Do not reopen a draft when following a link to a unit.
-    if (goalUnit === undefined) goOn()
+    if (goalUnit === undefined) resumeDraft()
   })
 
   return (
@@ -170,7 +173,7 @@ export function Transcript(props: {
               conversation={conversation}
               units={units}
               total={units.total ?? known}
-              said={said}
+              annotations={annotations}
               editor={editor?.editor}
               editing={editing}
               edit={setEditing}
@@ -187,7 +190,7 @@ export function Transcript(props: {
               choosing={choosing}
               current={current === index}
               marked={jump.marked === index}
-              said={said}
+              annotations={annotations}
               editor={editor?.index === index ? editor.editor : undefined}
               failed={units.error !== null}
             />
@@ -212,18 +215,18 @@ export function Transcript(props: {
             panel={panel}
             path={path}
             top={top}
-            notes={said.notes}
+            notes={annotations.notes}
             go={({ index }) => void go(index, { focus: true, mark: true })}
             goTo={goTo}
           />
         )}
-        <BrowserPrint conversation={conversation} units={units} said={said} showHidden={showHidden} />
+        <BrowserPrint conversation={conversation} units={units} annotations={annotations} showHidden={showHidden} />
         {printing && (
           <PrintView
             conversation={conversation}
             path={path}
             total={total}
-            said={said}
+            annotations={annotations}
             showHidden={showHidden}
             how={printing}
             done={() => setPrinting(undefined)}

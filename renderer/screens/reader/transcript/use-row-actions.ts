@@ -51,7 +51,8 @@ export function useRowActionsOf(parts: RowActionDeps) {
   /** The last leaf viewed under each message, restored on switching back. */
   const left = useRef(new Map<MessageId, MessageId>())
   const refused = (error: unknown) => announce(errorText(error, text))
-  const copy = async (words: string, said: string) => announce((await copyText(words)) ? said : text('app.copy.refused'))
+  const copy = async (words: string, confirmation: string) =>
+    announce((await copyText(words)) ? confirmation : text('app.copy.refused'))
 
   /** Loads all units of the message at `index`. */
   const messageAt = async (index: number): Promise<SelectedUnit[]> => {
@@ -79,7 +80,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
   }
   const drafts = useDrafts()
   /** Reopens an unsaved note draft if its target is on this branch. */
-  const goOn = () => {
+  const resumeDraft = () => {
     const target = drafts.find(noteDraft(conversation.id))
     if (target) edit({ kind: 'note', target: target as Target }, () => undefined)
   }
@@ -148,7 +149,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
     latest.current = actions
   })
   const [stable] = useState(() => stableActions(latest))
-  return { actions: stable, editor, goTo, goOn, copy }
+  return { actions: stable, editor, goTo, resumeDraft, copy }
 }
 
 /** The target unit, or a target message's first unit. */

@@ -14,16 +14,16 @@ export function CheckBackup() {
   const intl = useIntl()
   const host = useHost()
   const [typing, setTyping] = useState(false)
-  const [said, setSaid] = useState('')
+  const [announcement, setAnnouncement] = useState('')
   const give = async (phrase: string) => {
-    setSaid(text('settings.backup.check.reading'))
+    setAnnouncement(text('settings.backup.check.reading'))
     try {
       const { created } = await host.call('backups.check', { phrase })
       const when = intl.formatDate(created, { dateStyle: 'long', timeStyle: 'short' })
-      setSaid(text('settings.backup.check.good', { when }))
+      setAnnouncement(text('settings.backup.check.good', { when }))
       setTyping(false)
     } catch (error) {
-      setSaid('')
+      setAnnouncement('')
       // Cancelling is not an error.
       if (!isVivimError(error, 'cancelled')) throw error
     }
@@ -39,7 +39,7 @@ export function CheckBackup() {
         </Actions>
       )}
       <p role="status" className={css.said}>
-        {said}
+        {announcement}
       </p>
     </>
   )

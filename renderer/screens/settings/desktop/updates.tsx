@@ -24,15 +24,15 @@ export function UpdatesPart() {
   const offered = host.offers('updates.state')
   useEffect(() => {
     if (!offered) return
-    let told = false
+    let reported = false
     const end = host.on((event) => {
       if (event.type !== 'updates') return
-      told = true
+      reported = true
       setState(event.state)
     })
     // An event received in the meantime is newer than this response.
     void host.call('updates.state', undefined).then(
-      (answer) => told || setState(answer),
+      (answer) => reported || setState(answer),
       () => undefined,
     )
     return end
@@ -101,11 +101,11 @@ function UpdateStatus({ state: { phase, looked } }: { state: UpdatesState }) {
       </Notice>
     )
   if (phase.is === 'loading') {
-    const said = text('settings.updates.loading', { version: phase.version })
+    const label = text('settings.updates.loading', { version: phase.version })
     return (
       <>
-        <p role="status">{said}</p>
-        <Progress label={said} part={phase.share} />
+        <p role="status">{label}</p>
+        <Progress label={label} part={phase.share} />
       </>
     )
   }

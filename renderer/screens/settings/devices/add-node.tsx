@@ -35,7 +35,7 @@ export function AddNode({ begin, close }: { begin: PendingNode; close: () => voi
         {text(titles[adding.step])}
       </DialogHeading>
       {adding.step === 'form' ? (
-        <Fields {...{ url, setUrl, code, setCode }} error={adding.error} send={ask} close={close} />
+        <Fields url={url} setUrl={setUrl} code={code} setCode={setCode} error={adding.error} send={ask} close={close} />
       ) : (
         <>
           {/* All steps share one live region, so each is announced. */}

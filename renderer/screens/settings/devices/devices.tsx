@@ -85,7 +85,7 @@ function AddDevice() {
       </Actions>
       {shown !== undefined && (
         <PairDevice
-          begun={shown === 'new' ? undefined : shown}
+          pending={shown === 'new' ? undefined : shown}
           paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
           close={() => setShown(undefined)}
         />

@@ -59,7 +59,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const [asking, setAsking] = useState(false)
   const { sync, remove } = useChangeNode()
   const { id, url, state, behind, lastSynced, trouble, authority } = node
-  const inStep = behind === null || behind.here + behind.there === 0
+  const inSync = behind === null || behind.here + behind.there === 0
   return (
     <Entry
       name={url}
@@ -92,7 +92,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           </EntryFact>
         </>
       ) : (
-        inStep && state !== 'trouble' && <span>{text(`nodes.state.${state}`)}</span>
+        inSync && state !== 'trouble' && <span>{text(`nodes.state.${state}`)}</span>
       )}
       {behind !== null && behind.here > 0 && <span>{text('nodes.behind.here', { count: behind.here })}</span>}
       {behind !== null && behind.there > 0 && <span>{text('nodes.behind.there', { count: behind.there })}</span>}

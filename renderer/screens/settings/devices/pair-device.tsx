@@ -13,13 +13,13 @@ import css from './pair-device.module.css'
 import { PairingOptions } from './pairing-options.tsx'
 
 /**
- * The pairing dialog: shows the link and code, then asks to confirm the device. `begun` resumes an open pairing. `paired`
+ * The pairing dialog: shows the link and code, then asks to confirm the device. `pending` resumes an open pairing. `paired`
  * receives the new device.
  */
-export function PairDevice(props: { begun: Pairing | undefined; paired: (device: Device) => void; close: () => void }) {
+export function PairDevice(props: { pending: Pairing | undefined; paired: (device: Device) => void; close: () => void }) {
   const text = useText()
   const { create, confirm, cancel } = useChangePairing()
-  const [id, setId] = useState(props.begun?.pairing)
+  const [id, setId] = useState(props.pending?.pairing)
   const { data, error } = usePairings(id !== undefined)
   const [first] = useState(() => create.mutate)
   useEffect(() => {
@@ -39,7 +39,7 @@ export function PairDevice(props: { begun: Pairing | undefined; paired: (device:
 
   const pairing = data?.items.find(({ pairing }) => pairing === id)
   // The list may predate the pairing. It has ended only if it appeared and then vanished.
-  const [seen, setSeen] = useState(props.begun !== undefined)
+  const [seen, setSeen] = useState(props.pending !== undefined)
   if (pairing && !seen) setSeen(true)
   const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
   const close = () => {

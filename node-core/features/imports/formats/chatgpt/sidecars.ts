@@ -18,10 +18,10 @@ export async function sidecarRecords(source: ExportSource, name: string, signal:
       const record = 'value' in element ? obj(element.value) : undefined
       const key = record && text(record['conversation_id'])
       if (!record || !key) continue
-      const { conversation_id: _, ...said } = record
+      const { conversation_id: _, ...fields } = record
       const others = found.get(key)
-      if (others) others.push(said)
-      else found.set(key, [said])
+      if (others) others.push(fields)
+      else found.set(key, [fields])
     }
   }
   return found

@@ -58,8 +58,8 @@ export function createAgentThreads(): AgentThreads {
   /** Finds the message that started a subagent: by agent id, then prompt, then timestamp. */
   const placeOf = ({ message, agent, before }: SubagentRoot): Message | undefined => {
     const prompt = message.parts.find((part) => part.type === 'text')
-    const told = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
-    if (told) return told
+    const start = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
+    if (start) return start
     const { time: at } = message
     return talk.findLast((other) => other.time !== undefined && at !== undefined && other.time <= at) ?? before
   }

@@ -21,8 +21,8 @@ export async function readBlock(block: Json, parts: Part[], context: FormatConte
   }
   if (kind === 'text') {
     const citations = arr(raw['citations'])
-    const said = str(raw['text']) ?? ''
-    if (said || citations?.length) parts.push({ type: 'text', text: said, ...(citations?.length ? { citations } : {}) })
+    const body = str(raw['text']) ?? ''
+    if (body || citations?.length) parts.push({ type: 'text', text: body, ...(citations?.length ? { citations } : {}) })
   } else if (kind === 'thinking') {
     // Newer versions store only the signature of a thinking block.
     if (text(raw['thinking'])) parts.push({ type: 'reasoning', text: str(raw['thinking']) ?? '' })

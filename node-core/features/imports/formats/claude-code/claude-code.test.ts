@@ -24,7 +24,7 @@ const user = (uuid: string, parent: string | null, content: Json, more: object =
   line('user', uuid, parent, { role: 'user', content }, more)
 const answer = (uuid: string, parent: string | null, api: string, block: Json, more: object = {}) =>
   line('assistant', uuid, parent, { id: api, role: 'assistant', model: 'model-a', content: [block], usage: { asOf: uuid } }, more)
-const said = (text: string) => ({ type: 'text', text })
+const makeMessage = (text: string) => ({ type: 'text', text })
 const call = (callId: string, name: string, input: Json) => ({ type: 'tool_use', id: callId, name, input })
 const result = (callId: string, content: Json, more: object = {}) => ({
   type: 'tool_result',
@@ -47,8 +47,8 @@ describe('claude code', () => {
       answer('a1', 'u1', 'msg_1', { type: 'thinking', thinking: 'Look.', signature: 'sig' }),
       answer('a2', 'a1', 'msg_1', call('t1', 'Bash', { command: 'ls' })),
       user('r1', 'a2', [result('t1', 'app.ts')], { toolUseResult: { stdout: 'app.ts', stderr: '' } }),
-      answer('a3', 'r1', 'msg_1', said('One file.')),
-      answer('a4', 'a3', 'msg_2', said('Anything else?')),
+      answer('a3', 'r1', 'msg_1', makeMessage('One file.')),
+      answer('a4', 'a3', 'msg_2', makeMessage('Anything else?')),
       user('u2', 'a4', 'No.'),
     )
     expect(
@@ -81,7 +81,7 @@ describe('claude code', () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', call('t1', 'Edit', {})),
-      user('r1', 'a1', [result('t1', 'refused', { is_error: true }), said('Try another way')]),
+      user('r1', 'a1', [result('t1', 'refused', { is_error: true }), makeMessage('Try another way')]),
     )
     expect(conversation.messages.map(({ id, role, parent }) => [id, role, parent])).toEqual([
       ['u1', 'user', null],
@@ -93,7 +93,7 @@ describe('claude code', () => {
   })
 
   it('keeps a result without a matching call as a collapsed tool message', async () => {
-    const { conversation } = await readOne(user('u1', null, 'Go'), user('r1', 'u1', [result('gone', [said('done')])]))
+    const { conversation } = await readOne(user('u1', null, 'Go'), user('r1', 'u1', [result('gone', [makeMessage('done')])]))
     expect(conversation.messages[1]).toMatchObject({
       role: 'tool',
       folded: true,
@@ -105,10 +105,10 @@ describe('claude code', () => {
   it('keeps the branch that the user abandoned by rewinding', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
-      answer('a1', 'u1', 'm1', said('Left')),
+      answer('a1', 'u1', 'm1', makeMessage('Left')),
       user('u2', 'a1', 'more'),
       user('u3', 'a1', 'instead'),
-      answer('a2', 'u3', 'm2', said('Right')),
+      answer('a2', 'u3', 'm2', makeMessage('Right')),
     )
     expect(activePath(conversation).map(({ id }) => id)).toEqual(['u1', 'a1', 'u3', 'a2'])
     expect(countConversation(conversation).branches).toBe(1)
@@ -128,7 +128,7 @@ describe('claude code', () => {
         level: 'info',
       },
       user('u2', 's1', 'This session continues …', { isCompactSummary: true }),
-      answer('a1', 'u2', 'm1', said('Yes')),
+      answer('a1', 'u2', 'm1', makeMessage('Yes')),
     )
     expect(conversation.messages.map(({ role, hidden, folded, parent }) => [role, hidden, folded, parent])).toEqual([
       ['user', true, undefined, null],
@@ -142,7 +142,7 @@ describe('claude code', () => {
     const data = Buffer.from('picture').toString('base64')
     const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data } }
     const { conversation, attached } = await readOne(
-      user('u1', null, [said('See'), image]),
+      user('u1', null, [makeMessage('See'), image]),
       answer('a1', 'u1', 'm1', call('t1', 'Read', { file_path: 'x.png' })),
       user('r1', 'a1', [result('t1', [image])], {
         toolUseResult: { type: 'image', file: { base64: data, type: 'image/png', originalSize: 7 } },
@@ -154,7 +154,7 @@ describe('claude code', () => {
   })
 
   it('chooses the title with the highest priority', async () => {
-    const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', said('Yes'))]
+    const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const summary = { type: 'summary', summary: 'Summed up', leafUuid: 'a1' }
     const agent = { type: 'agent-name', agentName: 'Named', sessionId: id }
     const made = { type: 'ai-title', aiTitle: 'Made up', sessionId: id }
@@ -168,7 +168,7 @@ describe('claude code', () => {
   })
 
   it('recognizes the later of two copies by its added lines, with or without timestamps', async () => {
-    const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', said('Yes'))]
+    const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const since = async (...all: Json[]) => (await readOne(...all)).conversation.asOf ?? 0
     const own = { type: 'custom-title', customTitle: 'My own', sessionId: id }
     const before = await since(...lines)
@@ -187,7 +187,7 @@ describe('claude code', () => {
           { type: 'summary', summary: 'Of none', leafUuid: 'zz' },
           user('x1', null, 'Hi'),
         ),
-        [`p/${id}.jsonl`]: jsonl(user('u1', null, 'Go'), answer('a1', 'u1', 'm1', said('Yes'))),
+        [`p/${id}.jsonl`]: jsonl(user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))),
         'p/old.jsonl': jsonl({ type: 'summary', summary: 'Of none', leafUuid: 'zz' }),
       }),
     )
@@ -202,13 +202,13 @@ describe('claude code', () => {
     const agentLine = (uuid: string, parent: string | null, type: 'user' | 'assistant', text: string, agentId: string) =>
       type === 'user'
         ? user(uuid, parent, text, { isSidechain: true, agentId })
-        : answer(uuid, parent, `api-${uuid}`, said(text), { isSidechain: true, agentId })
+        : answer(uuid, parent, `api-${uuid}`, makeMessage(text), { isSidechain: true, agentId })
     const session = jsonl(
       user('u1', null, 'Explore'),
       answer('a1', 'u1', 'm1', call('t1', 'Task', { prompt: 'Look at tests', subagent_type: 'Explore' })),
       answer('a1b', 'a1', 'm1', call('t2', 'Task', { prompt: 'Look at docs', subagent_type: 'Explore' })),
-      user('r1', 'a1b', [result('t1', [said('3 tests')])], { toolUseResult: { agentId: 'one', status: 'completed' } }),
-      answer('a2', 'r1', 'm2', said('Done')),
+      user('r1', 'a1b', [result('t1', [makeMessage('3 tests')])], { toolUseResult: { agentId: 'one', status: 'completed' } }),
+      answer('a2', 'r1', 'm2', makeMessage('Done')),
     )
     const {
       conversations: [conversation],
@@ -253,7 +253,7 @@ describe('claude code', () => {
       sourceOf({
         'agent-x.jsonl': jsonl(
           user('s1', null, 'Task', { isSidechain: true, agentId: 'x' }),
-          answer('s2', 's1', 'm', said('Done'), { isSidechain: true, agentId: 'x' }),
+          answer('s2', 's1', 'm', makeMessage('Done'), { isSidechain: true, agentId: 'x' }),
         ),
       }),
     )
@@ -263,9 +263,9 @@ describe('claude code', () => {
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', call('t1', 'Task', { prompt: 'Sub' })),
       user('s1', null, 'Sub', { isSidechain: true }),
-      answer('s2', 's1', 'm2', said('Sub done'), { isSidechain: true }),
+      answer('s2', 's1', 'm2', makeMessage('Sub done'), { isSidechain: true }),
       user('r1', 'a1', [result('t1', 'Sub done')]),
-      answer('a2', 'r1', 'm3', said('Done')),
+      answer('a2', 'r1', 'm3', makeMessage('Done')),
     )
     expect(activePath(inline.conversation).map(({ id }) => id)).toEqual(['u1', 'a1', 'a2'])
     expect(inline.conversation.messages.find(({ id }) => id === 's1')).toMatchObject({ parent: 'a1', folded: true })
@@ -278,7 +278,7 @@ describe('claude code', () => {
       user('u1', null, 'Go'),
       { type: 'queue-operation', operation: 'enqueue', content: 'later', sessionId: id },
       { type: 'progress', uuid: 'p1', parentUuid: 'u1', sessionId: id, data: { type: 'bash_progress' } },
-      answer('a1', 'p1', 'm1', said('Yes')),
+      answer('a1', 'p1', 'm1', makeMessage('Yes')),
       '{"type":"user","uuid":"cut',
     )
     expect(unreadable).toEqual([])

@@ -47,10 +47,10 @@ export function promptQueue(): PromptQueue {
       if (queued.size === 0) return
       const { messages } = conversation
       const places = new Map(messages.map((message, at) => [message, at]))
-      const said = messages.filter(({ role }) => role !== 'assistant')
+      const prompts = messages.filter(({ role }) => role !== 'assistant')
       const isDelivered = ({ text, after }: Queued): boolean => {
-        const from = said.findIndex((message) => !after || (places.get(message) ?? 0) > (places.get(after) ?? 0))
-        const later = from < 0 ? [] : said.slice(from, from + LOOK_AHEAD)
+        const from = prompts.findIndex((message) => !after || (places.get(message) ?? 0) > (places.get(after) ?? 0))
+        const later = from < 0 ? [] : prompts.slice(from, from + LOOK_AHEAD)
         return later.some(({ parts }) => parts.some((part) => part.type === 'text' && holdsLines(part.text, text)))
       }
       const stored = new Set((await context.thread?.(conversation.source, conversation.key))?.messages.map(({ id }) => id))

@@ -32,7 +32,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const strands = createAgentThreads()
   const { byLine } = strands
   /** Content by line id, to distinguish duplicate lines from id collisions. */
-  const said = new Map<string, Json>()
+  const known = new Map<string, Json>()
   const calls = new Map<string, Message>()
   const facts = trackSessionMetadata()
   const titles = sessionTitles()
@@ -121,10 +121,10 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const addMessage = async (number: number, line: JsonObject, strand: AgentThread): Promise<Message | undefined> => {
     const uuid = text(line['uuid'])
     const content = line['message'] ?? line['content'] ?? null
-    if (uuid !== undefined && said.has(uuid) && JSON.stringify(said.get(uuid)) === JSON.stringify(content)) return undefined
+    if (uuid !== undefined && known.has(uuid) && JSON.stringify(known.get(uuid)) === JSON.stringify(content)) return undefined
     const original = byLine.get(replayOf(seen, line, strand.agent) ?? '')
     if (original && uuid) return void byLine.set(uuid, original)
-    if (uuid !== undefined) said.set(uuid, content)
+    if (uuid !== undefined) known.set(uuid, content)
     const raw: JsonObject = obj(content) ?? { content }
     if (line['type'] === 'assistant') return await addAnswer(number, line, raw, strand)
     if (line['type'] === 'user') return await addTurn(number, line, raw, strand)
@@ -188,7 +188,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
 
     async finish(summaries) {
       // The session stays reachable while its conversation is stored, so release what only reading needed.
-      for (const index of [said, seen, calls]) index.clear()
+      for (const index of [known, seen, calls]) index.clear()
       const { messages, current } = strands.settle()
       if (messages.length === 0) return undefined
       for (const [message, list] of notes) extend(message, { lines: list })

@@ -90,7 +90,7 @@ function blockParts(kind: string, block: JsonObject, artifacts: ArtifactTexts): 
       return textParts(str(block['text']) ?? '', arr(block['citations']))
     case 'thinking': {
       const summary = objects(block['summaries'])
-        .flatMap((said) => text(said['summary']) ?? [])
+        .flatMap((entry) => text(entry['summary']) ?? [])
         .join('\n')
       const body = str(block['thinking']) ?? ''
       if (body === '' && summary === '') return []
@@ -128,9 +128,9 @@ function readCall(block: JsonObject, artifacts: ArtifactTexts): Part {
 function readResult(block: JsonObject): Part {
   const content = block['content'] ?? null
   const pieces = typeof content === 'string' ? [content] : (arr(content) ?? [])
-  const said = pieces.map((piece) => str(piece) ?? str(obj(piece)?.['text']))
+  const entry = pieces.map((piece) => str(piece) ?? str(obj(piece)?.['text']))
   const plain = pieces.every((piece) => typeof piece === 'string' || isPlainText(obj(piece)))
-  const part: Part = { type: 'tool-result', text: said.filter((line) => line !== undefined).join('\n') }
+  const part: Part = { type: 'tool-result', text: entry.filter((line) => line !== undefined).join('\n') }
   put(part, 'name', text(block['name']))
   put(part, 'id', text(block['tool_use_id']))
   if (bool(block['is_error'])) part.error = true

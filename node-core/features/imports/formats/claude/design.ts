@@ -72,7 +72,7 @@ function plainBlock(value: Json): Json {
   const block = obj(value)
   if (!block) return value
   const call = obj(block['toolCall'])
-  const said = str(block['message']) ?? str(obj(block['message'])?.['content'])
+  const body = str(block['message']) ?? str(obj(block['message'])?.['content'])
   switch (block['type']) {
     case 'thinking':
       return { ...block, thinking: block['thinking'] ?? block['text'] ?? '', text: null }
@@ -88,7 +88,7 @@ function plainBlock(value: Json): Json {
     }
     case 'user_interjection':
     case 'error':
-      return said === undefined ? block : { type: 'text', text: said, said_as: block['type'] }
+      return body === undefined ? block : { type: 'text', text: body, said_as: block['type'] }
     default:
       return block
   }

@@ -37,9 +37,9 @@ async function contentParts(content: Json | undefined, parts: Part[], context: F
     const kind = str(raw['type']) ?? typeof part
     const written = str(raw['text']) ?? str(part)
     if (/^(?:input_text|output_text|text|string|refusal)$/.test(kind)) {
-      const said = written ?? str(raw['refusal']) ?? ''
+      const body = written ?? str(raw['refusal']) ?? ''
       const citations = arr(raw['annotations'])
-      if (said) parts.push({ type: 'text', text: said, ...(citations?.length ? { citations } : {}) })
+      if (body) parts.push({ type: 'text', text: body, ...(citations?.length ? { citations } : {}) })
     } else if (kind === 'input_image') {
       const url = text(raw['image_url']) ?? text(obj(raw['image_url'])?.['url']) ?? text(raw['file_id']) ?? ''
       parts.push(await attachmentAt(url, { kind: 'image' }, noFiles, context))

@@ -37,7 +37,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
   /** Events that may duplicate an item's text. `finish` drops the duplicates. */
   const echoes: { echo: string; raw: Json; under: Message | undefined }[] = []
   const unique = uniqueIds()
-  const said = new Set<string>()
+  const seen = new Set<string>()
   const kept: Json[] = []
   const ordinals = new Map<Message, number>()
   const rollbacks = new Map<Message | undefined, number>()
@@ -88,7 +88,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     const from = message.parts.length
     await codexParts(item, message.parts, context)
     remember(number, item, message)
-    for (const part of message.parts.slice(from)) if (part.type === 'text') said.add(part.text.trim())
+    for (const part of message.parts.slice(from)) if (part.type === 'text') seen.add(part.text.trim())
     const left = unmappedFields(item, messageFields)
     if (left) message.extra = { ...message.extra, ...left }
   }
@@ -105,8 +105,8 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     const added = message.parts.slice(from)
     for (const part of added) {
       if (part.type !== 'reasoning') continue
-      for (const thought of [part.text, part.summary]) for (const piece of thought?.split('\n\n') ?? []) said.add(piece.trim())
-      said.add(part.text.trim())
+      for (const thought of [part.text, part.summary]) for (const piece of thought?.split('\n\n') ?? []) seen.add(piece.trim())
+      seen.add(part.text.trim())
     }
     const left = added.some((part) => part.type === 'unknown') ? undefined : unmappedFields(item, itemFields)
     if (left) note({ type: item['type'] ?? null, ...left })
@@ -170,7 +170,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     finish() {
       if (!meta && messages.length === 0) return undefined
       for (const { echo, raw, under } of echoes) {
-        if (said.has(echo)) continue
+        if (seen.has(echo)) continue
         if (under) note(raw, under)
         else kept.push(raw)
       }

@@ -64,12 +64,13 @@ export const cursorDatabase: Format = databaseFormat({
 /** The other fields are the editor's state, often with whole files, and are not kept. */
 function readBubble(bubble: JsonObject): Message {
   const parts: Part[] = []
-  const [thought, said] = [text(obj(bubble['thinking'])?.['text']), str(bubble['text'])]
+  const [thought, content] = [text(obj(bubble['thinking'])?.['text']), str(bubble['text'])]
   if (thought) parts.push({ type: 'reasoning', text: thought })
-  if (said?.trim()) parts.push({ type: 'text', text: said })
+  if (content?.trim()) parts.push({ type: 'text', text: content })
   for (const block of objects(bubble['codeBlocks'])) {
     const code = text(block['content'])
-    if (code && !said?.includes(code.trim())) parts.push({ type: 'code', text: code, language: str(block['languageId']) ?? '' })
+    if (code && !content?.includes(code.trim()))
+      parts.push({ type: 'code', text: code, language: str(block['languageId']) ?? '' })
   }
   const tool = obj(bubble['toolFormerData'])
   if (tool?.['name']) parts.push(...toolParts(tool['name'], tool['rawArgs'] || tool['params'], tool['result'] ?? tool['error']))

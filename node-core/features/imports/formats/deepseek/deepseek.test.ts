@@ -8,7 +8,7 @@ describe('deepseek', () => {
       id,
       { id, parent, children, message },
     ]
-    const said = (fragments: unknown[], fields = {}) => ({
+    const makeMessage = (fragments: unknown[], fields = {}) => ({
       files: [],
       model: 'deepseek-chat',
       inserted_at: '2025-03-04T05:06:07.891000+08:00',
@@ -30,13 +30,13 @@ describe('deepseek', () => {
                 '1',
                 'root',
                 ['2', '3'],
-                said([{ type: 'REQUEST', content: 'Q' }], { files: [{ id: 'file-1', file_name: 'a.csv', file_size: 3 }] }),
+                makeMessage([{ type: 'REQUEST', content: 'Q' }], { files: [{ id: 'file-1', file_name: 'a.csv', file_size: 3 }] }),
               ),
               node(
                 '2',
                 '1',
                 [],
-                said([
+                makeMessage([
                   { type: 'THINK', content: 'hm', elapsed: 2 },
                   { type: 'RESPONSE', content: 'A' },
                 ]),
@@ -45,7 +45,7 @@ describe('deepseek', () => {
                 '3',
                 '1',
                 [],
-                said([
+                makeMessage([
                   { type: 'SEARCH', content: '', results: [{ url: 'u' }] },
                   { type: 'DREAM', content: 'zzz' },
                 ]),

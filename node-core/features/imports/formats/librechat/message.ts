@@ -50,11 +50,11 @@ export async function readMessage(
   for (const part of content) await readPart(part, message, files, context)
   // `text` repeats the content's text; older messages have nothing else.
   const written = str(raw['text']) ?? ''
-  const said = message.parts.some((part) => part.type === 'text' || part.type === 'reasoning')
-  if (!said && written) message.parts.push(...(person ? [{ type: 'text' as const, text: written }] : answerParts(written)))
+  const hasText = message.parts.some((part) => part.type === 'text' || part.type === 'reasoning')
+  if (!hasText && written) message.parts.push(...(person ? [{ type: 'text' as const, text: written }] : answerParts(written)))
   for (const file of objects(raw['files'])) await readFile(file, message, files, context)
   put(message, 'extra', unmappedFields(raw, messageFields))
-  keepLeftover(message, said ? raw : { ...raw, text: null }, handledFields)
+  keepLeftover(message, hasText ? raw : { ...raw, text: null }, handledFields)
   putMicros(message, { time: raw['createdAt'], ...(message.updated === undefined ? {} : { updated: raw['updatedAt'] }) })
   return message
 }

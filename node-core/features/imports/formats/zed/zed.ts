@@ -74,13 +74,13 @@ const resultText = (content: Json | undefined): string =>
   (arr(content) ?? [content]).map((piece) => outputText(obj(piece)?.['Text'] ?? piece)).join('\n')
 
 function blockParts(block: JsonObject): Part[] {
-  const [said, thinking, call, mention] = [
+  const [written, thinking, call, mention] = [
     str(block['Text']),
     obj(block['Thinking']),
     obj(block['ToolUse']),
     obj(block['Mention']),
   ]
-  if (said !== undefined) return said === '' ? [] : [{ type: 'text', text: said }]
+  if (written !== undefined) return written === '' ? [] : [{ type: 'text', text: written }]
   if (thinking) return [{ type: 'reasoning', text: str(thinking['text']) ?? '' }]
   if (call) return toolParts(call['name'], call['input'])
   // The content of a file or symbol that the prompt refers to.
