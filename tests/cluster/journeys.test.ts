@@ -152,3 +152,23 @@ describe.for(databases)('on %s', (database) => {
     expect([...ada.errors, ...bo.errors]).toEqual([])
   })
 })
+
+it('serves no feed page from memory after another process has held the account', async () => {
+  const settings = await postgres.clusterSettings()
+  await using one = await socialNode({ handle: 'ada', settings })
+  await using two = await socialNode({ settings })
+  const { did } = one
+  const [kept, revoked] = [await publish(one, 'Kept #tea'), await publish(one, 'Revoked #tea')]
+  const pages = () => Promise.all([{}, { tag: 'tea' }].map(async (query) => (await one.call('feed.list', query)).items))
+  expect((await pages()).flat().map(({ likes }) => likes)).toEqual([0, 0, 0, 0])
+
+  await one.context.host.close(did)
+  await two.context.host.open(did)
+  await two.client(did).call('feed.like', { id: kept })
+  await two.client(did).call('shares.revoke', { share: revoked })
+  await two.node.idle()
+  await two.context.host.close(did)
+  await one.context.host.open(did)
+
+  for (const page of await pages()) expect(page).toMatchObject([{ id: kept, likes: 1, liked: true }])
+})

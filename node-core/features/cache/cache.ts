@@ -6,7 +6,9 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
+import { selectEach } from '../../util/select-each.ts'
 import type { FeatureContext } from '../feature.ts'
+import { type ListedPage, openPage } from '../records/index.ts'
 
 interface Limits {
   items: number
@@ -27,14 +29,23 @@ interface ListOptions {
   cursor?: string | undefined
   limit: number
 }
+/** `account` is the local number. `value` is undefined for a deletion, and `key` too if several values were deleted. */
+type ChangeListener<T> = (account: number, key?: string, value?: T) => void
 export interface Cache<T> {
   get(account: Did, key: string): Promise<T | undefined>
+  /** One query for all keys. */
+  getMany(account: Did, keys: readonly string[]): Promise<(T | undefined)[]>
   put(account: Did, key: string, value: T): Promise<void>
   delete(account: Did, key: string): Promise<void>
   deleteGroup(account: Did, group: string): Promise<void>
   /** Newest first. Cursors have the same form as those of records. Error: `bad-request` for a malformed cursor. */
   list(account: Did, options: ListOptions): Promise<{ items: T[]; next: Cursor | null }>
+  /** Like `list`, for a caller that may not need every item. */
+  scan(account: Did, options: ListOptions): Promise<ListedPage<T>>
   count(account: Did, options?: { group?: string; after?: number }): Promise<number>
+  countMany(account: Did, groups: readonly string[]): Promise<number[]>
+  /** Calls `listener` after each change, evictions included, before the call that made it returns. */
+  onChange(listener: ChangeListener<T>): void
   /** Applies the limits now. */
   trim(account: Did): Promise<void>
 }
@@ -47,6 +58,12 @@ interface Row {
 /** Trimming scans an index, so it runs only after this fraction of a limit was written. */
 const SLACK = 0.05
 const EVICTIONS_PER_COMMIT = 2000
+
+const selectEachValue = (list: string): string =>
+  `SELECT v.column1 AS n, c.name, c.sealed FROM ${list} v CROSS JOIN cached c WHERE c.account = ? AND c.name = v.column2`
+const countEachGroup = (list: string): string =>
+  `SELECT v.column1 AS n, count(*) AS count FROM ${list} v CROSS JOIN cached_group g
+   WHERE g.account = ? AND g.grouped = v.column2 GROUP BY v.column1`
 
 export function createCache<T>(
   { accountOf, keysOf, reader, writer, clock }: Pick<FeatureContext, 'accountOf' | 'keysOf' | 'reader' | 'writer' | 'clock'>,
@@ -68,6 +85,26 @@ export function createCache<T>(
 
   const open = (account: Did, row: Row): T[] => openCached(keysOf(idOf(account)), account, row)
 
+  const listeners: ChangeListener<T>[] = []
+  async function write(id: number, statements: readonly Statement[], key?: string, value?: T): Promise<void> {
+    const results = await writer.execute(statements)
+    if (results.some(({ count }) => count > 0)) for (const listener of listeners) listener(id, key, value)
+  }
+
+  async function scan(account: Did, { group, cursor, limit }: ListOptions): Promise<ListedPage<T>> {
+    const [from, parameters] = scope(idOf(account), group)
+    const found = await reader.all<Row>(
+      `SELECT c.name, c.sort, c.sealed FROM (
+         SELECT account, name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
+       ) p CROSS JOIN cached c WHERE c.account = p.account AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
+      [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
+    )
+    const rows = found
+      .slice(0, limit)
+      .map((row) => ({ sort: row.sort, cursor: `${row.sort}_${hex(row.name)}`, open: () => open(account, row)[0] }))
+    return { rows, more: found.length > limit }
+  }
+
   async function trim(account: Did): Promise<void> {
     const id = idOf(account)
     const limits = await options.limits(account)
@@ -84,7 +121,7 @@ export function createCache<T>(
         used.items--
         used.bytes -= size
       }
-      if (evictions.length > 0) await writer.execute(evictions)
+      if (evictions.length > 0) await write(id, evictions)
       if (evictions.length < EVICTIONS_PER_COMMIT) return
     }
   }
@@ -103,7 +140,7 @@ export function createCache<T>(
       const sort = options.time(value)
       const sealed = keysOf(id).sealer.seal(associatedData(account, name), serialize(value))
       // The copies keep pooled buffers from being cloned whole into the writer thread.
-      await writer.execute([
+      const statements = [
         removal(id, name),
         {
           sql: 'INSERT INTO cached (account, name, collection, sort, size, sealed) VALUES (?, ?, ?, ?, ?, ?)',
@@ -113,7 +150,8 @@ export function createCache<T>(
           sql: 'INSERT INTO cached_group (account, name, grouped, sort) VALUES (?, ?, ?, ?)',
           parameters: [id, name, new Uint8Array(groupOf(id, group)), sort],
         })),
-      ])
+      ]
+      await write(id, statements, key, value)
       const left = untilTrim.get(account) ?? { items: 0, bytes: 0 }
       untilTrim.set(account, { items: left.items - 1, bytes: left.bytes - sealed.length })
       if (left.items > 1 && left.bytes > sealed.length) return
@@ -121,26 +159,29 @@ export function createCache<T>(
       await this.trim(account)
     },
     async delete(account, key) {
-      await writer.execute([removal(idOf(account), nameOf(idOf(account), key))])
+      const id = idOf(account)
+      await write(id, [removal(id, nameOf(id, key))], key)
     },
     async deleteGroup(account, group) {
       const [from, parameters] = scope(idOf(account), group)
       const sql = `DELETE FROM cached WHERE account = ? AND name IN (SELECT name FROM ${from})`
-      await writer.execute([{ sql, parameters: [idOf(account), ...parameters] }])
+      await write(idOf(account), [{ sql, parameters: [idOf(account), ...parameters] }])
     },
-    async list(account, { group, cursor, limit }) {
-      const [from, parameters] = scope(idOf(account), group)
-      const rows = await reader.all<Row>(
-        `SELECT c.name, c.sort, c.sealed FROM (
-           SELECT account, name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
-         ) p CROSS JOIN cached c WHERE c.account = p.account AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
-        [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
-      )
-      const last = rows.length > limit ? rows[limit - 1] : undefined
-      return {
-        items: rows.slice(0, limit).flatMap((row) => open(account, row)),
-        next: last ? (`${last.sort}_${hex(last.name)}` as Cursor) : null,
-      }
+    scan,
+    async list(account, page) {
+      const { items, next } = openPage(await scan(account, page))
+      return { items, next: next as Cursor | null }
+    },
+    onChange: (listener) => void listeners.push(listener),
+    async getMany(account, keys) {
+      const id = idOf(account)
+      const names = keys.map((key) => nameOf(id, key))
+      return (await selectEach<Row>(reader, names, selectEachValue, [id])).map(([row]) => row && open(account, row)[0])
+    },
+    async countMany(account, groups) {
+      const id = idOf(account)
+      const names = groups.map((group) => groupOf(id, group))
+      return (await selectEach<{ count: number }>(reader, names, countEachGroup, [id])).map(([row]) => row?.count ?? 0)
     },
     async count(account, { group, after = -1 } = {}) {
       const [from, parameters] = scope(idOf(account), group)

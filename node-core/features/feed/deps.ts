@@ -11,7 +11,10 @@ import type { Responses } from './responses.ts'
 import type { Timeline } from './timeline.ts'
 
 export interface FeedServices {
-  delivery: Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
+  delivery: Pick<
+    Delivery,
+    'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+  >
   notifications: Notifications
   reconcile: Reconcile
   people: People

@@ -6,7 +6,7 @@ import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { loggedResponses } from './responses.ts'
 import { isExpired } from './rules.ts'
-import type { TimelineEntry } from './timeline.ts'
+import { loggedPosts, type TimelineEntry } from './timeline.ts'
 import type { Views } from './views.ts'
 
 const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value, undefined, 2) })
@@ -17,7 +17,7 @@ function section({ name, handle }: Person, time: number, text: string): string {
   return `## ${author}, ${new Date(time).toISOString()}\n\n${lines.map((line) => `> ${line}`.trimEnd()).join('\n')}\n`
 }
 
-export async function* exportPosts({ context: { clock, records }, timeline, sharing }: FeedDeps, views: Views, account: Did) {
+export async function* exportPosts({ context: { clock, records }, sharing }: FeedDeps, views: Views, account: Did) {
   async function* filesOf(entry: TimelineEntry) {
     const { post } = entry
     // An export is a copy, so it obeys the author's "save" permission and uses up no limited view.
@@ -40,8 +40,8 @@ export async function* exportPosts({ context: { clock, records }, timeline, shar
 
   let cursor: string | undefined
   do {
-    const { items, next } = await timeline.logged(account)(cursor, 50)
-    for (const entry of items) yield* filesOf(entry)
+    const { items, next } = await records(account).list(loggedPosts, { cursor })
+    for (const { value } of items) yield* filesOf(value)
     cursor = next ?? undefined
   } while (cursor)
 

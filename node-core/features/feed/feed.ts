@@ -9,6 +9,7 @@ import type { Feature, FeatureContext } from '../feature.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
+import { createPages } from './pages.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
@@ -43,6 +44,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   const reactions = createReactions(deps, posts, threads)
   reconcileReplies(deps, posts, threads)
   const views = createViews(deps)
+  const pageOf = createPages(deps, views)
   const tasks = context.scheduler.scope('removing old posts')
   const pulls = new Map<string, Promise<void>>()
 
@@ -89,7 +91,6 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     }
 
   return {
-    list: views.list,
     searchSources: feedSearchSources(deps),
     onPost: (listener) => void posts.listeners.push(listener),
     async item(account, id) {
@@ -104,7 +105,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       services.notifications.refresh(account, 'feed')
     },
     async locate(account, name) {
-      const entry = (await posts.find(account, name)) ?? (await timeline.page(account, lists.url(name), undefined, 1)).items[0]
+      const entry = (await posts.find(account, name)) ?? (await timeline.scan(account, lists.url(name), undefined, 1))[0]?.entry
       if (entry) return { post: refOf(entry.post), public: entry.post.audience === 'public' }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
       return isReply(reply) && !reply.unverified
@@ -129,7 +130,7 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       await Promise.all([tasks.stop(), ...pulls.values()])
     },
     handlers: {
-      'feed.list': (query, { account }) => views.list(account, query),
+      'feed.list': (query, { account }) => pageOf(account, query),
       async 'feed.thread'({ id }, { account }) {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         await refreshThread(account, post)

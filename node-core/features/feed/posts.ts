@@ -150,10 +150,10 @@ export function createPosts(deps: FeedDeps) {
       const isHome = await delivery.isHome(account)
       let cursor: string | undefined
       do {
-        const { items, next } = await timeline.page(account, lists.expiring, cursor, 200)
-        for (const { post } of items)
+        const rows = await timeline.scan(account, lists.expiring, cursor, 200)
+        for (const post of rows.flatMap(({ entry }) => entry?.post ?? []))
           if (isExpired(post, clock.now()) && (isHome || !belongsInLog(account, post))) await remove(account, post)
-        cursor = next ?? undefined
+        cursor = rows.at(-1)?.next ?? undefined
       } while (cursor)
       await timeline.trim(account)
     },

@@ -1,5 +1,6 @@
 /** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
 import { z } from 'zod'
+import type { FeedItem } from '../../contract/api/feed.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
@@ -26,8 +27,10 @@ const response = z.object({
 export type Response = z.output<typeof response>
 export type StoredReply = Response & { body: ReplyBody }
 export type ReactionKind = 'like' | 'reshare'
+export type ResponseCounts = Pick<FeedItem, 'replies' | 'likes' | 'reshares' | 'liked' | 'reshared'>
 
 const groupOf = ({ post, kind }: Response): string => `${post.id} ${kind}`
+export const postOfGroup = (group: string): string => group.slice(0, group.indexOf(' '))
 export const loggedResponses = defineCollection({
   name: 'feed.response',
   schema: response,
@@ -64,8 +67,36 @@ export function createResponses(context: FeatureContext, people: People) {
     (await records(account).count(loggedResponses, `${post} ${kind}`)) +
     (await cache.count(account, { group: `${post} ${kind}` }))
 
+  /** What each post's card shows, in four queries. */
+  async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
+    const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
+    const ownIds = posts.flatMap((post) => [reactionId('like', post, account), reactionId('reshare', post, account)])
+    const [logged, cached, reported, own] = await Promise.all([
+      records(account).countMany(loggedResponses, groups),
+      cache.countMany(account, groups),
+      totals.getMany(account, posts),
+      records(account).getMany(loggedResponses, ownIds),
+    ])
+    const counted = (n: number): number => (logged[n] ?? 0) + (cached[n] ?? 0)
+    return posts.map((_, n) => ({
+      replies: counted(3 * n),
+      likes: Math.max(counted(3 * n + 1), reported[n]?.likes ?? 0),
+      reshares: Math.max(counted(3 * n + 2), reported[n]?.reshares ?? 0),
+      liked: own[2 * n]?.kind === 'like',
+      reshared: own[2 * n + 1]?.kind === 'reshare',
+    }))
+  }
+
   return {
     totals,
+    countsOf,
+    /** Calls `listener` after a change outside the log, with the post that it concerns if that is known. */
+    onCached(listener: (account: number, post: string | undefined) => void): void {
+      cache.onChange((account, _, value) => listener(account, value?.post.id))
+      totals.onChange(listener)
+    },
+    /** Drops a reply that only its post's author vouched for. */
+    discard: cache.delete,
     forgetAuthor: cache.deleteGroup,
     count,
     reactions: async (account: Did, post: string) => ({

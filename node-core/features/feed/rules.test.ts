@@ -9,22 +9,28 @@ it('pages through merged lists in order, with nothing lost or repeated at equal 
   const sourceOf =
     (items: Item[]): PageSource<Item> =>
     async (cursor, limit) => {
-      const end = Number(cursor ?? 0) + limit
-      return { items: items.slice(end - limit, end), next: end < items.length ? String(end) : null }
+      const start = Number(cursor ?? 0)
+      const rows = items.map((item, n) => ({ sort: item.at, cursor: String(n + 1), open: () => item }))
+      return { rows: rows.slice(start, start + limit), more: start + limit < items.length }
     }
   const times = fc.array(fc.nat(5))
   await fc.assert(
-    fc.asyncProperty(fc.tuple(times, times), fc.integer({ min: 1, max: 6 }), async (given, limit) => {
-      const lists = given.map((list, side) => newestFirst(list.map((at, n) => ({ at, id: `${side}.${n}` }))))
-      const seen: Item[] = []
-      let cursor: string | undefined
-      do {
-        const page = await mergePages(lists.map(sourceOf), cursor, limit)
-        seen.push(...page.items)
-        cursor = page.next ?? undefined
-      } while (cursor)
-      expect(seen).toEqual(newestFirst(lists.flat()))
-    }),
+    fc.asyncProperty(
+      fc.tuple(times, times),
+      fc.integer({ min: 1, max: 6 }),
+      fc.integer({ min: 1, max: 6 }),
+      async (given, limit, used) => {
+        const lists = given.map((list, side) => newestFirst(list.map((at, n) => ({ at, id: `${side}.${n}` }))))
+        const seen: (Item | undefined)[] = []
+        let cursor: string | undefined
+        do {
+          const rows = (await mergePages(lists.map(sourceOf), cursor, limit)).slice(0, used)
+          seen.push(...rows.map(({ value }) => value))
+          cursor = rows.at(-1)?.next ?? undefined
+        } while (cursor)
+        expect(seen).toEqual(newestFirst(lists.flat()))
+      },
+    ),
     { seed: 1 },
   )
 })

@@ -3,6 +3,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Cursor, didPattern } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
+import type { Listed, ListedPage } from '../records/index.ts'
 
 export const isExpired = ({ expires }: StoredPost, now: number): boolean => expires !== undefined && expires <= now
 export const tagsOf = ({ content }: StoredPost): string[] => hashtagsIn(content.comment ?? '')
@@ -15,33 +16,33 @@ export const refOf = ({ id, author, key }: { id: string; author: string; key: st
 export const mentionsHandle = (text: string, handle: string, isPublic: boolean): boolean =>
   mentionsIn(text).some((name) => (name.includes('@') ? name === handle : !isPublic && name === handle.split('@')[0]))
 
-export type PageSource<T> = (cursor: string | undefined, limit: number) => Promise<{ items: T[]; next: string | null }>
+export type PageSource<T> = (cursor: string | undefined, limit: number) => Promise<ListedPage<T>>
 const END = 'end'
 
-/** Merges lists that are ordered by `at`, newest first. The cursor holds one position for each list. */
-export async function mergePages<T extends { at: number }>(
+/**
+ * Merges lists that are ordered newest first, and decrypts only the rows that it takes. Each comes with the cursor that
+ * continues after it, which holds one position for each list. It is null after the last row of all.
+ */
+export async function mergePages<T>(
   sources: readonly PageSource<T>[],
   cursor: string | undefined,
   limit: number,
-): Promise<{ items: T[]; next: Cursor | null }> {
+): Promise<{ value: T | undefined; next: Cursor | null }[]> {
   const positions = cursor?.split('-') ?? sources.map(() => '')
   if (positions.length !== sources.length) throw new VivimError('bad-request', 'The cursor is not valid.')
   const pages = await Promise.all(
-    sources.map(async (source, n) => {
-      const start = positions[n] || undefined
-      return { source, start, ...(start === END ? { items: [], next: null } : await source(start, limit)) }
-    }),
+    sources.map((source, n) => (positions[n] === END ? { rows: [], more: false } : source(positions[n] || undefined, limit))),
   )
-  const items = pages
-    .flatMap((page): T[] => page.items)
-    .sort((a, b) => b.at - a.at)
+  const candidates: { list: number; row: Listed<T>; position: string }[] = []
+  for (const [list, { rows, more }] of pages.entries()) {
+    if (rows.length === 0) positions[list] = END
+    for (const row of rows) candidates.push({ list, row, position: !more && row === rows.at(-1) ? END : row.cursor })
+  }
+  return candidates
+    .sort((a, b) => b.row.sort - a.row.sort)
     .slice(0, limit)
-  const reached = await Promise.all(
-    pages.map(async ({ source, start, ...page }) => {
-      const taken = page.items.filter((item) => items.includes(item)).length
-      if (taken === page.items.length) return page.next ?? END
-      return taken === 0 ? (start ?? '') : ((await source(start, taken)).next ?? END)
-    }),
-  )
-  return { items, next: reached.every((position) => position === END) ? null : (reached.join('-') as Cursor) }
+    .map(({ list, row, position }) => {
+      positions[list] = position
+      return { value: row.open(), next: positions.every((one) => one === END) ? null : (positions.join('-') as Cursor) }
+    })
 }

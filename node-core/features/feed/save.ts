@@ -2,7 +2,6 @@
 import { Readable } from 'node:stream'
 import { conversationId } from '../../contract/api/fields.ts'
 import type { Part } from '../../contract/content.ts'
-import { isVivimError } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
@@ -12,21 +11,12 @@ import { unreachable } from '../people/index.ts'
 import { defineCollection } from '../records/index.ts'
 import type { FeedDeps } from './deps.ts'
 
-const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId })
+export const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId })
 
 /** The library's copy of a post, unless the user has deleted it. */
-export async function savedCopy(
-  { context: { records, accountOf }, library }: FeedDeps,
-  account: Did,
-  post: string,
-): Promise<ConversationId | null> {
-  const id = await records(account).get(savedPosts, post)
-  try {
-    return id ? (await library.find(accountOf(account), id)).id : null
-  } catch (error) {
-    if (isVivimError(error, 'not-found')) return null
-    throw error
-  }
+async function savedCopy({ context, library }: FeedDeps, account: Did, post: string): Promise<ConversationId | undefined> {
+  const id = await context.records(account).get(savedPosts, post)
+  return id && (await library.existing(context.accountOf(account), [id])).has(id) ? id : undefined
 }
 
 export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): Promise<ConversationId> {

@@ -100,6 +100,8 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       return
     if (!before && (await responses.count(account, post.id, 'reply')) >= MAX_THREAD_REPLIES)
       throw new VivimError('forbidden', `A thread holds at most ${MAX_THREAD_REPLIES} replies.`)
+    // An unsigned copy may have named another post, whose count changes too.
+    if (before && before.post.id !== post.id) await responses.discard(account, reply.id)
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
       send?.(batch)
       if (isShareable(post, reply)) await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] })

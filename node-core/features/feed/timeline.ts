@@ -2,14 +2,14 @@
 import { z } from 'zod'
 import { type Retention, retention } from '../../contract/api/feed.ts'
 import { time } from '../../contract/api/fields.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
 import { type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeIfRoom } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
-import { defineCollection, type RecordBatch } from '../records/index.ts'
+import { defineCollection, type Entry, type RecordBatch } from '../records/index.ts'
 import { isExpired, mergePages, type PageSource, tagsOf } from './rules.ts'
 
 const entry = z.object({
@@ -83,17 +83,31 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     if (post.author !== account) await cache.delete(account, post.id)
   }
 
-  const logged =
-    (account: Did, group?: string): PageSource<TimelineEntry> =>
-    async (cursor, limit) => {
-      if (group === undefined) {
-        const { items, next } = await records(account).list(loggedPosts, { cursor, limit })
-        return { items: items.map(({ value }) => value), next }
-      }
-      const { items, next } = await records(account).list(listings, { group, cursor, limit })
-      const entries = await Promise.all(items.map(({ value }) => records(account).get(loggedPosts, value.id)))
-      return { items: entries.filter((found) => found !== undefined), next }
-    }
+  /** The next `size` posts of the whole timeline or of one list. `entry` is undefined for one that cannot be read. */
+  async function scan(
+    account: Did,
+    group: string | undefined,
+    from: string | undefined,
+    size: number,
+  ): Promise<{ entry: TimelineEntry | undefined; next: Cursor | null }[]> {
+    const sources: PageSource<TimelineEntry | Entry<TimelineEntry | { id: string }>>[] = [
+      (cursor, limit) =>
+        records(account).scan<TimelineEntry | { id: string }>(group === undefined ? loggedPosts : listings, {
+          group,
+          cursor,
+          limit,
+        }),
+      (cursor, limit) => cache.scan(account, { group, cursor, limit }),
+    ]
+    const rows = await mergePages(sources, from, size)
+    const found = rows.map(({ value }) => (value && 'key' in value ? value.value : value))
+    const ids = found.flatMap((one) => (one && 'id' in one ? one.id : []))
+    const listed = await records(account).getMany(loggedPosts, ids)
+    return rows.map(({ next }, n) => {
+      const one = found[n]
+      return { entry: one && 'id' in one ? listed[ids.indexOf(one.id)] : one, next }
+    })
+  }
 
   const get = async (account: Did, id: string) => (await records(account).get(loggedPosts, id)) ?? (await cache.get(account, id))
   async function findEntry(account: Did, id: string): Promise<TimelineEntry | undefined> {
@@ -107,7 +121,13 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     findEntry,
     find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
     remove,
-    logged,
+    scan,
+    async getMany(account: Did, ids: readonly string[]): Promise<(TimelineEntry | undefined)[]> {
+      const [logged, cached] = await Promise.all([records(account).getMany(loggedPosts, ids), cache.getMany(account, ids)])
+      return logged.map((found, n) => found ?? cached[n])
+    },
+    /** Calls `listener` after a change outside the log. */
+    onCached: (listener: (account: number) => void): void => cache.onChange(listener),
     forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
     trim: cache.trim,
     /** `before` is the stored revision, which may be in the other tier. */
@@ -125,8 +145,6 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
       await cache.put(account, post.id, added)
       if (before && belongsInLog(account, before.post)) await removeLogged(account, post.id)
     },
-    page: (account: Did, group: string | undefined, from: string | undefined, size: number) =>
-      mergePages([logged(account, group), (cursor, limit) => cache.list(account, { group, cursor, limit })], from, size),
     retention: async (account: Did) => ({ ...(await retentionOf(account)), stored: await cache.count(account) }),
     async setRetention(account: Did, change: { [Field in keyof Retention]?: number | undefined }): Promise<void> {
       await records(account).update(async (batch) => {

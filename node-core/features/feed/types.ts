@@ -12,8 +12,6 @@ export interface Feed {
   publicReply(account: Did, id: string): Promise<ReplyBody | undefined>
   /** The public responses to one of the account's own public posts. */
   publicThread(account: Did, id: string): Promise<{ replies: Reply[]; likes: number; reshares: number }>
-  /** The account's feed, private posts included. */
-  list(account: Did, page: { cursor?: string | undefined; limit: number }): Promise<{ items: FeedItem[]; next: string | null }>
   /** A stored post that has not expired. */
   item(account: Did, id: string): Promise<FeedItem | undefined>
   /** Calls `listener` after a new post is stored, at least once. */

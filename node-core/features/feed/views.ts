@@ -1,19 +1,24 @@
-/** Builds feed pages and threads for the API. Mutes, blocks and expiry apply on every read. */
+/** Builds feed pages and threads for the API. Each step reads for all posts at once, so a page takes a fixed number of queries. */
 import type { FeedItem, Reply } from '../../contract/api/feed.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import { type StoredPost, textOf } from '../../contract/social/post.ts'
+import type { Person } from '../../contract/social/person.ts'
+import { type PostContent, type StoredPost, textOf } from '../../contract/social/post.ts'
 import { foldTag } from '../../contract/social/post-text.ts'
+import type { Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { StoredReply } from './responses.ts'
 import { isExpired, tagsOf } from './rules.ts'
-import { savedCopy } from './save.ts'
+import { createStats } from './stats.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
 /** A page ends early, with a cursor, after skipping this many hidden posts. */
 const MAX_SKIPPED = 1000
+/** A page that is still short reads on in steps that grow by this factor. */
+const STEP_GROWTH = 4
 
-interface Query {
+export interface FeedQuery {
   person?: string | undefined
   circle?: string | undefined
   tag?: string | undefined
@@ -21,88 +26,111 @@ interface Query {
   limit: number
 }
 export type Views = ReturnType<typeof createViews>
+type RelationOf = (id: string) => Relation
+
+const peopleIn = ({ post, via = [] }: TimelineEntry): string[] => [post.author, ...via, post.content.quote?.author ?? post.author]
+
+const resharerOf = ({ post, via }: TimelineEntry, relationOf: RelationOf): string | undefined =>
+  post.permissions.reshare ? via?.find((id) => relationOf(id).subscribed && !relationOf(id).hidden) : undefined
+
+function isListed(account: Did, entry: TimelineEntry, byPerson: boolean, relationOf: RelationOf): boolean {
+  const { post } = entry
+  const { blocked, hidden, subscribed } = relationOf(post.author)
+  if (byPerson) return !blocked
+  if (hidden) return false
+  if (belongsInLog(account, post) || post.mentions?.includes(account)) return true
+  return subscribed || resharerOf(entry, relationOf) !== undefined
+}
+
+/** A quote is only the quoter's claim. If the quoted post is stored here, its own author and text are shown instead. */
+function quoteOf(
+  account: Did,
+  { author, content: { quote } }: StoredPost,
+  quoted: StoredPost | undefined,
+  relationOf: RelationOf,
+): { quote?: PostContent['quote']; verified?: boolean } {
+  if (!quote || relationOf(quote.author).blocked) return {}
+  if (quoted && (quoted.author !== quote.author || (quoted.author !== author && !quoted.permissions.quote))) return {}
+  if (author === account || author === quote.author) return { quote, verified: true }
+  return quoted ? { quote: { ...quote, text: quotedText(quoted.content) }, verified: true } : { quote, verified: false }
+}
 
 export function createViews(deps: FeedDeps) {
-  const { clock } = deps.context
-  const { people, timeline, responses } = deps
+  const { clock, accountOf } = deps.context
+  const { library, people, timeline, responses } = deps
+  const statsOf = createStats(deps)
 
-  async function resharerOf(account: Did, { post, via = [] }: TimelineEntry): Promise<string | undefined> {
-    for (const id of post.permissions.reshare ? via : [])
-      if ((await people.isSubscribed(account, id)) && !(await people.isHidden(account, id))) return id
-    return undefined
-  }
-
-  async function isListed(account: Did, entry: TimelineEntry, byPerson: boolean): Promise<boolean> {
-    const { post } = entry
-    if (isExpired(post, clock.now())) return false
-    if (byPerson) return !(await people.isBlocked(account, post.author))
-    if (await people.isHidden(account, post.author)) return false
-    if (belongsInLog(account, post) || post.mentions?.includes(account)) return true
-    return (await people.isSubscribed(account, post.author)) || (await resharerOf(account, entry)) !== undefined
-  }
-
-  /** A quote is only the quoter's claim. If the quoted post is stored here, its own author and text are shown instead. */
-  async function quoteOf(account: Did, { author, content: { quote } }: StoredPost) {
-    if (!quote || (await people.isBlocked(account, quote.author))) return {}
-    const quoted = (await timeline.get(account, quote.id))?.post
-    if (quoted && (quoted.author !== quote.author || (quoted.author !== author && !quoted.permissions.quote))) return {}
-    if (author === account || author === quote.author) return { quote, verified: true }
-    return quoted ? { quote: { ...quote, text: quotedText(quoted.content) }, verified: true } : { quote, verified: false }
-  }
-
-  async function item(account: Did, entry: TimelineEntry): Promise<FeedItem> {
-    const { key: _key, revision: _revision, package: _package, ...post } = entry.post
-    const { id, content } = post
-    const counted = await responses.reactions(account, id)
-    const reported = await responses.totals.get(account, id)
-    const resharer = await resharerOf(account, entry)
-    const { quote, verified } = await quoteOf(account, entry.post)
-    return {
-      ...post,
-      content: { ...content, quote },
-      published: Math.min(post.published, entry.at),
-      author: await people.person(account, post.author),
-      own: post.author === account,
-      text: textOf(content),
-      tags: tagsOf(entry.post),
-      resharedBy: resharer ? await people.person(account, resharer) : null,
-      quoteAuthor: quote ? await people.person(account, quote.author) : null,
-      ...(quote && { quoteVerified: verified }),
-      replies: await responses.count(account, id, 'reply'),
-      likes: Math.max(counted.likes, reported?.likes ?? 0),
-      reshares: Math.max(counted.reshares, reported?.reshares ?? 0),
-      liked: counted.likes > 0 && (await responses.hasReacted(account, 'like', id)),
-      reshared: counted.reshares > 0 && (await responses.hasReacted(account, 'reshare', id)),
-      saved: await savedCopy(deps, account, id),
-    }
+  async function items(account: Did, entries: readonly TimelineEntry[]): Promise<FeedItem[]> {
+    const ids = entries.map(({ post }) => post.id)
+    const quotedIds = entries.flatMap(({ post }) => post.content.quote?.id ?? [])
+    const [relationOf, stats, quoted] = await Promise.all([
+      people.relations(account, entries.flatMap(peopleIn)),
+      statsOf(account, ids),
+      timeline.getMany(account, quotedIds),
+    ])
+    const shown = entries.map((entry) => ({
+      entry,
+      resharer: resharerOf(entry, relationOf),
+      ...quoteOf(account, entry.post, quoted[quotedIds.indexOf(entry.post.content.quote?.id ?? '')]?.post, relationOf),
+    }))
+    // Looking a person up may contact their node, so it is done only for those who are shown.
+    const named = shown.flatMap(({ entry, resharer, quote }) => [entry.post.author, resharer ?? [], quote?.author ?? []].flat())
+    const copies = stats.flatMap(({ saved }) => saved ?? [])
+    const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
+    return shown.map(({ entry, resharer, quote, verified }, n) => {
+      const { key: _key, revision: _revision, package: _package, ...post } = entry.post
+      const { saved, ...counts } = stats[n] ?? missing()
+      return {
+        ...post,
+        content: { ...post.content, quote },
+        published: Math.min(post.published, entry.at),
+        author: personOf(post.author),
+        own: post.author === account,
+        text: textOf(post.content),
+        tags: tagsOf(entry.post),
+        resharedBy: resharer ? personOf(resharer) : null,
+        quoteAuthor: quote ? personOf(quote.author) : null,
+        ...(quote && { quoteVerified: verified }),
+        ...counts,
+        saved: saved && kept.has(saved) ? saved : null,
+      }
+    })
   }
 
   async function list(
     account: Did,
-    { person, circle, tag, cursor, limit }: Query,
+    { person, circle, tag, cursor, limit }: FeedQuery,
   ): Promise<{ items: FeedItem[]; next: Cursor | null }> {
-    const filters = [circle && lists.circle(circle), tag && lists.tag(foldTag(tag)), person && lists.person(person)].flatMap(
-      (name) => name || [],
-    )
-    const items: FeedItem[] = []
-    for (let skipped = 0, from = cursor; ; ) {
-      const page = await timeline.page(account, filters[0], from, limit - items.length)
-      for (const entry of page.items) {
-        const matches = filters.every((name) => listsOf(entry.post).includes(name))
-        if (matches && (await isListed(account, entry, person !== undefined))) items.push(await item(account, entry))
+    const [source, ...filters] = [
+      circle && lists.circle(circle),
+      tag && lists.tag(foldTag(tag)),
+      person && lists.person(person),
+    ].flatMap((name) => name || [])
+    const matches = ({ post }: TimelineEntry): boolean =>
+      !isExpired(post, clock.now()) && (!source || [source, ...filters].every((name) => listsOf(post).includes(name)))
+    const listed: TimelineEntry[] = []
+    let skipped = 0
+    for (let size = limit, from = cursor; ; size = Math.min(size * STEP_GROWTH, MAX_SKIPPED - skipped + limit)) {
+      const rows = await timeline.scan(account, source, from, size)
+      const candidates = new Set(rows.flatMap(({ entry }) => (entry && matches(entry) ? entry : [])))
+      const relationOf = await people.relations(account, [...candidates].flatMap(peopleIn))
+      for (const { entry, next } of rows) {
+        if (entry && candidates.has(entry) && isListed(account, entry, person !== undefined, relationOf)) listed.push(entry)
         else skipped++
+        if (next === null || listed.length === limit || skipped >= MAX_SKIPPED)
+          return { items: await items(account, listed), next }
+        from = next
       }
-      if (page.next === null || items.length === limit || skipped >= MAX_SKIPPED) return { items, next: page.next }
-      from = page.next
+      if (rows.length === 0) return { items: await items(account, listed), next: null }
     }
   }
 
-  const reply = async (account: Did, { id, post, author, body, unverified }: StoredReply): Promise<Reply> => ({
+  const replyOf = (account: Did, { id, post, body, unverified }: StoredReply, author: Person): Reply => ({
     id,
     post: post.id,
     parent: body.parent?.id ?? null,
-    author: await people.person(account, author),
-    own: author === account,
+    author,
+    own: author.id === account,
     text: body.text,
     warning: body.warning,
     published: Math.min(body.published, clock.now()),
@@ -111,11 +139,23 @@ export function createViews(deps: FeedDeps) {
   })
 
   async function replies(account: Did, post: string): Promise<Reply[]> {
-    const shown: Reply[] = []
-    for (const stored of await responses.replies(account, post))
-      if (!(await people.isHidden(account, stored.author))) shown.push(await reply(account, stored))
-    return shown
+    const authorsOf = (some: readonly StoredReply[]): string[] => some.map(({ author }) => author)
+    const stored = await responses.replies(account, post)
+    const relationOf = await people.relations(account, authorsOf(stored))
+    const shown = stored.filter(({ author }) => !relationOf(author).hidden)
+    const personOf = await people.persons(account, authorsOf(shown))
+    return shown.map((reply) => replyOf(account, reply, personOf(reply.author)))
   }
 
-  return { item, list, reply, replies }
+  return {
+    list,
+    replies,
+    item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
+    reply: async (account: Did, reply: StoredReply): Promise<Reply> =>
+      replyOf(account, reply, await people.person(account, reply.author)),
+  }
+}
+
+function missing(): never {
+  throw new VivimError('internal')
 }

@@ -3,6 +3,7 @@
 import { MAX_NAME_LENGTH } from '../../contract/api/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Person } from '../../contract/social/person.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
@@ -25,6 +26,10 @@ interface Seen {
   profile: KnownProfile
   stored: number
   /** When the profile and its address were last checked at their source. */
+  checked: number
+}
+interface Stored {
+  profile: KnownProfile | undefined
   checked: number
 }
 export interface DirectoryDeps {
@@ -51,12 +56,8 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
   const stopping = new AbortController()
   let started = false
 
-  async function stored(account: Did, id: string): Promise<{ profile: KnownProfile | undefined; checked: number }> {
-    const cached = await seen.get(account, id)
-    const kept = (await records(account).get(keptProfiles, id))?.profile
-    const profile = kept && kept.updated > (cached?.profile.updated ?? -1) ? kept : cached?.profile
-    return { profile, checked: cached?.checked ?? 0 }
-  }
+  const stored = async (account: Did, id: string): Promise<Stored> =>
+    newest(await seen.get(account, id), (await records(account).get(keptProfiles, id))?.profile)
 
   /** `verified` is the result of checking the address. Without it, the host stays only while the handle is unchanged. */
   const remember = (account: Did, id: string, given: RemoteProfile, verified?: { host: string | undefined }): Promise<void> =>
@@ -110,7 +111,9 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
       const own = await records(account).get(ownProfile, SELF)
       return own && publicProfile(own, delivery.publicUrl())
     }
-    const found = await stored(account, id)
+    return refreshed(account, id, await stored(account, id))
+  }
+  function refreshed(account: Did, id: string, found: Stored): KnownProfile | undefined {
     if (found.checked < clock.now() - FRESH_MS) refreshLater(account, id)
     return found.profile
   }
@@ -164,6 +167,12 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
     remember,
     resolve,
     person: async (account: Did, id: string) => personOf(id, await profile(account, id)),
+    /** Like `person`, in two queries, for people other than the account. */
+    async others(account: Did, ids: readonly string[]): Promise<Person[]> {
+      const [cached, kept] = await Promise.all([seen.getMany(account, ids), records(account).getMany(keptProfiles, ids)])
+      return ids.map((id, n) => personOf(id, refreshed(account, id, newest(cached[n], kept[n]?.profile))))
+    },
+    onProfile: (listener: (account: number, id?: string) => void): void => seen.onChange(listener),
     /** Like `resolve`, but uses the network only for an unknown person. Error: `bad-request` for the account itself. */
     async other(account: Did, who: string): Promise<string> {
       const known = isDid(who) || (await records(account).get(keptProfiles, who)) || (await seen.get(account, who))
@@ -184,6 +193,11 @@ export function createDirectory(context: FeatureContext, { delivery, fediverse }
     },
   }
 }
+
+const newest = (cached: Seen | undefined, kept: KnownProfile | undefined): Stored => ({
+  profile: kept && kept.updated > (cached?.profile.updated ?? -1) ? kept : cached?.profile,
+  checked: cached?.checked ?? 0,
+})
 
 const fingerprint = (profile: KnownProfile | undefined): string =>
   JSON.stringify(profile ?? null, ['handle', 'host', 'name', 'bio', 'avatar', 'url'])

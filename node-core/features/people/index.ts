@@ -13,4 +13,4 @@ export {
   reportMessage,
   unfollowMessage,
 } from './messages.ts'
-export type { OwnProfile, People, RemoteProfile } from './types.ts'
+export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'

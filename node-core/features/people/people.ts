@@ -6,6 +6,7 @@ import type { Collection } from '../records/index.ts'
 import { blocked, followers, following, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { createFollows } from './follows.ts'
+import { createLookups } from './lookups.ts'
 import { createMedia } from './media.ts'
 import { createProfile, requireProfile } from './profile.ts'
 import type { Profiles } from './profiles.ts'
@@ -52,6 +53,7 @@ export function createPeople(
   return {
     ...profile,
     ...directory,
+    ...createLookups(context, directory),
     isBlocked,
     blocked: async (account) => [...(await keysOf(account, blocked))],
     isHidden,

@@ -48,6 +48,13 @@ export interface RequestKind<T> {
   decline?(account: Did, from: string, value: T): Promise<void>
 }
 
+/** The account's relation to a person, as `isSubscribed`, `isBlocked` and `isHidden` give it. */
+export interface Relation {
+  subscribed: boolean
+  blocked: boolean
+  hidden: boolean
+}
+
 /** Every `id` is an actor id. Only `resolve` waits for the network. */
 export interface People {
   profileOf(account: Did): Promise<OwnProfile | undefined>
@@ -59,6 +66,11 @@ export interface People {
   resolve(account: Did, who: string): Promise<string>
   /** Returns a placeholder for an unknown person, and fetches the profile in the background. */
   person(account: Did, id: string): Promise<Person>
+  /** Looks up many people in a fixed number of queries. The result answers only for `ids`, here and in `relations`. */
+  persons(account: Did, ids: readonly string[]): Promise<(id: string) => Person>
+  relations(account: Did, ids: readonly string[]): Promise<(id: string) => Relation>
+  /** Calls `listener` after a profile outside the log changes, with the account's local number. No `id` means several. */
+  onProfile(listener: (account: number, id?: string) => void): void
   remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
   /** Accepted follows only, here and in the next four methods. */
   followers(account: Did): Promise<string[]>

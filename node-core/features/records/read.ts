@@ -4,6 +4,7 @@ import type { PartOf } from '../../contract/events.ts'
 import { decodeChunk, openChunk } from '../../log/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
+import { selectEach } from '../../util/select-each.ts'
 import { type Collection, groupName, recordName } from './collection.ts'
 
 export interface Entry<T> {
@@ -19,13 +20,30 @@ export interface ListOptions {
   /** Lowest sort value first. */
   ascending?: boolean
 }
+/** An item of a list that has not been decrypted yet. */
+export interface Listed<T> {
+  sort: number
+  /** Continues the list after this item. */
+  cursor: string
+  /** Undefined if the item cannot be read. */
+  open(): T | undefined
+}
+export interface ListedPage<T> {
+  rows: Listed<T>[]
+  more: boolean
+}
 export interface RecordReader {
   get<T>(collection: Collection<T>, key: string): Promise<T | undefined>
+  /** One query for all keys. Like `list`, it sees committed records only. */
+  getMany<T>(collection: Collection<T>, keys: readonly string[]): Promise<(T | undefined)[]>
   /** Error: `bad-request` for a malformed cursor. */
   list<T>(collection: Collection<T>, options?: ListOptions): Promise<{ items: Entry<T>[]; next: string | null }>
+  /** Like `list`, for a caller that may not need every item. */
+  scan<T>(collection: Collection<T>, options?: ListOptions): Promise<ListedPage<Entry<T>>>
   /** Every entry. Only for collections or groups of bounded size. */
   all<T>(collection: Collection<T>, group?: string): Promise<Entry<T>[]>
   count<T>(collection: Collection<T>, group?: string): Promise<number>
+  countMany<T>(collection: Collection<T>, groups: readonly string[]): Promise<number[]>
 }
 export interface RecordSource {
   reader: Reader
@@ -35,30 +53,53 @@ export interface RecordSource {
 
 interface VersionRow {
   digest: Uint8Array
-  sealed: Uint8Array
+  sealed: Uint8Array | null
 }
 const selectVersions = `SELECT k.digest, k.sealed FROM record r JOIN chunk k ON k.id = r.chunk
   WHERE r.account = ? AND r.name = ? AND k.sealed IS NOT NULL ORDER BY r.version`
 const isLastWriter =
   'NOT EXISTS (SELECT 1 FROM record o WHERE o.account = r.account AND o.name = r.name AND o.version > r.version)'
 
-/** The merged value of a record, and the digests of the versions that it was merged from. */
-export async function loadRecord<T>(
-  { reader, account, keys }: RecordSource,
+const selectEachVersion = (list: string): string =>
+  `SELECT v.column1 AS n, k.digest, k.sealed FROM ${list} v CROSS JOIN record r CROSS JOIN chunk k
+   WHERE r.account = ? AND r.name = v.column2 AND k.id = r.chunk ORDER BY r.version`
+const countEachGroup = (list: string): string =>
+  `SELECT v.column1 AS n, count(*) AS count FROM ${list} v CROSS JOIN record r
+   WHERE r.account = ? AND r.grouped = v.column2 AND ${isLastWriter} GROUP BY v.column1`
+
+/** `versions` are ordered oldest first. */
+function mergeVersions<T>(
+  { account, keys }: RecordSource,
   collection: Collection<T>,
-  name: Uint8Array,
-): Promise<{ entry: Entry<T> | undefined; digests: Uint8Array[] }> {
-  const rows = await reader.all<VersionRow>(selectVersions, [account, name])
+  versions: readonly VersionRow[],
+): Entry<T> | undefined {
   let entry: Entry<T> | undefined
-  for (const { digest, sealed } of rows) {
+  for (const { digest, sealed } of versions) {
+    if (!sealed) continue
     // The part was validated before it was stored.
     const { key, value } = decodeChunk(openChunk(account, digest, sealed, keys().sealer)) as PartOf<'social.recorded'>
     const parsed = collection.schema.safeParse(value)
     if (parsed.success)
       entry = { key, value: entry && collection.merge ? collection.merge(entry.value, parsed.data) : parsed.data }
   }
-  return { entry, digests: rows.map(({ digest }) => digest) }
+  return entry
 }
+
+/** The merged value of a record, and the digests of the versions that it was merged from. */
+export async function loadRecord<T>(
+  source: RecordSource,
+  collection: Collection<T>,
+  name: Uint8Array,
+): Promise<{ entry: Entry<T> | undefined; digests: Uint8Array[] }> {
+  const rows = await source.reader.all<VersionRow>(selectVersions, [source.account, name])
+  return { entry: mergeVersions(source, collection, rows), digests: rows.map(({ digest }) => digest) }
+}
+
+/** Decrypts a whole page. */
+export const openPage = <T>({ rows, more }: ListedPage<T>): { items: T[]; next: string | null } => ({
+  items: rows.map(({ open }) => open()).filter((item) => item !== undefined),
+  next: more ? (rows.at(-1)?.cursor ?? null) : null,
+})
 
 export function recordReader(source: RecordSource): RecordReader {
   const { reader, account, keys } = source
@@ -67,25 +108,42 @@ export function recordReader(source: RecordSource): RecordReader {
       ? ['r.account = ? AND r.collection = ?', [account, collection]]
       : ['r.account = ? AND r.grouped = ?', [account, groupName(keys(), collection, group)]]
 
-  async function list<T>(collection: Collection<T>, { group, cursor, limit = 50, ascending = false }: ListOptions = {}) {
+  async function scan<T>(
+    collection: Collection<T>,
+    { group, cursor, limit = 50, ascending = false }: ListOptions = {},
+  ): Promise<ListedPage<Entry<T>>> {
     const [where, parameters] = scope(collection.name, group)
     const [beyond, order] = ascending ? ['>', 'ASC'] : ['<', 'DESC']
-    const rows = await reader.all<{ name: Uint8Array; sort: number }>(
-      `SELECT r.name, r.sort FROM record r WHERE ${where} ${cursor ? `AND (r.sort, r.name) ${beyond} (?, ?)` : ''}
-       AND ${isLastWriter} ORDER BY r.sort ${order}, r.name ${order} LIMIT ?`,
+    const versions = await reader.all<VersionRow & { name: Uint8Array; sort: number }>(
+      `SELECT p.name, p.sort, k.digest, k.sealed FROM (
+         SELECT r.account, r.name, r.sort FROM record r WHERE ${where} ${cursor ? `AND (r.sort, r.name) ${beyond} (?, ?)` : ''}
+         AND ${isLastWriter} ORDER BY r.sort ${order}, r.name ${order} LIMIT ?
+       ) p CROSS JOIN record v CROSS JOIN chunk k WHERE v.account = p.account AND v.name = p.name AND k.id = v.chunk
+       ORDER BY p.sort ${order}, p.name ${order}, v.version`,
       [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
     )
-    const items: Entry<T>[] = []
-    for (const { name } of rows.slice(0, limit)) {
-      const { entry } = await loadRecord(source, collection, name)
-      if (entry) items.push(entry)
-    }
-    const last = rows.length > limit ? rows[limit - 1] : undefined
-    return { items, next: last ? `${last.sort}_${Buffer.from(last.name).toString('hex')}` : null }
+    const records = Map.groupBy(versions, ({ sort, name }) => `${sort}_${Buffer.from(name).toString('hex')}`)
+    const rows = [...records].slice(0, limit).map(([position, own]) => ({
+      sort: own[0]?.sort ?? 0,
+      cursor: position,
+      open: () => mergeVersions(source, collection, own),
+    }))
+    return { rows, more: records.size > limit }
   }
+  const list: RecordReader['list'] = async (collection, options) => openPage(await scan(collection, options))
 
   return {
+    scan,
     list,
+    async getMany(collection, wanted) {
+      const names = wanted.map((key) => recordName(keys(), collection.name, key))
+      const found = await selectEach<VersionRow>(reader, names, selectEachVersion, [account])
+      return found.map((versions) => mergeVersions(source, collection, versions)?.value)
+    },
+    async countMany(collection, groups) {
+      const names = groups.map((group) => groupName(keys(), collection.name, group))
+      return (await selectEach<{ count: number }>(reader, names, countEachGroup, [account])).map(([row]) => row?.count ?? 0)
+    },
     get: async (collection, key) => (await loadRecord(source, collection, recordName(keys(), collection.name, key))).entry?.value,
     all: async (collection, group) => (await list(collection, { group, limit: 2 ** 30 })).items,
     async count(collection, group) {

@@ -1,4 +1,5 @@
 /** Loads conversations, trees and messages. All content reads go through this module. */
+
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
@@ -9,6 +10,7 @@ import { decodeChunk, openChunk } from '../../../log/chunk.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import { selectEach } from '../../../util/select-each.ts'
 import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { Spilled } from '../ingest/encode.ts'
 import { storedContributionOf } from '../store/content.ts'
@@ -62,6 +64,8 @@ export interface Library {
   readonly facets: FacetIndex
   /** Looks up a conversation. Throws `not-found` if it is missing or not visible. */
   find(account: AccountRef, id: ConversationId): Promise<VisibleConversation>
+  /** Those of `ids` that `find` would find, in one query. */
+  existing(account: AccountRef, ids: readonly ConversationId[]): Promise<Set<ConversationId>>
   /** Looks up by local id. Undefined if the conversation is not visible. */
   at(account: AccountRef, local: number): Promise<VisibleConversation | undefined>
   shownOf(account: AccountRef, row: StoredRow): VisibleConversation | undefined
@@ -79,6 +83,8 @@ export interface Library {
   release(): void
 }
 
+const selectEachShown = (list: string): string =>
+  `SELECT v.column1 AS n FROM ${list} v CROSS JOIN conversation c WHERE c.account = ? AND c.name = v.column2 AND c.state = ?`
 const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND conversation = ?'
 
 const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
@@ -132,6 +138,11 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       const shown = shownOf(account, await findRow(reader, account.id, conversationHash(keysOf(account.id), fromBase32(id))))
       if (!shown) throw new VivimError('not-found')
       return shown
+    },
+    async existing(account, ids) {
+      const names = ids.map((id) => conversationHash(keysOf(account.id), fromBase32(id)))
+      const found = await selectEach(reader, names, selectEachShown, [account.id, states.shown])
+      return new Set(ids.filter((_, n) => found[n]?.length))
     },
     at: async (account, local) => shownOf(account, await rowAt(reader, account.id, local)),
     shownOf,
