@@ -55,7 +55,7 @@ export function noteProof({ reconcile }: SharingDeps, account: Did, author: stri
 export function createSigner({ delivery }: SharingDeps, account: Did): (claim: Claim) => Promise<PostProof> {
   const proofs = new Map<string, PostProof>()
   return async (claim) => {
-    const name = `${claim.scope} ${claim.state}`
+    const name = `${claim.scope} ${claim.state} ${claim.to}`
     const proof = proofs.get(name) ?? { claim, signed: await delivery.sign(account, postStatement, claim) }
     proofs.set(name, proof)
     return proof

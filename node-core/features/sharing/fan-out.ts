@@ -30,6 +30,8 @@ import { type Progress, type Snapshot, type StoredShare, sentPages } from './sto
 /** Fits a record even if every recipient has the longest possible id. */
 const RECIPIENTS_PER_PAGE = 100
 const INLINE_PACKAGE_BYTES = 128 * 1024
+/** Bounds what the copies of one package add to the log. */
+const INLINE_BYTES_PER_SHARE = 2 * 1024 * 1024
 const MAX_TRACKED_MESSAGES = 2000
 
 interface Recipient {
@@ -39,6 +41,14 @@ interface Recipient {
   permissions: Permissions
   /** Recipients with the same variant get the same message. */
   variant: string
+}
+
+interface Sending extends Recipient {
+  to: string[]
+  isUpdate: boolean
+  proofs: PostProof[]
+  /** The largest package that may be part of the message. */
+  inlineBytes: number
 }
 
 export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
@@ -90,7 +100,7 @@ async function sendPost(
   batch: RecordBatch,
   access: Access,
   snapshot: Snapshot,
-  { roster, permissions, to, isUpdate, proofs }: Recipient & { to: string[]; isUpdate: boolean; proofs: PostProof[] },
+  { roster, permissions, to, isUpdate, proofs, inlineBytes }: Sending,
 ): Promise<string> {
   const { delivery } = deps
   const { account } = access
@@ -99,7 +109,7 @@ async function sendPost(
   const answers = needsPackage(post) && post.package ? piecesOf(stream, post.package) : []
   if (post.audience === 'public')
     return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, { ...post, proofs }, to, { answers })
-  const fits = post.package && needsPackage(post) && post.package.size <= INLINE_PACKAGE_BYTES
+  const fits = post.package && needsPackage(post) && post.package.size <= inlineBytes
   const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
   const options = { stream, answers: inline ? [] : answers }
   if (!roster) return delivery.send(batch, account, postDirect, { post, proofs, ...(inline && { inline }) }, to, options)
@@ -176,7 +186,7 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
     scopes,
     returned: edited ? undefined : before.returned,
     circles: snapshot ? policy.circles : [],
-    messages: cancels ? [] : before.messages.slice(-MAX_TRACKED_MESSAGES),
+    messages: cancels ? [] : [...before.messages],
   }
 
   const sign = createSigner(deps, account)
@@ -213,7 +223,12 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const live = snapshot && { digest: digestOf(postOf(next, snapshot, policy.permissions)), permissions: policy.permissions }
   const scopeFor = ({ roster }: Recipient): string => (isPublic ? 'public' : roster && roster.id in scopes ? roster.id : 'direct')
   for (const [scope, epoch] of Object.entries(edited ? scopes : {})) await prove({ scope, epoch, state: 'live', version, live })
-  for (const group of Map.groupBy(due, ({ id, variant }) => `${variant} ${sent.has(id)} ${endedKey(id)}`).values()) {
+  // A direct claim names its recipient, and recipients must not learn of each other, so each gets a message of their own.
+  const groups = Map.groupBy(due, (one) =>
+    scopeFor(one) === 'direct' ? one.id : `${one.variant} ${sent.has(one.id)} ${endedKey(one.id)}`,
+  )
+  const inlineBytes = Math.min(INLINE_PACKAGE_BYTES, INLINE_BYTES_PER_SHARE / groups.size)
+  for (const group of groups.values()) {
     const [first] = group
     if (!first || !snapshot) continue
     const to = group.map(({ id }) => id)
@@ -225,12 +240,13 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
       state: 'live',
       version: scope === 'direct' ? revision : version,
       live,
+      ...(scope === 'direct' && isDid(first.id) && { to: first.id }),
     } as const
     const proofs = [await prove(claim, scope === 'direct' ? to : undefined), ...endedFor(first.id)]
-    progress.messages.push(
-      await sendPost(deps, batch, next, snapshot, { ...first, to, proofs, isUpdate: staysPublic && sent.has(first.id) }),
-    )
+    const isUpdate = staysPublic && sent.has(first.id)
+    progress.messages.push(await sendPost(deps, batch, next, snapshot, { ...first, to, proofs, isUpdate, inlineBytes }))
   }
+  progress.messages = progress.messages.slice(-MAX_TRACKED_MESSAGES)
   for (const id of dropped) sent.delete(id)
   for (const { id, variant } of due) sent.set(id, variant)
   await saveSent(batch, share.id, sent)

@@ -77,6 +77,11 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     const isIntact = claim.state !== 'live' || (post?.key === claim.key && digestOf(post) === claim.live?.digest)
     if (!isIntact || scopeOf(claim, author, recipient) !== scope) throw new VivimError('proof-invalid')
     if (author === account) {
+      // Holding a copy does not make anyone a recipient. Claims by earlier builds name nobody.
+      if (claim.state === 'live' && claim.scope === 'direct' && claim.to !== peer) {
+        if (claim.to) throw new VivimError('proof-invalid')
+        return
+      }
       await takeBack(account, peer, claim, post)
       return noteProof(deps, account, author, recipient, proof)
     }

@@ -1,6 +1,6 @@
 /** The messages that carry posts between accounts. */
 import { z } from 'zod'
-import { blobId, count } from '../../contract/api/fields.ts'
+import { blobId, count, did } from '../../contract/api/fields.ts'
 import { consentRequest } from '../../contract/api/shares.ts'
 import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
 import { packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
@@ -29,6 +29,8 @@ const claim = z.object({
   /** `removed`: no longer for this scope. `revoked`: no longer for anyone. */
   state: z.enum(['live', 'removed', 'revoked']),
   live: z.object({ digest: postId, permissions }).optional(),
+  /** The recipient of a live, direct claim. Nobody else can return it to the author. */
+  to: did.optional(),
 })
 export type Claim = z.output<typeof claim>
 export const postStatement = defineMessage('post.statement', claim)

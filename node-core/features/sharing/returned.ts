@@ -15,12 +15,14 @@ import { canonicalPolicy } from './rules.ts'
 import { type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 
 type WirePost = z.output<typeof wirePost>
-/** `claim` is verified as the account's own. `post` comes with a live one. */
+/** `claim` is verified as the account's own and, if live and direct, as addressed to `from`. `post` comes with a live one. */
 export type TakeBack = (account: Did, from: Did, claim: Claim, post: WirePost | undefined) => Promise<void>
 
 function widened(policy: Policy, scope: string, from: Did): Policy {
   if (scope === 'public') return { ...policy, public: true, circles: [], people: [] }
-  return scope === 'direct' ? { ...policy, people: [...policy.people, from] } : { ...policy, circles: [...policy.circles, scope] }
+  const added = scope === 'direct' ? { people: [...policy.people, from] } : { circles: [...policy.circles, scope] }
+  // The claim is later than the backup, so a share that was public then is no longer.
+  return { ...policy, ...added, public: false }
 }
 
 export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Publish): TakeBack {
