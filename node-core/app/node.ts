@@ -11,7 +11,7 @@ import { capabilities } from '../contract/method.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch.ts'
 import { withProtectiveMethods } from '../features/allowance.ts'
-import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import type { FeatureContext, FeatureHooks, Listeners } from '../features/feature.ts'
 import { sweepStaged } from '../features/imports/staged.ts'
 import { openNodeKey } from '../features/sessions/node-key.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/local.ts'
@@ -49,6 +49,8 @@ export interface VivimNode extends AsyncDisposable {
   readonly accounts: readonly Did[]
   /** Listens on the configured address and on the local socket. */
   listen(): Promise<{ url: string; local: string }>
+  /** Instead of `listen`: starts the features without a server, for a node whose transports are in the same process. */
+  start(listeners: Listeners): Promise<void>
   /** URLs at which other machines can reach this node, best first. */
   readonly addresses: readonly string[]
   /** A one-time sign-in link: path and fragment. */
@@ -123,35 +125,38 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       store.operations,
     )
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
-    const http = await createHttp({
-      sessions: bearerTokens(sessions, tokens),
-      dispatch,
-      accounts,
-      clock,
-      logger,
-      instance: nodeKey.did,
-      config: { ...config, tunnelUrl: urls.tunnel, ...(page ? { page } : {}) },
-      ...(tls ? { tls } : {}),
-      ...(cluster && { router: cluster.router }),
-      rateCounters: shared.rateCounters,
-      recordOf: devices.recordOf,
-      // Request keys live in one process's memory, so a cluster cannot offer them.
-      ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, nodeKey.privateKey) }),
-      rootOf: devices.authorization.rootOf,
-      publicUrl: delivery.publicUrl,
-      describeInstance: delivery.describeInstance,
-      ready: () => ready && assertWritable(config.dataDirectory),
-      assertUnlocked: store.assertUnlocked,
-      live: hooks.flatMap(({ channels }) => channels ?? []),
-      routes: hooks.flatMap(({ routes }) => routes ?? []),
-      metrics,
-    })
-    closing.push(() => http.close())
+    const openHttp = () =>
+      createHttp({
+        sessions: bearerTokens(sessions, tokens),
+        dispatch,
+        accounts,
+        clock,
+        logger,
+        instance: nodeKey.did,
+        config: { ...config, tunnelUrl: urls.tunnel, ...(page ? { page } : {}) },
+        ...(tls ? { tls } : {}),
+        ...(cluster && { router: cluster.router }),
+        rateCounters: shared.rateCounters,
+        recordOf: devices.recordOf,
+        // Request keys live in one process's memory, so a cluster cannot offer them.
+        ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, nodeKey.privateKey) }),
+        rootOf: devices.authorization.rootOf,
+        publicUrl: delivery.publicUrl,
+        describeInstance: delivery.describeInstance,
+        ready: () => ready && assertWritable(config.dataDirectory),
+        assertUnlocked: store.assertUnlocked,
+        live: hooks.flatMap(({ channels }) => channels ?? []),
+        routes: hooks.flatMap(({ routes }) => routes ?? []),
+        metrics,
+      })
 
     const staging = stagingDirectory(config.dataDirectory)
     await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, opened, keysOf))
     for (const account of opened) await host.start(account)
     ready = true
+    async function start(listeners: Listeners): Promise<void> {
+      for (const feature of hooks) await feature.start?.(listeners)
+    }
     return {
       dispatch,
       context,
@@ -160,6 +165,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         return accounts()
       },
       async listen() {
+        const http = await openHttp()
+        closing.push(() => http.close())
         const { url } = await http.listen()
         address = url
         store.operations.logTo((fields, message) => logger.error(fields, message))
@@ -167,9 +174,10 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         closing.push(() => withdrawLocalAddress(config))
         await http.listenLocal(local)
         await cluster?.listen(delivery)
-        for (const feature of hooks) await feature.start?.(http)
+        await start(http)
         return { url, local }
       },
+      start,
       get addresses() {
         return devices.reached().addresses
       },

@@ -114,7 +114,7 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 }
 
 /** Resets state that must not survive a restore: sync cursors, sessions and watched folders. */
-async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
+export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
     for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {

@@ -1,6 +1,6 @@
 /** Opens the store: the writer thread, the reader, the account keys and commit notifications. */
 
-import { after, systemClock, systemRandom } from '../../adapters/clock.ts'
+import { after as systemAfter, systemClock, systemRandom } from '../../adapters/clock.ts'
 import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import type { Config } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -20,7 +20,7 @@ import type { Keychain } from '../../ports/keychain.ts'
 import type { Migration, Reader } from '../../ports/storage.ts'
 import type { CleanupStack } from '../cleanup.ts'
 import type { ClusterStore } from '../cluster/store.ts'
-import { startWriter } from '../workers/spawn.ts'
+import { startWriter as startWriterThread } from '../workers/spawn.ts'
 import type { WriterNotification } from '../workers/writer.ts'
 import { remoteTransactor } from './remote-store.ts'
 
@@ -30,6 +30,10 @@ export interface StoreOptions {
   logger: Logger
   /** The main thread's clock. Worker threads always use the system's. */
   clock?: Clock
+  /** The timers of background work. */
+  after?: typeof systemAfter
+  /** Replaces the writer thread. */
+  startWriter?: typeof startWriterThread
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
@@ -45,7 +49,7 @@ const random = systemRandom
 export async function openStore(
   config: Config,
   migrations: readonly Migration[],
-  { logger, onStart, clock = systemClock, ...given }: StoreOptions,
+  { logger, onStart, clock = systemClock, after = systemAfter, startWriter = startWriterThread, ...given }: StoreOptions,
   closing: CleanupStack,
 ) {
   const started = clock.now()

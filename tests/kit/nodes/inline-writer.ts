@@ -1,0 +1,26 @@
+/** The store's writer in the calling thread. A writer thread compiles its sources at every start, which takes a second. */
+import { systemRandom } from '../../../node-core/adapters/clock.ts'
+import { openSqliteStorage } from '../../../node-core/adapters/storage-sqlite/storage.ts'
+import type { NodeAdapters } from '../../../node-core/app/node.ts'
+import { createWriter } from '../../../node-core/app/workers/writer-core.ts'
+import type { Clock } from '../../../node-core/ports/clock.ts'
+
+const unsupported = () => Promise.reject(new Error('Imports and long captures need the writer thread.'))
+
+/** `atCommit` is called just before each commit, and just after it. */
+export const inlineWriter =
+  (clock: Clock, atCommit = (): void => {}): NonNullable<NodeAdapters['startWriter']> =>
+  async ({ dataDirectory, migrations }, notify) => {
+    const storage = await openSqliteStorage({ directory: dataDirectory, migrations })
+    const transaction = storage.transaction.bind(storage)
+    storage.transaction = (work) => transaction((tx) => work(tx).finally(atCommit)).finally(atCommit)
+    const writer = createWriter({
+      storage,
+      clock,
+      random: systemRandom,
+      readBlob: unsupported,
+      onCommit: (account, contentOnly = false) => notify({ news: 'commit', account, contentOnly }),
+    })
+    const thread = { ...writer, ready: async () => {}, resume: async () => {}, connect: unsupported }
+    return { writer: thread, closed: Promise.resolve(0), terminate: writer.close }
+  }

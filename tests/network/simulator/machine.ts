@@ -1,0 +1,128 @@
+/**
+ * A whole node without threads or sockets: its writer runs in this thread, and its time is simulated. A crash takes an image
+ * of the open store, from which the node later starts. What the old node does after that moment has no effect.
+ */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemRandom as random } from '../../../node-core/adapters/clock.ts'
+import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
+import { createNode, type VivimNode } from '../../../node-core/app/node.ts'
+import { recoverStore } from '../../../node-core/app/restore/recover.ts'
+import { resetMachineState } from '../../../node-core/app/restore/restore.ts'
+import type { NodeClient } from '../../../node-core/bin/client/client.ts'
+import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
+import { readConfig } from '../../../node-core/config.ts'
+import { VivimError } from '../../../node-core/contract/errors.ts'
+import type { Did } from '../../../node-core/contract/ids.ts'
+import type { Keychain } from '../../../node-core/ports/keychain.ts'
+import { inlineWriter } from '../../kit/nodes/inline-writer.ts'
+
+/** A copy of a data directory, and the keys that open it. */
+export interface Image {
+  readonly directory: string
+  readonly keychain: Keychain
+  readonly time: number
+}
+export interface Surroundings {
+  /** Holds every data directory. */
+  readonly folder: string
+  now(): number
+  after(milliseconds: number, run: () => void): () => void
+  /** Runs at every start. `isAlive` turns false at a crash. */
+  connect(machine: Machine, node: VivimNode, isAlive: () => boolean): void
+}
+
+const refuse = () => Promise.reject(new VivimError('unavailable', 'The simulator has no such thing.'))
+const drop = (stream: { destroy(): void }): void => stream.destroy()
+
+export class Machine {
+  readonly name: string
+  did = '' as Did
+  /** Undefined while the machine is off. */
+  node: VivimNode | undefined
+  /** Machines on different sides reach only each other's mailboxes. */
+  side = 0
+  skew = 0
+  readonly mailbox: Uint8Array[] = []
+  /** The machine crashes at the last of this many points. There is one just before each commit, and one just after. */
+  crashIn = Infinity
+  crashes = 0
+  /** Set by each commit. */
+  hasChanged = false
+  /** What the node logged as an error. */
+  readonly errors: object[] = []
+  readonly #world: Surroundings
+  readonly #clock = { now: () => this.#world.now() + this.skew, monotonic: () => this.#world.now() }
+  readonly #crashed: VivimNode[] = []
+  #directory: string
+  #keychain: Keychain
+
+  constructor(name: string, world: Surroundings, image?: Image) {
+    this.name = name
+    this.#world = world
+    this.#directory = this.#copy(image?.directory)
+    this.#keychain = image?.keychain ?? new MemoryKeychain()
+  }
+
+  readonly call: NodeClient['call'] = async (name, input) => {
+    if (!this.node) throw new VivimError('unavailable')
+    return await inProcessClient(this.node, this.did).call(name, input)
+  }
+
+  async start(): Promise<void> {
+    const { crashes } = this
+    const isAlive = (): boolean => this.crashes === crashes
+    const config = readConfig({ data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000 })
+    const node = await createNode(config, {
+      keychain: this.#keychain,
+      logger: { info() {}, error: (facts: object, message: string) => isAlive() && this.errors.push({ message, ...facts }) },
+      clock: this.#clock,
+      after: this.#world.after,
+      startWriter: inlineWriter(this.#clock, () => {
+        this.hasChanged = true
+        if (isAlive() && this.node && --this.crashIn <= 0) this.#crash(this.node)
+      }),
+      outbound: { dial: refuse, names: { addressesOf: async () => [] }, txt: async () => [] },
+    })
+    this.did = node.accounts[0] as Did
+    this.node = node
+    this.#world.connect(this, node, isAlive)
+    await node.start({ acceptPeer: drop, acceptTunnel: drop, acceptBrowser: drop })
+  }
+
+  async stop(): Promise<void> {
+    const { node } = this
+    this.node = undefined
+    await node?.close()
+    for (const crashed of this.#crashed.splice(0)) await crashed.close()
+  }
+
+  image(folder?: string): Image {
+    return { directory: this.#copy(this.#directory, folder), keychain: this.#keychain, time: this.#clock.now() }
+  }
+
+  /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. */
+  async restore({ directory, time }: Image, phrase: string): Promise<void> {
+    await this.stop()
+    rmSync(this.#directory, { recursive: true })
+    this.#directory = this.#copy(directory)
+    this.#keychain = new MemoryKeychain()
+    const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
+    await recoverStore(this.#directory, phrase, parts, (storage) => resetMachineState(storage, random, time))
+    await this.start()
+  }
+
+  #crash(node: VivimNode): void {
+    this.#directory = this.#copy(this.#directory)
+    this.#crashed.push(node)
+    this.node = undefined
+    this.crashIn = Infinity
+    this.crashes++
+  }
+
+  #copy(directory: string | undefined, folder = this.#world.folder): string {
+    const copy = mkdtempSync(join(folder, this.name))
+    if (directory) cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith('-shm') })
+    return copy
+  }
+}

@@ -1,0 +1,114 @@
+/** Five machines on a simulated network with mailboxes. Their stores are prepared once, and copied for each schedule. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
+import { timers } from '../../kit/clock.ts'
+import { type Image, Machine, type Surroundings } from './machine.ts'
+
+const NAMES = ['ada', 'bo', 'cy', 'di', 'eve']
+const MAX_ROUNDS = 1000
+
+export interface Prepared extends Disposable {
+  /** The first account owns it. The last one is not a member. */
+  readonly circle: string
+  readonly images: readonly Image[]
+  readonly phrases: readonly string[]
+}
+export type World = Awaited<ReturnType<typeof startWorld>>
+
+/** A folder in memory, if the system has one, makes each commit cheap. */
+const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'vivim-simulator-'))
+
+export async function startWorld(images: readonly Image[] = [], size = NAMES.length) {
+  const folder = newFolder()
+  const time = timers()
+  let now = images[0]?.time ?? Date.now()
+  let envelopes = 0
+
+  const connect: Surroundings['connect'] = (machine, { delivery }, isAlive) => {
+    const find = (did: string) => machines.find((one) => one.did === did)
+    const unreachable = () => new VivimError('peer-unreachable')
+    delivery.setMode('lan')
+    delivery.addTransport({
+      name: 'simulated',
+      reaches: () => true,
+      async send({ account }, envelope) {
+        const other = find(account)
+        const node = other?.node
+        if (!isAlive() || !node || other.side !== machine.side) throw unreachable()
+        envelopes++
+        // A node that crashes while it handles the envelope gives no answer.
+        return await node.delivery.receive(envelope).finally(() => other.node === node || Promise.reject(unreachable()))
+      },
+    })
+    delivery.addTransport({
+      name: 'simulated mailbox',
+      mailbox: true,
+      reaches: () => true,
+      async send({ account }, envelope) {
+        if (!isAlive()) throw unreachable()
+        find(account)?.mailbox.push(envelope)
+      },
+    })
+    delivery.addResolver(async (did) => (await find(did)?.node?.delivery.card(did))?.bytes)
+  }
+  const surroundings = { folder, now: () => now, after: time.after, connect }
+  const machines: Machine[] = NAMES.slice(0, size).map((name, index) => new Machine(name, surroundings, images[index]))
+  for (const machine of machines) await machine.start()
+
+  /** Waits until no node has anything to do at the present time. */
+  async function quiet(): Promise<void> {
+    for (let round = 0, before = -1; before !== envelopes; round++) {
+      if (round > MAX_ROUNDS) throw new Error('The nodes never stop sending.')
+      before = envelopes
+      for (const machine of machines) await (machine.node?.idle() ?? machine.stop())
+    }
+  }
+
+  return {
+    machines,
+    quiet,
+    async wait(milliseconds: number): Promise<void> {
+      now += milliseconds
+      time.advance(milliseconds)
+      await quiet()
+    },
+    /** As on a relay, an envelope stays until the node has handled or rejected it. */
+    async collect(machine: Machine): Promise<void> {
+      const { node, mailbox } = machine
+      for (const envelope of node ? mailbox.splice(0) : []) {
+        const error: unknown = await node?.delivery.receive(envelope, 'mailbox').catch((cause: unknown) => cause)
+        if (machine.node !== node || (isVivimError(error) && error.retryable)) mailbox.push(envelope)
+      }
+    },
+    async [Symbol.asyncDispose](): Promise<void> {
+      await Promise.all(machines.map((machine) => machine.stop()))
+      rmSync(folder, { recursive: true })
+    },
+  }
+}
+
+/** Each account follows the one before it, and four of the five are in a circle. */
+export async function prepare(): Promise<Prepared> {
+  await using world = await startWorld()
+  const { machines, wait } = world
+  const phrases: string[] = []
+  for (const { name, call } of machines) {
+    await call('profile.set', { handle: name })
+    phrases.push((await call('account.phrase', {})).phrase)
+  }
+  for (const [index, { call }] of machines.entries()) await call('people.follow', { who: machines.at(index - 1)?.did ?? '' })
+  const [owner, ...members] = machines.slice(0, -1) as [Machine, ...Machine[]]
+  const { id: circle } = await owner.call('circles.create', { name: 'Friends' })
+  for (const member of members) {
+    await owner.call('circles.invite', { circle, who: member.did })
+    await wait(1000)
+    await member.call('circles.accept', { circle })
+  }
+  await wait(1000)
+  for (const machine of machines) await machine.stop()
+  const folder = newFolder()
+  const images = machines.map((machine) => machine.image(folder))
+  return { circle, images, phrases, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) }
+}
