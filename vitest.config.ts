@@ -12,6 +12,8 @@ export default defineConfig({
     maxWorkers: Math.min(6, availableParallelism() + 1),
     // Node checks each cached entry against its source.
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/vivim/compiled') },
+    fsModuleCache: true,
+    fsModuleCachePath: join(import.meta.dirname, 'node_modules/.cache/vivim/transformed'),
     // Timeouts detect hangs, not slow machines.
     testTimeout: 120_000,
     hookTimeout: 120_000,
