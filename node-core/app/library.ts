@@ -1,5 +1,8 @@
 /** Wires up the library: conversations, search, files and storage checks. */
 
+import type { search } from '../contract/api/search.ts'
+import type { Did } from '../contract/ids.ts'
+import type { Handlers } from '../contract/method.ts'
 import { doctorHandlers } from '../features/admin/doctor.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
@@ -7,29 +10,37 @@ import { changeStream } from '../features/library/changes.ts'
 import { blobHandlers } from '../features/library/files/handlers.ts'
 import { libraryHandlers } from '../features/library/handlers.ts'
 import { createLibrary } from '../features/library/reading/read.ts'
-import { createHitResolver } from '../features/library/reading/search-results.ts'
 import { snippetHandlers } from '../features/library/snippets.ts'
-import { searchHandlers } from '../features/search/handlers.ts'
-import { createSearchIndexes } from '../features/search/indexes.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { createLock } from '../util/lock.ts'
 import { readWholeBlob } from './storage/files.ts'
 import type { OpenedStore } from './storage/store.ts'
+import { createSearcher } from './workers/searcher.ts'
 
-/** Cache sizes in bytes: decrypted trees and chunks, serialized pages, and index blocks. */
-const CACHE_BYTES = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
+/** Cache sizes in bytes: decrypted trees and chunks, and serialized pages. */
+const CACHE_BYTES = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024 } as const
 
 export type LibraryFeature = Awaited<ReturnType<typeof createLibraryFeature>>
 
 export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
-  const { reader, writer, keyring, keysOf, accountOf, accountAt, append, random, clock, generation } = store
+  const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
+  const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   const library = createLibrary({
     reader,
     keysOf,
     cacheBytes: CACHE_BYTES.opened,
-    readBlob: (owner, id) => readWholeBlob(blobs, owner, id),
+    readBlob,
   })
-  const indexes = createSearchIndexes(reader, (account) => keyring.searchSealer(account), CACHE_BYTES.index)
+  const searcher = createSearcher({
+    data: { dataDirectory: store.config.dataDirectory, shared: store.cluster?.shared },
+    generation,
+    readBlob,
+    after: store.after,
+    onCrash: store.failed('searching'),
+  })
+  const searchHandlers: Handlers<typeof search> = {
+    'search.find': async (input, { account, signal }) => searcher.find(accountOf(account), input, signal),
+  }
 
   const countSeals = async (): Promise<void> => {
     await writer.countSeals(keyring.takeUsed())
@@ -38,7 +49,6 @@ export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
       if (!rotated || !keyring.has(account.id)) continue
       await writer.open(rotated)
       keyring.open(rotated)
-      indexes.forget(account.id)
     }
   }
   await countSeals()
@@ -47,7 +57,7 @@ export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
   const forget = (): void => {
     store.stale()
     library.release()
-    indexes.release()
+    searcher.release()
   }
   const exclusive = createLock()
   /** Rebuilds an account's outdated projections. Calls run one at a time. */
@@ -67,11 +77,7 @@ export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
     handlers: {
       ...libraryHandlers({ library, accountOf, append, generation, pageBytes: CACHE_BYTES.pages }),
       ...snippetHandlers({ library, accountOf, append, clock, random }),
-      ...searchHandlers({
-        accountOf,
-        indexOf: (account) => indexes.of(account),
-        texts: createHitResolver(library, accountAt, generation),
-      }),
+      ...searchHandlers,
       ...blobHandlers({ blobs, reader, keysOf, accountOf }),
       ...doctorHandlers({
         reader,
@@ -95,8 +101,8 @@ export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
     },
     closeAccount({ id }: OpenAccount): void {
       closed.add(id)
-      indexes.forget(id)
+      searcher.forget(id)
     },
-    stop: () => indexes.close(),
+    stop: searcher.stop,
   }
 }

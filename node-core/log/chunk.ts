@@ -2,7 +2,8 @@
  * Chunks are the individually deletable parts of an event's payload. Each is DAG-CBOR `[16 random bytes, value]`; the salt
  * prevents guessing content from its digest. Stored chunks are compressed if that saves space, then encrypted.
  */
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
+import { promisify } from 'node:util'
+import { constants, zstdCompressSync, zstdDecompress, zstdDecompressSync } from 'node:zlib'
 import { chunkBytes } from '../contract/envelope.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
@@ -73,6 +74,14 @@ export function unpack(packed: Uint8Array): Uint8Array {
   const size = contentSize(rest)
   // One spare byte keeps zlib from allocating a second buffer.
   return size === undefined ? zstdDecompressSync(rest) : zstdDecompressSync(rest, { chunkSize: Math.max(64, size + 1) })
+}
+
+/** Like {@link unpack}, on a pool thread. For megabytes, which would block the caller's. */
+export async function unpackInBackground(packed: Uint8Array): Promise<Uint8Array> {
+  const rest = packed.subarray(1)
+  return packed[0] === ZSTD
+    ? await promisify(zstdDecompress)(rest, { chunkSize: Math.max(64, (contentSize(rest) ?? 0) + 1) })
+    : rest
 }
 
 function tagged(tag: number, bytes: Uint8Array): Uint8Array {

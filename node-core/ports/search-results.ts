@@ -35,6 +35,9 @@ export interface MatchSource {
   allowed(account: number, filter: MatchFilter): Promise<((conversation: number) => boolean) | undefined>
   /** Visible conversations with a tag that `matches`, and when they last changed, in seconds. */
   tagged(account: number, matches: (tag: string) => boolean): Promise<{ conversation: number; time: number }[]>
-  /** Undefined if the document has been deleted. */
-  document(account: number, place: { conversation: number; ordinal: number; role: number }): Promise<MatchedDocument | undefined>
+  /** Loads documents together. An element is undefined if its document has been deleted. */
+  documents(
+    account: number,
+    places: readonly { conversation: number; ordinal: number; role: number }[],
+  ): Promise<(MatchedDocument | undefined)[]>
 }

@@ -17,6 +17,7 @@ const entries = [
   'node/child.js',
   'node/writer.js',
   'node/importer.js',
+  'node/search-thread.js',
 ]
 const forbidden =
   /\.(map|ts|tsx|test\.\w+|pem|key|p12|pfx|env|log|sqlite|db)$|(^|\/)(\.|tests?\/|fixtures\/|src\/|deps\/|coverage\/)/i

@@ -1,12 +1,9 @@
-/** Per-account search indexes with a shared cache that is freed when idle. */
+/** Per-account search indexes with a shared cache. */
 
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { type SearchIndex, searchIndex } from './matching/search.ts'
 import { BlockCache } from './segments/cache.ts'
-
-/** Milliseconds without a search before the cache is freed. */
-const SEARCH_IDLE = 30_000
 
 export interface SearchIndexes {
   /** The index for a local account id. */
@@ -15,7 +12,6 @@ export interface SearchIndexes {
   forget(account: number): void
   /** Frees the memory of all indexes. */
   release(): void
-  close(): void
 }
 
 /** @param bytes cache size for decrypted blocks */
@@ -25,34 +21,13 @@ export function createSearchIndexes(reader: Reader, sealerOf: (account: number) 
   const release = (): void => {
     for (const index of indexes.values()) index.release()
   }
-  const idle = createIdle(SEARCH_IDLE, release)
   return {
     of(account) {
-      idle.used()
       const known = indexes.get(account) ?? searchIndex({ reader, sealer: sealerOf(account), account, cache })
       indexes.set(account, known)
       return known
     },
     forget: (account) => void indexes.delete(account),
     release,
-    close: () => idle.stop(),
-  }
-}
-
-/** Calls `release` after `milliseconds` without use. */
-function createIdle(milliseconds: number, release: () => void) {
-  let timer: NodeJS.Timeout | undefined
-  return {
-    used() {
-      if (timer) timer.refresh()
-      else
-        timer = setTimeout(() => {
-          timer = undefined
-          release()
-        }, milliseconds).unref()
-    },
-    stop() {
-      clearTimeout(timer)
-    },
   }
 }

@@ -25,7 +25,7 @@ import { createLibrary } from '../../../node-core/features/library/reading/read.
 import { createHitResolver } from '../../../node-core/features/library/reading/search-results.ts'
 import { snippetHandlers } from '../../../node-core/features/library/snippets.ts'
 import { noteHandlers } from '../../../node-core/features/notes/handlers.ts'
-import { searchHandlers } from '../../../node-core/features/search/handlers.ts'
+import { createFind } from '../../../node-core/features/search/find.ts'
 import { searchIndex } from '../../../node-core/features/search/matching/search.ts'
 import { BlockCache } from '../../../node-core/features/search/segments/cache.ts'
 import type { Writer } from '../../../node-core/features/writer.ts'
@@ -87,13 +87,14 @@ export async function testStore(options: TestStoreOptions = {}) {
     account: account.id,
     cache: new BlockCache(1 << 20),
   })
+  const find = createFind({ indexOf: () => index, texts })
   const dispatch = createDispatch(
     methods,
     {
       ...libraryHandlers({ library, accountOf, append, generation: () => commits, pageBytes: 1 << 20 }),
       ...snippetHandlers({ library, accountOf, append, clock, random }),
       ...noteHandlers({ library, accountOf, append, random, generation: () => commits }),
-      ...searchHandlers({ indexOf: () => index, texts, accountOf }),
+      'search.find': (input, call) => find(accountOf(call.account).id, input, call.signal),
     },
     { checkOutputs: true },
   )

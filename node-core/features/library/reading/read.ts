@@ -1,6 +1,4 @@
 /** Loads conversations, trees and messages. All content reads go through this module. */
-
-import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
@@ -74,6 +72,11 @@ export interface Library {
   indexed(shown: VisibleConversation): Promise<IndexedConversation>
   /** Loads one message by its hexadecimal id. Error: `not-found`. */
   message(conversation: IndexedConversation, id: string): Promise<{ entry: TreeEntry; message: Message }>
+  /** Loads messages by their numbers in the search index, in two queries. An element is undefined if it was replaced or erased. */
+  messagesWithOrdinals(
+    account: AccountRef,
+    wanted: readonly { shown: VisibleConversation; ordinal: number }[],
+  ): Promise<({ entry: TreeEntry; message: Message } | undefined)[]>
   /** Loads messages in entry order, with attachment blob ids. An element is undefined if its chunk was erased. */
   messagesAt(tree: MessageSource, entries: readonly TreeEntry[]): Promise<(Message | undefined)[]>
   /** Like `messagesAt`, but omits erased messages. */
@@ -90,13 +93,34 @@ const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND con
 const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
   WHERE c.account = ? AND c.conversation = ? AND c.n = ?`
 
+const selectTrees = `SELECT conversation, tree FROM conversation_tree
+  WHERE account = ? AND conversation IN (SELECT value FROM json_each(?))`
+
+/** A slot is one number for a contribution: its conversation times this, plus its `n`. */
+const SLOTS = 2 ** 24
+const selectChunks = `SELECT c.conversation * ${SLOTS} + c.n AS slot, k.digest, k.sealed
+  FROM contribution c JOIN chunk k ON k.id = c.chunk
+  WHERE c.account = ? AND c.conversation IN (SELECT value FROM json_each(?))
+    AND c.conversation * ${SLOTS} + c.n IN (SELECT value FROM json_each(?))`
+
+interface ChunkRow {
+  digest: Uint8Array
+  sealed: Uint8Array | null
+}
+
 /** Trees too large for the usual cache are kept only while someone reads them. The budget fits 500,000 messages. */
 const LARGE_TREES = { maxSize: 64 * 1024 * 1024, ttl: 60_000, ttlAutopurge: true, updateAgeOnGet: true }
+
+/** With more messages than this, building a tree's tables takes over a few milliseconds. */
+const HUGE_TREE = 10_000
 
 export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryReaderDeps): Library {
   const chunks = createCache<StoredMessages>(cacheBytes / 2)
   const trees = createCache<CachedTree>(cacheBytes / 2)
   const largeTrees = new LRUCache<string, CachedTree>(LARGE_TREES)
+
+  /** Trees being opened, by key and version. A reader asks for several views of a conversation at once. */
+  const opening = new Map<string, Promise<CachedTree>>()
 
   const shownOf = (account: AccountRef, row: StoredRow | undefined): VisibleConversation | undefined => {
     if (!row || row.state !== states.shown) return undefined
@@ -109,17 +133,85 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     const key = `${account}/${local}/${n}`
     const cached = chunks.get(key)
     if (cached) return cached
-    const row = await reader.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(selectChunk, [account, local, n])
-    if (!row?.sealed) return undefined
-    const messages = new StoredMessages(openChunk(account, row.digest, row.sealed, keysOf(account).sealer))
+    const row = await reader.get<ChunkRow>(selectChunk, [account, local, n])
+    return row && openContribution(account, key, row)
+  }
+
+  function openContribution(account: number, key: string, { digest, sealed }: ChunkRow): StoredMessages | undefined {
+    if (!sealed) return undefined
+    const messages = new StoredMessages(openChunk(account, digest, sealed, keysOf(account).sealer))
     chunks.set(key, messages, { size: 500 + messages.chunk.length })
     return messages
+  }
+
+  /** Like {@link contribution} for several slots, in one query. */
+  async function contributionsAt(account: number, slots: Set<number>): Promise<Map<number, StoredMessages | undefined>> {
+    const localOf = (slot: number): number => Math.floor(slot / SLOTS)
+    const keyOf = (slot: number): string => `${account}/${localOf(slot)}/${slot % SLOTS}`
+    const opened = new Map([...slots].map((slot) => [slot, chunks.get(keyOf(slot))]))
+    const missing = [...slots].filter((slot) => !opened.get(slot))
+    if (missing.length === 0) return opened
+    const parameters = [account, JSON.stringify(missing.map(localOf)), JSON.stringify(missing)]
+    for (const row of await reader.all<ChunkRow & { slot: number }>(selectChunks, parameters))
+      opened.set(row.slot, openContribution(account, keyOf(row.slot), row))
+    return opened
   }
 
   async function sealedTree({ account, row }: VisibleConversation): Promise<Uint8Array> {
     const stored = await reader.get<{ tree: Uint8Array }>(selectTree, [account.id, row.id])
     if (!stored) throw new VivimError('not-found')
     return stored.tree
+  }
+
+  async function loadTree(shown: VisibleConversation, given: Uint8Array | undefined): Promise<CachedTree> {
+    const { account, row, head } = shown
+    const sealed = given ?? (await sealedTree(shown))
+    const { models, records, blobs } = await openTreeRecords(account.id, keysOf(account.id), row.name, sealed)
+    return { index: new TreeIndex(models, records, head.registers.current?.[0]), blobs, version: row.version }
+  }
+
+  function keptTree({ account, row }: VisibleConversation): CachedTree | undefined {
+    const key = `${account.id}/${row.id}`
+    const cached = trees.get(key) ?? largeTrees.get(key)
+    return cached?.version === row.version ? cached : undefined
+  }
+
+  /** Like {@link openedTree} for several conversations, in one query. Omits those deleted meanwhile. */
+  async function treesOf(
+    account: number,
+    all: Set<VisibleConversation>,
+  ): Promise<Map<VisibleConversation, CachedTree | undefined>> {
+    const found = new Map([...all].map((shown) => [shown, keptTree(shown)]))
+    const missing = new Map([...all].filter((shown) => !found.get(shown)).map((shown) => [shown.row.id, shown]))
+    if (missing.size === 0) return found
+    const parameters = [account, JSON.stringify([...missing.keys()])]
+    for (const { conversation, tree } of await reader.all<{ conversation: number; tree: Uint8Array }>(selectTrees, parameters)) {
+      const shown = missing.get(conversation)
+      if (shown) found.set(shown, await openedTree(shown, tree))
+    }
+    return found
+  }
+
+  /** Opens a tree and caches it. */
+  async function openedTree(shown: VisibleConversation, sealed?: Uint8Array): Promise<CachedTree> {
+    const key = `${shown.account.id}/${shown.row.id}`
+    const name = `${key}/${shown.row.version}`
+    const pending = opening.get(name)
+    if (pending) return await pending
+    const loading = loadTree(shown, sealed)
+    opening.set(name, loading)
+    try {
+      const tree = await loading
+      // After a `release` meanwhile, the tree may be from before a rebuild.
+      if (opening.get(name) !== loading) return tree
+      const size = tree.index.bytes + Object.keys(tree.blobs).length * 200
+      const large = size > trees.maxEntrySize
+      ;(large ? trees : largeTrees).delete(key)
+      ;(large ? largeTrees : trees).set(key, tree, { size })
+      return tree
+    } finally {
+      if (opening.get(name) === loading) opening.delete(name)
+    }
   }
 
   /** Loads a message from its blob. Returns placeholder content if the blob has not synced yet. */
@@ -152,19 +244,24 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       return { ...shown, entries: inOrder(entries), blobs, view: viewOf({ ...head, source: shown.source, entries, blobs }) }
     },
     async indexed(shown) {
-      const { account, row, head } = shown
-      const key = `${account.id}/${row.id}`
-      const cached = trees.get(key) ?? largeTrees.get(key)
-      if (cached?.version === row.version) return { ...shown, index: cached.index, blobs: cached.blobs }
-      const { models, records, blobs } = openTreeRecords(account.id, keysOf(account.id), row.name, await sealedTree(shown))
-      const index = new TreeIndex(models, records, head.registers.current?.[0])
-      const size = index.bytes + Object.keys(blobs).length * 200
-      const large = size > trees.maxEntrySize
-      ;(large ? trees : largeTrees).delete(key)
-      ;(large ? largeTrees : trees).set(key, { index, blobs, version: row.version }, { size })
-      // Let other requests run between decrypting a large tree and building its tables.
-      if (large) await setImmediate()
+      const { index, blobs } = keptTree(shown) ?? (await openedTree(shown))
+      if (index.records.count > HUGE_TREE) await index.buildTables()
       return { ...shown, index, blobs }
+    },
+    async messagesWithOrdinals(account, wanted) {
+      const found = await treesOf(account.id, new Set(wanted.map(({ shown }) => shown)))
+      const places = wanted.map(({ shown, ordinal }) => {
+        const entry = found.get(shown)?.index.records.withOrdinal(ordinal)
+        return entry && { entry, shown, slot: shown.row.id * SLOTS + entry.contribution }
+      })
+      const opened = await contributionsAt(account.id, new Set(places.flatMap((place) => place?.slot ?? [])))
+      const messages = []
+      for (const place of places) {
+        const stored = place && opened.get(place.slot)?.at(place.entry.index)
+        const message = stored && 'spilled' in stored ? await spilledMessage(account.did, stored) : stored
+        messages.push(place && message && { entry: place.entry, message })
+      }
+      return messages
     },
     async message(conversation, id) {
       const entry = conversation.index.entry(conversation.index.find(id))
@@ -193,6 +290,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       return bytes && decode(bytes)
     },
     release() {
+      opening.clear()
       chunks.clear()
       trees.clear()
       largeTrees.clear()

@@ -1,17 +1,22 @@
 /** Resolves search filters and hits against the library. */
+
+import type { Message } from '../../../contract/content.ts'
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
-import { documentRoles } from '../../../ports/documents.ts'
+import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
+import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'
+import type { TreeEntry } from '../store/tree-block.ts'
 import { searchTextOf, unitsOf } from '../text/units.ts'
 import { createCache } from './cache.ts'
 import { matchingIdsQuery } from './list.ts'
-import type { AccountRef, Library } from './read.ts'
+import type { AccountRef, Library, VisibleConversation } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 const FILTERS_BYTES = 8 * 1024 * 1024
+const HEADS_BYTES = 8 * 1024 * 1024
 
 export function createHitResolver(
   library: Library,
@@ -20,6 +25,7 @@ export function createHitResolver(
 ): MatchSource {
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
+  const heads = createCache<{ generation: number; shown: VisibleConversation }>(HEADS_BYTES)
 
   /** Local ids matching a query, cached until the next commit because search-as-you-type repeats filters. */
   async function numbers(key: string, queryFor: () => Query | Promise<Query>): Promise<ReadonlySet<number>> {
@@ -32,16 +38,51 @@ export function createHitResolver(
     return ids
   }
 
-  async function note(account: number, conversation: number, ordinal: number): Promise<MatchedDocument | undefined> {
+  /** The visible ones of these conversations. Cached until the next commit, like the filters. */
+  async function conversations(account: AccountRef, locals: Set<number>): Promise<Map<number, VisibleConversation>> {
+    const now = generation()
+    const visible = new Map<number, VisibleConversation>()
+    for (const local of locals) {
+      const cached = heads.get(`${account.id}/${local}`)
+      if (cached?.generation === now) visible.set(local, cached.shown)
+    }
+    const missing = [...locals].filter((local) => !visible.has(local))
+    for (const row of missing.length > 0 ? await rowsAt(reader, account.id, missing) : []) {
+      const shown = library.shownOf(account, row)
+      if (!shown) continue
+      visible.set(row.id, shown)
+      heads.set(`${account.id}/${row.id}`, { generation: now, shown }, { size: 1000 + 3 * (row.head?.length ?? 0) })
+    }
+    return visible
+  }
+
+  async function title(shown: VisibleConversation, ordinal: number, role: number): Promise<MatchedDocument | undefined> {
+    if (role === documentRoles.title && shown.head.titleOrdinal !== ordinal) return undefined
+    const tags = role === documentRoles.tags ? [...(await library.facets.all(shown.account.id)).tag] : []
+    const labels = tags.flatMap(([tag, having]) => (having.has(shown.row.id) ? [`#${tag}`] : []))
+    return {
+      conversation: aboutOf(shown),
+      kind: 'title',
+      role: null,
+      time: shown.row.updated || null,
+      text: [shown.head.title, ...labels].filter(Boolean).join(' '),
+      unitWith: () => undefined,
+    }
+  }
+
+  async function note(
+    account: number,
+    shown: VisibleConversation | undefined,
+    ordinal: number,
+  ): Promise<MatchedDocument | undefined> {
     const row = await reader.get<{ name: Uint8Array; sealed: Uint8Array; updated: number }>(
       'SELECT name, sealed, updated FROM note WHERE account = ? AND ordinal = ? AND deleted = 0',
       [account, ordinal],
     )
     if (!row) return undefined
     const { id, update } = openNote(account, keysOf(account), row.name, row.sealed)
-    const shown = conversation > 0 ? await library.at(accountAt(account), conversation) : undefined
     return {
-      conversation: shown ? { id: shown.id, title: shown.head.title, source: shown.source } : null,
+      conversation: shown ? aboutOf(shown) : null,
       kind: 'note',
       note: toBase32(id) as NoteId,
       role: null,
@@ -80,42 +121,49 @@ export function createHitResolver(
       )
       return rows.map(({ id, updated }) => ({ conversation: id, time: Math.floor(updated / 1000) }))
     },
-    async document(account, { conversation, ordinal, role }) {
-      if (role === documentRoles.note) return note(account, conversation, ordinal)
-      const shown = await library.at(accountAt(account), conversation)
-      if (!shown) return undefined
-      const about = { id: shown.id, title: shown.head.title, source: shown.source }
-      if (role === documentRoles.title || role === documentRoles.tags) {
-        if (role === documentRoles.title && shown.head.titleOrdinal !== ordinal) return undefined
-        const tags = role === documentRoles.tags ? [...(await library.facets.all(account)).tag] : []
-        const labels = tags.flatMap(([tag, having]) => (having.has(conversation) ? [`#${tag}`] : []))
-        return {
-          conversation: about,
-          kind: 'title',
-          role: null,
-          time: shown.row.updated || null,
-          text: [shown.head.title, ...labels].filter(Boolean).join(' '),
-          unitWith: () => undefined,
-        }
+    async documents(account, places) {
+      const owner = accountAt(account)
+      const visible = await conversations(owner, new Set(places.map(({ conversation }) => conversation)))
+      const wanted = places.flatMap(({ conversation, ordinal, role }, at) => {
+        const shown = visible.get(conversation)
+        return shown && isMessageRole(role) ? [{ shown, ordinal, at }] : []
+      })
+      const messages = await library.messagesWithOrdinals(owner, wanted)
+      const documents: (MatchedDocument | undefined)[] = []
+      for (const [at, { conversation, ordinal, role }] of places.entries()) {
+        const shown = visible.get(conversation)
+        if (role === documentRoles.note) documents[at] = await note(account, shown, ordinal)
+        else documents[at] = shown && !isMessageRole(role) ? await title(shown, ordinal, role) : undefined
       }
-      const indexed = await library.indexed(shown)
-      const entry = indexed.index.records.withOrdinal(ordinal)
-      const [message] = entry ? await library.messagesAt(indexed, [entry]) : []
-      if (!entry || !message) return undefined
-      const id = idOfEntry(shown.id, entry.id)
-      return {
-        conversation: about,
-        kind: 'message',
-        message: id,
-        role: entry.role,
-        time: entry.time ?? null,
-        text: searchTextOf(message),
-        unitWith(excerpt): UnitId {
-          const units = unitsOf(message)
-          const unit = units.find((one) => one.text.includes(excerpt)) ?? units.find((one) => one.text.length > 0)
-          return unitIdOf(id, unit?.index ?? 0)
-        },
+      for (const [n, { shown, at }] of wanted.entries()) {
+        const found = messages[n]
+        if (found) documents[at] = messageDocument(shown, found.entry, found.message)
       }
+      return documents
+    },
+  }
+}
+
+const aboutOf = ({ id, head, source }: VisibleConversation): MatchedDocument['conversation'] => ({
+  id,
+  title: head.title,
+  source,
+})
+
+function messageDocument(shown: VisibleConversation, entry: TreeEntry, message: Message): MatchedDocument {
+  const id = idOfEntry(shown.id, entry.id)
+  return {
+    conversation: aboutOf(shown),
+    kind: 'message',
+    message: id,
+    role: entry.role,
+    time: entry.time ?? null,
+    text: searchTextOf(message),
+    unitWith(excerpt): UnitId {
+      if (entry.units === 1) return unitIdOf(id, 0)
+      const units = unitsOf(message)
+      const unit = units.find((one) => one.text.includes(excerpt)) ?? units.find((one) => one.text.length > 0)
+      return unitIdOf(id, unit?.index ?? 0)
     },
   }
 }

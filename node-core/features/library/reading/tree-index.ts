@@ -4,6 +4,7 @@
  * rules of `contract/library/tree.ts` to typed arrays. A node is an entry's position in the provider's order. Tables are built on
  * first use.
  */
+import { setImmediate } from 'node:timers/promises'
 import { type TreeEntry, TreeRecords } from '../store/tree-block.ts'
 
 /** No node. */
@@ -58,6 +59,7 @@ export class TreeIndex {
   /** Nodes grouped by parent, oldest first. The group of `node` starts at `starts[node + 1]`, so roots come first. */
   #children: { nodes: Int32Array; starts: Int32Array } | undefined
   #preorder: NodeList | undefined
+  #built: Promise<void> | undefined
 
   /** `current` is the id of the provider's selected message. */
   constructor(models: readonly string[], bytes: Uint8Array, current: string | undefined) {
@@ -68,6 +70,24 @@ export class TreeIndex {
   /** Approximate memory use. */
   get bytes(): number {
     return 1500 + this.records.count * BYTES_PER_NODE
+  }
+  /** Builds the tables that most reads need, one per turn of the event loop, so that a huge tree does not block it. */
+  buildTables(): Promise<void> {
+    const steps = [
+      () => this.#lookUp(0, 0),
+      () => this.#parentTable(),
+      () => this.#childTable(),
+      () => this.path(),
+      () => this.path().unitsBefore(0),
+    ]
+    this.#built ??= (async () => {
+      for (const step of steps) {
+        await setImmediate()
+        step()
+      }
+      await setImmediate()
+    })()
+    return this.#built
   }
   entry(node: number): TreeEntry | undefined {
     return node === NONE ? undefined : this.records.entry(node)

@@ -30,11 +30,14 @@ export const rowColumns =
   'id, name, incarnation, version, state, source, document, created, updated, messages, branches, hidden, archived, starred, inferred, contributions, fingerprint, head'
 const byName = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND name = ?`
 const byLocal = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND id = ?`
+const byLocals = `SELECT ${rowColumns} FROM conversation WHERE account = ? AND id IN (SELECT value FROM json_each(?))`
 
 export const findRow = (reader: Reader, account: number, name: Uint8Array): Promise<StoredRow | undefined> =>
   reader.get<StoredRow>(byName, [account, name])
 export const rowAt = (reader: Reader, account: number, local: number): Promise<StoredRow | undefined> =>
   reader.get<StoredRow>(byLocal, [account, local])
+export const rowsAt = (reader: Reader, account: number, locals: readonly number[]): Promise<StoredRow[]> =>
+  reader.all<StoredRow>(byLocals, [account, JSON.stringify(locals)])
 
 /** Decrypts a row's head. Undefined for a deleted conversation. */
 export const headOf = (account: number, keys: AccountKeys, row: StoredRow): Head | undefined =>

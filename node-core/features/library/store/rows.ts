@@ -1,6 +1,7 @@
 /** Encrypts conversation state into rows and back. Pure; the SQL is in `projection/write.ts`. */
+import { setImmediate } from 'node:timers/promises'
 import { sources } from '../../../contract/content.ts'
-import { pack, unpack } from '../../../log/chunk.ts'
+import { pack, unpack, unpackInBackground } from '../../../log/chunk.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { decode } from '../../../log/dag-cbor-read.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
@@ -36,6 +37,14 @@ export interface Head {
   title: string | null
   models: string[]
 }
+
+interface StoredTree {
+  models: string[]
+  records: Uint8Array
+  blobs: Record<string, string>
+}
+/** Opening a tree of this many encrypted bytes takes a few milliseconds. */
+const LARGE_TREE_BYTES = 256 * 1024
 
 const associatedData = (account: number, name: Uint8Array) => {
   const hex = Buffer.from(name).toString('hex')
@@ -101,18 +110,22 @@ export function openTree(
   name: Uint8Array,
   tree: Uint8Array,
 ): Pick<ConversationState, 'entries' | 'blobs'> {
-  const { models, records, blobs } = openTreeRecords(account, keys, name, tree)
+  const { models, records, blobs } = decode<StoredTree>(unpack(keys.sealer.open(associatedData(account, name).tree, tree)))
   return { entries: decodeTree(models, records), blobs }
 }
 
-/** Decrypts a tree without decoding its entries. Error: `seal-broken`. */
-export const openTreeRecords = (
+/** Decrypts a tree without decoding its entries. Other work runs between the steps for a large one. Error: `seal-broken`. */
+export async function openTreeRecords(
   account: number,
   keys: AccountKeys,
   name: Uint8Array,
   tree: Uint8Array,
-): { models: string[]; records: Uint8Array; blobs: Record<string, string> } =>
-  decode(unpack(keys.sealer.open(associatedData(account, name).tree, tree)))
+): Promise<StoredTree> {
+  const open = (): Uint8Array => keys.sealer.open(associatedData(account, name).tree, tree)
+  if (tree.length < LARGE_TREE_BYTES) return decode(unpack(open()))
+  await setImmediate()
+  return decode(await unpackInBackground(open()))
+}
 
 /** Puts head and tree together again. */
 export function stateOf(source: number, head: Head, tree: Pick<ConversationState, 'entries' | 'blobs'>): ConversationState {

@@ -23,9 +23,11 @@ export const roleWeights: Float64Array = Object.assign(new Float64Array(256).fil
 export const inverseDocumentFrequency = (documents: number, matching: number): number =>
   Math.log(1 + (documents - matching + 0.5) / (matching + 0.5))
 
-/** BM25 length normalization per length code, given the `average` word count. */
-export const lengthNorms = (average: number): Float64Array =>
-  codeLength.map((length) => k1 * (1 - b + (b * length) / Math.max(1, average)))
+/** BM25 length normalization, given the `average` word count. */
+export const lengthNorm = (length: number, average: number): number => k1 * (1 - b + (b * length) / Math.max(1, average))
+
+/** {@link lengthNorm} per length code. */
+export const lengthNorms = (average: number): Float64Array => codeLength.map((length) => lengthNorm(length, average))
 
 /** BM25 score for term frequency `times`. */
 export const weight = (idf: number, times: number, norm: number): number => (idf * times * (k1 + 1)) / (times + norm)

@@ -24,6 +24,9 @@ export interface ClauseIdfs {
   exact: number[]
 }
 
+/** Among nearest matches, another form of a word counts almost as much as the word. */
+const OTHER_FORM = 0.9
+
 /** BM25 score per candidate. Summed in clause order, so equal documents score identically in any segment. */
 export async function relevance(
   segment: OpenSegment,
@@ -42,10 +45,10 @@ export async function relevance(
     const idfExact = rarities.exact[c]!
     for (let i = 0; i < count; i++) {
       const time = of[i]!
-      scores[i]! += boost[i]! * weight(idf, time & (fuzzyFlag - 1), norm[i]!)
-      // Among nearest matches, a missing word costs more than a misspelled one.
-      if (time & fuzzyFlag) scores[i]! -= nearest ? fuzzyPenalty / 4 : fuzzyPenalty
-      else if (time === 0) scores[i]! -= fuzzyPenalty
+      if (time === 0) continue
+      const score = boost[i]! * weight(idf, time & (fuzzyFlag - 1), norm[i]!)
+      scores[i]! += nearest && time & fuzzyFlag ? score * OTHER_FORM : score
+      if (!nearest && time & fuzzyFlag) scores[i]! -= fuzzyPenalty
       if (alsoExact && alsoExact[i]! > 0) scores[i]! += boost[i]! * weight(idfExact, alsoExact[i]!, norm[i]!)
     }
   }
@@ -55,7 +58,8 @@ export async function relevance(
 /** Role columns by block, at one byte per document, so that ranking does not fill the cache with whole blocks. */
 const roleColumns = new WeakMap<OpenSegment, Uint8Array[]>()
 
-async function boostsOf(segment: OpenSegment, { count, documents }: Candidates): Promise<Float64Array> {
+/** The weight of each candidate's role. */
+export async function boostsOf(segment: OpenSegment, { count, documents }: Candidates): Promise<Float64Array> {
   const columns = roleColumns.get(segment) ?? []
   roleColumns.set(segment, columns)
   const found = new Float64Array(count)

@@ -7,20 +7,23 @@ import { setImmediate } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
 import { type IndexDeps, SegmentSet } from '../segments/segment-set.ts'
+import type { Language } from '../text/languages.ts'
 import type { Clause, Query, Word } from '../text/query.ts'
 import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
+import { type Scored, scoreConversations } from './conversations.ts'
 import { match } from './match.ts'
 import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
 import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
 import { byRank, type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
 import { fuzzyTerms } from './typos.ts'
+import { libraryLanguage, withStemForms } from './word-forms.ts'
 
 export type { Hit }
 
 export interface SearchOptions extends SearchFilter {
   /** By relevance (`best`, the default) or by time. */
   order?: 'best' | 'newest' | undefined
-  /** Matches documents with any required clause, those with the most first. */
+  /** Matches documents with any required clause, ranked with their conversations. */
   nearest?: boolean
   /** Maximum number of hits. */
   limit: number
@@ -46,6 +49,10 @@ const attempts = 8
 export interface SearchIndex {
   /** Errors: `seal-broken`, `storage-corrupt`, storage errors, the abort reason of `signal`. */
   search(query: Query, options: SearchOptions, signal?: AbortSignal): Promise<SearchResult>
+  /** The most common Latin-script language of the documents. */
+  language(): Promise<Language | undefined>
+  /** Adds the indexed words that share a stem with the query's unquoted words to their `forms`. */
+  withStemForms(query: Query, language: Language): Promise<Query>
   /** Frees all cached data. */
   release(): void
 }
@@ -53,18 +60,21 @@ export interface SearchIndex {
 /** Creates an account's index. `parts.cache` can be shared between accounts. */
 export function searchIndex(parts: IndexDeps): SearchIndex {
   const segments = new SegmentSet(parts)
-  return {
-    async search(query, options, signal) {
-      for (let attempt = 1; ; attempt++) {
-        try {
-          return await searchOnce(segments, query, options, signal)
-        } catch (error) {
-          if (!isVivimError(error, 'conflict')) throw error
-          if (attempt === attempts) throw new VivimError('storage-corrupt', 'The search index lacks a block.', { cause: error })
-          segments.forget()
-        }
+  async function retried<T>(read: () => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await read()
+      } catch (error) {
+        if (!isVivimError(error, 'conflict')) throw error
+        if (attempt === attempts) throw new VivimError('storage-corrupt', 'The search index lacks a block.', { cause: error })
+        segments.forget()
       }
-    },
+    }
+  }
+  return {
+    search: (query, options, signal) => retried(() => searchOnce(segments, query, options, signal)),
+    language: () => retried(async () => libraryLanguage(await segments.current())),
+    withStemForms: (query, language) => retried(async () => withStemForms(await segments.current(), query, language)),
     release() {
       segments.clear()
       parts.cache.clear()
@@ -78,8 +88,8 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   const { nearest = false } = options
   const workPolicy = pacer(signal)
   const segments = await set.current()
-  const required = await Promise.all(query.required.map((clause) => resolve(segments, clause)))
-  const excluded = await Promise.all(query.excluded.map((clause) => resolve([], clause)))
+  const required = await Promise.all(query.required.map((clause) => resolve(segments, clause, nearest)))
+  const excluded = await Promise.all(query.excluded.map((clause) => resolve([], clause, false)))
   const matching = required.map(() => ({ clause: 0, exact: 0 }))
   const found: { segment: OpenSegment; candidates: Candidates }[] = []
   for (const segment of segments) {
@@ -107,7 +117,13 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
   const norms = lengthNorms(words / Math.max(1, documents))
   const scoresOf = (segment: OpenSegment, candidates: Candidates) =>
     options.order === 'newest' ? times(segment, candidates) : relevance(segment, candidates, rarities, norms, nearest)
-  const hits = await bestOf(found, scoresOf, options, workPolicy)
+  const scored: Scored[] = []
+  for (const { segment, candidates } of found) {
+    scored.push({ segment, candidates, scores: await scoresOf(segment, candidates) })
+    await workPolicy(candidates.count)
+  }
+  if (nearest && options.order !== 'newest') await scoreConversations(segments, scored)
+  const hits = await bestOf(scored, options)
   return {
     hits: hits.slice(0, options.limit),
     more: hits.length > options.limit,
@@ -116,23 +132,17 @@ async function searchOnce(set: SegmentSet, query: Query, options: SearchOptions,
 }
 
 /** The first `limit + 1` hits of all segments. */
-async function bestOf(
-  found: readonly { segment: OpenSegment; candidates: Candidates }[],
-  scoresOf: (segment: OpenSegment, candidates: Candidates) => Promise<Float64Array>,
-  { limit, after }: SearchOptions,
-  workPolicy: Pace,
-): Promise<Hit[]> {
+async function bestOf(found: readonly Scored[], { limit, after }: SearchOptions): Promise<Hit[]> {
   let hits: Hit[] = []
-  for (const { segment, candidates } of found) {
+  for (const { segment, candidates, scores } of found) {
     const least = hits.length > limit ? hits[limit]!.score : Number.NEGATIVE_INFINITY
     const best = new TopHits(Math.min(limit + 1, candidates.count))
-    await offerAll(segment, candidates, await scoresOf(segment, candidates), best, least, after)
+    await offerAll(segment, candidates, scores, best, least, after)
     if (best.count > 0) {
       hits = [...hits, ...(await hitsOf(segment, best))]
       hits.sort(byRank)
       hits.length = Math.min(hits.length, limit + 1)
     }
-    await workPolicy(candidates.count)
   }
   return hits
 }
@@ -184,9 +194,13 @@ async function matchAll(
 
 const bytesOf = (term: string): Uint8Array => new TextEncoder().encode(term)
 
-/** Encodes a clause and adds its other forms, and fuzzy variants if its word is rare in `segments`. */
-async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clause): Promise<ResolvedClause> {
-  if (or) return { kind: 'any', alike: [], clauses: await Promise.all([clause, ...or].map((one) => resolve(segments, one))) }
+/**
+ * Encodes a clause and adds its other forms, and fuzzy variants if its word is rare in `segments`. In a search for `nearest`
+ * matches they would count like the word, so they are added only if no form of it is indexed.
+ */
+async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clause, nearest: boolean): Promise<ResolvedClause> {
+  if (or)
+    return { kind: 'any', alike: [], clauses: await Promise.all([clause, ...or].map((one) => resolve(segments, one, nearest))) }
   const forms: Uint8Array[] = []
   for (const form of clause.forms?.map(bytesOf) ?? []) if (await isIndexed(segments, form)) forms.push(form)
   if (clause.kind === 'phrase') {
@@ -194,7 +208,11 @@ async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clau
     return forms.length > 0 ? { kind: 'any', clauses: [phrase], alike: forms } : phrase
   }
   const term = bytesOf(clause.term)
-  const rare = clause.typos > 0 && segments.length > 0 && (await isRare(segments, clause, term))
+  const rare =
+    clause.typos > 0 &&
+    segments.length > 0 &&
+    !(nearest && forms.length > 0) &&
+    (await isRare(segments, clause, term, nearest ? 1 : fewDocuments))
   return {
     kind: 'word',
     term,
@@ -208,19 +226,19 @@ async function isIndexed(segments: readonly OpenSegment[], term: Uint8Array): Pr
   return false
 }
 
-async function isRare(segments: readonly OpenSegment[], { prefix }: Word, term: Uint8Array): Promise<boolean> {
+async function isRare(segments: readonly OpenSegment[], { prefix }: Word, term: Uint8Array, few: number): Promise<boolean> {
   let documents = 0
   for (const segment of segments) {
     if (prefix) {
       for await (const entries of entriesWith(segment, term)) {
         for (const entry of entries) documents += entry.documents
-        if (documents >= fewDocuments) return false
+        if (documents >= few) return false
       }
       continue
     }
     const entry = segment.find(term)
     documents += (entry instanceof Promise ? await entry : entry)?.documents ?? 0
-    if (documents >= fewDocuments) return false
+    if (documents >= few) return false
   }
   return true
 }

@@ -28,13 +28,14 @@ interface Needle {
 /** Scanning stops after this many matches. */
 const MAX_OCCURRENCES = 4000
 const tokenizer = new Tokenizer()
+const encoder = new TextEncoder()
 
 function needlesOf(clause: Clause, index: number): Needle[] {
   const parts = clause.kind === 'phrase' ? clause.parts : [{ term: clause.term, offset: 0, prefix: clause.prefix }]
   const begin = parts[0]?.offset ?? 0
   const forms = clause.forms?.flatMap((term) => needlesOf({ kind: 'word', term, prefix: false, typos: 0 }, index)) ?? []
   const own = parts.map(({ term, offset, prefix }, part) => {
-    const bytes = new TextEncoder().encode(term)
+    const bytes = encoder.encode(term)
     return {
       clause: index,
       part,
@@ -49,13 +50,49 @@ function needlesOf(clause: Clause, index: number): Needle[] {
   return [...own, ...forms]
 }
 
+/** A query's needles. Whole words are found by hash, so that many forms cost no more than one. */
+interface Needles {
+  required: Clause[]
+  prefixes: Needle[]
+  /** Each list includes the prefixes. */
+  byHash: Map<number, Needle[]>
+  /** Set at the low byte of each hash in `byHash`, which rules out most words without a look-up. */
+  filter: Uint8Array
+}
+/** Every hit of a page is scanned for the same query. */
+const compiled = new WeakMap<Query, Needles>()
+
+function compile(query: Query): Needles {
+  const known = compiled.get(query)
+  if (known) return known
+  const required = query.required.flatMap((clause) => [clause, ...(clause.or ?? [])])
+  const all = required.flatMap(needlesOf)
+  const needles: Needles = {
+    required,
+    prefixes: all.filter(({ prefix }) => prefix),
+    byHash: new Map(),
+    filter: new Uint8Array(256),
+  }
+  for (const { hash } of all) {
+    needles.byHash.set(
+      hash,
+      all.filter((one) => one.prefix || one.hash === hash),
+    )
+    needles.filter[hash & 255] = 1
+  }
+  compiled.set(query, needles)
+  return needles
+}
+
 /** Returns word and complete phrase matches by end offset, then fuzzy matches for words that did not occur. */
 export function occurrencesOf(text: string, query: Query): Occurrence[] {
-  const required = query.required.flatMap((clause) => [clause, ...(clause.or ?? [])])
-  const needles = required.flatMap(needlesOf)
+  const { required, prefixes, byHash, filter } = compile(query)
   const found: Occurrence[] = []
   const phrases = new Map<string, { parts: Set<number>; ranges: Occurrence[] }>()
   walk(text, (token) => {
+    const hash = tokenizer.hash[token]!
+    const needles = (filter[hash & 255] ? byHash.get(hash) : undefined) ?? prefixes
+    if (needles.length === 0) return true
     for (const needle of needles) {
       if (!holds(needle, token)) continue
       const start = tokenizer.start[token]!
@@ -109,7 +146,7 @@ function findFuzzy(text: string, words: readonly { term: string; typos: number; 
     letters: codePoints(term),
     typos,
     index,
-    lead: new TextEncoder().encode(term)[0],
+    lead: encoder.encode(term)[0],
   }))
   walk(text, (token) => {
     const from = tokenizer.from[token]!

@@ -37,7 +37,7 @@ export interface Query {
 
 /** Longer queries are truncated. */
 const textLimit = 2000
-const clauseLimit = 32
+export const MAX_CLAUSES = 32
 const tokenizer = new Tokenizer()
 const quotes = '"“”„«»'
 const piecePattern = new RegExp(`(-?)(tag:)?(?:[${quotes}]([^${quotes}]*)([${quotes}]?)|([^\\s${quotes}]+))`, 'giu')
@@ -60,7 +60,7 @@ export function parseQuery(text: string, { lastIsPrefix = false, forms = false }
   for (const group of groupAlternatives(pieces)) {
     const [first, ...others] = group
     const key = JSON.stringify(group)
-    if (!first || seen.has(key) || seen.size >= clauseLimit) continue
+    if (!first || seen.has(key) || seen.size >= MAX_CLAUSES) continue
     seen.add(key)
     const { clause, excluded } = first
     const or = others.flatMap((other) => other.clause ?? [])
@@ -107,7 +107,7 @@ function groupAlternatives(pieces: readonly Piece[]): Piece[][] {
   for (let at = 0; at < pieces.length; at++) {
     const [before, piece, after] = [pieces[at - 1], pieces[at], pieces[at + 1]]
     if (piece?.operator && before && after && !before.excluded && !after.excluded && !before.clause === !after.clause) {
-      if (alternatives++ < clauseLimit) groups.at(-1)?.push(after)
+      if (alternatives++ < MAX_CLAUSES) groups.at(-1)?.push(after)
       at++
     } else if (piece) groups.push([piece])
   }

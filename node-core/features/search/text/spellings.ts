@@ -49,8 +49,17 @@ const inflections: readonly (readonly [RegExp, string])[] = [
   [/(?<=ung|heit|keit|schaft)$/, 'en'],
   [/(?<=ung|heit|keit|schaft)en$/, ''],
 ]
-const irregular = ['child children', 'person people', 'man men', 'woman women', 'mouse mice', 'foot feet', 'tooth teeth'].map(
-  (pair) => pair.split(' '),
+/** English nouns and verbs whose forms no stemmer relates. Forms that are also other words, such as `left` and `saw`, are omitted. */
+const irregularGroups = `child children, person people, man men, woman women, mouse mice, foot feet, tooth teeth, become became,
+  begin began begun, break broke broken, bring brought, build built, buy bought, catch caught, choose chose chosen, come came,
+  draw drew drawn, drink drank, drive drove driven, eat ate eaten, feel felt, fight fought, find found, fly flew flown,
+  forget forgot forgotten, freeze froze frozen, get got, give gave given, go went gone, grow grew grown, hear heard,
+  hide hid hidden, hold held, keep kept, know knew known, lead led, lose lost, make made, mean meant, meet met, pay paid,
+  ride rode ridden, run ran, say said, see seen, sell sold, send sent, sing sang sung, sleep slept, speak spoke spoken,
+  spend spent, stand stood, steal stole stolen, swim swam, take took taken, teach taught, tell told, think thought,
+  throw threw thrown, understand understood, wear wore worn, win won, write wrote written`
+const irregular = new Map(
+  irregularGroups.split(/,\s+/).flatMap((group) => group.split(' ').map((word, _, all): [string, string[]] => [word, all])),
 )
 
 /** Articles and prepositions that Arabic and Hebrew attach to the front of a word. */
@@ -63,13 +72,13 @@ const proclitics = [
   { script: /^\p{Script=Hebrew}{3}/u, article: /^ה(?=...)/u, prefixes: ['', 'ה', 'וה', 'מה', 'ו', 'ב', 'ל'] },
 ]
 
-/** Other terms that count as the same word: singular or plural, hyphenated, or with an article. */
+/** Other terms that count as the same word: singular or plural, irregular, hyphenated, or with an article. */
 export function formsOf(term: string): string[] {
   const attached = proclitics.find(({ script }) => script.test(term))
   if (attached)
     return attached.prefixes.map((prefix) => prefix + term.replace(attached.article, '')).filter((form) => form !== term)
   if (!/^[a-z][a-z\d]+$/.test(term)) return []
   const regular = inflections.flatMap(([ending, other]) => (ending.test(term) ? [term.replace(ending, other)] : []))
-  const words = new Set([term, ...regular, ...(irregular.find((pair) => pair.includes(term)) ?? [])])
+  const words = new Set([term, ...regular, ...(irregular.get(term) ?? [])])
   return [...words].flatMap((word) => [word, joinedMark + word]).slice(1)
 }

@@ -1,4 +1,5 @@
 /** Reads the chosen units from the library as the reader shows them, with the user's edits. */
+import { setImmediate } from 'node:timers/promises'
 import type { z } from 'zod'
 import type { unit } from '../../../contract/api/conversations.ts'
 import type { Api } from '../../../contract/api/index.ts'
@@ -31,6 +32,8 @@ async function* pages<T>(
     const page = decoded(await read(cursor))
     yield* page.items
     cursor = page.next ?? undefined
+    // SQLite reads never wait, so a long conversation would otherwise block every other request.
+    if (cursor) await setImmediate()
   } while (cursor)
 }
 

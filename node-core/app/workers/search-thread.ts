@@ -1,0 +1,85 @@
+/** Worker thread that answers library searches, with its own database connection and caches. */
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { systemRandom } from '../../adapters/clock.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { createKeyring, type OpenAccount } from '../../features/identity/keyring.ts'
+import { createLibrary } from '../../features/library/reading/read.ts'
+import { createHitResolver } from '../../features/library/reading/search-results.ts'
+import { createFind, type FindInput, type FindOutput } from '../../features/search/find.ts'
+import { createSearchIndexes } from '../../features/search/indexes.ts'
+import { openReader, type SharedStore } from '../storage/database.ts'
+import { connect, expose } from './rpc.ts'
+
+/** The thread's `workerData`. */
+export interface SearchData {
+  dataDirectory: string
+  shared: SharedStore | undefined
+}
+/** Calls take effect in the order in which they were made. */
+export interface SearchThread {
+  /** Opens an account or updates its keys. */
+  open(account: OpenAccount): Promise<void>
+  /** Drops an account's keys. */
+  forget(account: number): Promise<void>
+  /** `generation` is the store's. `id` names the search for `cancel`. */
+  find(id: number, account: number, input: FindInput, generation: number): Promise<FindOutput>
+  cancel(id: number): Promise<void>
+  /** Clears the caches. */
+  release(): Promise<void>
+  close(): Promise<void>
+}
+/** What the thread asks of the main thread, which owns the blob store. */
+export interface SearchHost {
+  readBlob(owner: Did, id: string): Promise<Uint8Array>
+}
+
+/** Cache sizes in bytes: decrypted trees and chunks, and index blocks. */
+const CACHE_BYTES = { opened: 48 * 1024 * 1024, index: 16 * 1024 * 1024 } as const
+
+const { dataDirectory, shared } = workerData as SearchData
+const port = parentPort as MessagePort
+const reader = await openReader(dataDirectory, shared)
+const host = connect<SearchHost>(port)
+const keyring = createKeyring(systemRandom)
+const library = createLibrary({
+  reader,
+  keysOf: keyring.keysOf,
+  cacheBytes: CACHE_BYTES.opened,
+  readBlob: (owner, id) => host.readBlob(owner, id),
+})
+const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
+let newest = 0
+const find = createFind({ indexOf: indexes.of, texts: createHitResolver(library, keyring.get, () => newest) })
+const running = new Map<number, AbortController>()
+
+expose(port, {
+  async open(account) {
+    keyring.open(account)
+    indexes.forget(account.id)
+  },
+  async forget(account) {
+    keyring.close(account)
+    indexes.forget(account)
+  },
+  async find(id, account, input, generation) {
+    newest = generation
+    const cancelling = new AbortController()
+    running.set(id, cancelling)
+    try {
+      return await find(account, input, cancelling.signal)
+    } finally {
+      running.delete(id)
+    }
+  },
+  async cancel(id) {
+    running.get(id)?.abort(new VivimError('cancelled'))
+  },
+  async release() {
+    library.release()
+    indexes.release()
+  },
+  async close() {
+    await reader[Symbol.asyncDispose]()
+  },
+} satisfies SearchThread)

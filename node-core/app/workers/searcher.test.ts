@@ -1,0 +1,81 @@
+import type { Worker } from 'node:worker_threads'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { openStore, temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { search } from '../../contract/api/search.ts'
+import { createSearcher, type Searcher } from './searcher.ts'
+
+const folder = temporaryFolder()
+let store: TestStore
+let searcher: Searcher
+let whenIdle: (() => void) | undefined
+let threads = 0
+let exit: Promise<unknown>
+const crashes: unknown[] = []
+
+const onWorker = (worker: Worker): void => {
+  threads++
+  exit = new Promise((resolve) => worker.once('exit', resolve))
+}
+const find = (q: string, more = {}, signal = new AbortController().signal) =>
+  searcher.find(store.account, search['search.find'].input.parse({ q, ...more }), signal)
+
+beforeAll(async () => {
+  store = await testStore({ storage: await openStore(folder.path) })
+  const text = `quince ${'filler '.repeat(40_000)}`
+  await store.import([
+    { source: 'chatgpt', key: 'a', messages: [{ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text }] }] },
+  ])
+  process.on('worker', onWorker)
+  searcher = createSearcher({
+    data: { dataDirectory: folder.path, shared: undefined },
+    generation: store.commits,
+    readBlob: store.readBlob,
+    after(_, work) {
+      whenIdle = work
+      return () => {
+        whenIdle = undefined
+      }
+    },
+    onCrash: (error) => crashes.push(error),
+  })
+})
+afterAll(async () => {
+  process.off('worker', onWorker)
+  await searcher.stop()
+  await store[Symbol.asyncDispose]()
+  folder.remove()
+  expect(crashes).toEqual([])
+})
+
+it('starts its thread with the first search, which reads a message stored as a blob', { timeout: 60_000 }, async () => {
+  expect(threads).toBe(0)
+  expect((await find('quince')).items[0]?.snippet.text).toMatch(/^quince filler/)
+  expect(threads).toBe(1)
+})
+
+it('sees an edit on the next search', async () => {
+  expect((await find('quince', { starred: true })).total).toBe(0)
+  await store.call('conversations.edit', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }), starred: true })
+  expect((await find('quince', { starred: true })).total).toBe(1)
+})
+
+it('passes on the error code of a failed search, and the reason of a cancelled one', async () => {
+  await expect(find('quince', { cursor: 'AAAA' })).rejects.toMatchObject({ code: 'bad-request' })
+  const cancelling = new AbortController()
+  const cancelled = find('quince', {}, cancelling.signal)
+  cancelling.abort(new Error('gone'))
+  await expect(cancelled).rejects.toThrow('gone')
+})
+
+it('refuses searches beyond its limit', async () => {
+  const results = await Promise.allSettled(Array.from({ length: 257 }, () => find('medlar')))
+  expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
+})
+
+it('ends its thread when idle, and starts another for the next search', { timeout: 60_000 }, async () => {
+  whenIdle?.()
+  await exit
+  expect((await find('quince')).total).toBe(1)
+  expect(threads).toBe(2)
+})

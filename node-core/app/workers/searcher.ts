@@ -1,0 +1,106 @@
+/** Runs library searches on a thread that starts with the first search and ends when idle, which frees all its memory. */
+import { Worker } from 'node:worker_threads'
+import { VivimError } from '../../contract/errors.ts'
+import type { OpenAccount } from '../../features/identity/keyring.ts'
+import type { FindInput, FindOutput } from '../../features/search/find.ts'
+import { threadEntry } from './entry.ts'
+import { connect, expose } from './rpc.ts'
+import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'
+
+const IDLE_MS = 30_000
+const MAX_RUNNING = 256
+/** Young generation in MB. */
+const YOUNG = 16
+
+export interface SearcherDeps extends SearchHost {
+  data: SearchData
+  generation(): number
+  /** Calls `work` after a delay. Returns a function that cancels it. */
+  after(milliseconds: number, work: () => void): () => void
+  onCrash(error: unknown): void
+}
+
+export interface Searcher {
+  /** Errors: `too-many-requests`, `unavailable` if the thread ended, and those of the search. */
+  find(account: OpenAccount, input: FindInput, signal: AbortSignal): Promise<FindOutput>
+  /** Drops an account's keys from the thread. */
+  forget(account: number): void
+  /** Clears the thread's caches. */
+  release(): void
+  stop(): Promise<void>
+}
+
+interface Started {
+  worker: Worker
+  thread: SearchThread
+  /** The keys that the thread holds. A rotation makes a new object. */
+  accounts: Map<number, OpenAccount>
+}
+
+/** For calls that fail only if the thread has ended, which has the same effect. */
+const ignore = (): void => {}
+
+export function createSearcher({ data, generation, readBlob, after, onCrash }: SearcherDeps): Searcher {
+  let started: Started | undefined
+  let ending: Promise<unknown> = Promise.resolve()
+  let cancelIdle: (() => void) | undefined
+  let stopped = false
+  let running = 0
+  let searches = 0
+
+  function start(): Started {
+    const worker = new Worker(threadEntry('search-thread'), {
+      workerData: data,
+      name: 'search',
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG },
+    })
+    const exited = new Promise((resolve) => worker.once('exit', resolve))
+    worker.on('error', onCrash)
+    worker.once('exit', () => {
+      if (started?.worker === worker) started = undefined
+    })
+    expose(worker, { readBlob } satisfies SearchHost)
+    return { worker, thread: connect<SearchThread>(worker, exited), accounts: new Map() }
+  }
+
+  function end(): void {
+    if (!started) return
+    const { worker, thread } = started
+    started = undefined
+    const closed = thread.close().catch(ignore)
+    ending = Promise.all([ending, closed.then(() => worker.terminate())]).then(ignore)
+  }
+
+  return {
+    async find(account, input, signal) {
+      signal.throwIfAborted()
+      if (stopped) throw new VivimError('unavailable', 'The node is stopping.')
+      if (running >= MAX_RUNNING) throw new VivimError('too-many-requests')
+      cancelIdle?.()
+      started ??= start()
+      const { thread, accounts } = started
+      if (accounts.get(account.id) !== account) thread.open(account).catch(ignore)
+      accounts.set(account.id, account)
+      const id = ++searches
+      const cancel = (): void => void thread.cancel(id).catch(ignore)
+      signal.addEventListener('abort', cancel)
+      running++
+      try {
+        return await thread.find(id, account.id, input, generation()).finally(() => signal.throwIfAborted())
+      } finally {
+        signal.removeEventListener('abort', cancel)
+        if (--running === 0 && !stopped) cancelIdle = after(IDLE_MS, end)
+      }
+    },
+    forget(account) {
+      if (started?.accounts.delete(account)) started.thread.forget(account).catch(ignore)
+    },
+    release: () => void started?.thread.release().catch(ignore),
+    async stop() {
+      stopped = true
+      cancelIdle?.()
+      end()
+      await ending
+    },
+  }
+}

@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import type { Conversation } from '../../contract/content.ts'
+
+const chat = (key: string, ...texts: string[]): Conversation => ({
+  source: 'chatgpt',
+  key,
+  messages: texts.map((text, at) => ({
+    id: `${at}`,
+    parent: at > 0 ? `${at - 1}` : null,
+    role: 'user',
+    parts: [{ type: 'text', text }],
+  })),
+})
+const ask = (store: TestStore, q: string, more = {}) => store.call('search.find', { q, prefix: false, nearest: true, ...more })
+const texts = async (store: TestStore, q: string): Promise<string[]> =>
+  (await ask(store, q)).items.map(({ snippet }) => snippet.text)
+
+it.each([
+  ['paint', ['paint it', 'painted', 'painting'], ['painter']],
+  ['studying', ['study', 'studied'], ['studio']],
+  ['buy', ['bought'], []],
+  ['"painted"', ['painted'], ['painting']],
+  ['"oil painting"', ['oil painting'], ['oil painted']],
+  ['oil -painted', ['oil painting'], ['oil painted']],
+  ['Haus', ['Häuser und Gärten'], ['Hausarzt und Praxis']],
+  ['instalar', ['la instalación de los paneles'], ['los instantes']],
+  ['installer', ['installée et prête'], ['un instant et puis']],
+  ['красный', ['красная'], ['краска']],
+  ['Wie war das mit den Häusern?', ['ein Haus'], ['wie war das', 'this and that']],
+  ['When did I repair the bicycle?', ['repairing bicycles', 'a bicycle'], ['when did I', 'the']],
+  ["What is Lisbon's climate?", ['Lisbon'], ["it's what it is"]],
+  ['東京の天気はどうですか', ['明日の天気', '東京駅'], ['どうですか']],
+  ['Where is max_size set?', ['max_size'], ['max', 'size']],
+  ['Where is "the who" playing?', ['the who'], ['who is the one']],
+])('%s finds %j, and not %j', async (q, hits, others) => {
+  await using store = await testStore()
+  await store.import([...others, ...hits].map((text) => chat(text, text)))
+  expect((await texts(store, q)).sort()).toEqual(hits.toSorted())
+})
+
+it('ranks the word as typed above its other forms, and highlights them', async () => {
+  await using store = await testStore()
+  await store.import([chat('a', 'painting painting'), chat('b', 'a wall that was painted long ago')])
+  const { items } = await ask(store, 'painted')
+  expect(items.map(({ snippet: { text, marks } }) => marks.map((mark) => text.slice(...mark)))).toEqual([
+    ['painted'],
+    ['painting', 'painting'],
+  ])
+})
+
+it('ranks a conversation with the words in different messages above a better single message', async () => {
+  await using store = await testStore()
+  const spread = ['we took the ferry', 'it was to Naxos', 'the tickets were cheap']
+  await store.import([chat('single', 'two ferry tickets please', 'that sounds just fine', 'many thanks for that'), chat('other', 'Naxos')])
+  // In two imports, so that the conversation lies in two segments.
+  await store.import([chat('spread', ...spread.slice(0, 2))])
+  await store.import([chat('spread', ...spread)])
+  const { items } = await ask(store, 'How much were the ferry tickets to Naxos?')
+  expect(items[0]?.conversation?.id).toBe(store.idOf(chat('spread')))
+})
+
+it('lists other conversations before further messages of the best, in the same order across pages', async () => {
+  await using store = await testStore()
+  const many = Array.from({ length: 6 }, (_, n) => `${n % 2 ? 'leek' : 'soup'} ${n}`)
+  await store.import([chat('many', ...many), chat('one', 'leek pie'), ...['a', 'b', 'c'].map((text) => chat(text, text))])
+  await store.call('notes.create', { text: 'soup spoons' })
+  const whole = await ask(store, 'leek soup')
+  expect(new Set(whole.items.slice(0, 3).map(({ conversation }) => conversation?.id)).size).toBe(3)
+  const paged = []
+  for (let page = await ask(store, 'leek soup', { limit: 3 }); ; ) {
+    paged.push(...page.items)
+    if (!page.next) break
+    page = await ask(store, 'leek soup', { limit: 3, cursor: page.next })
+  }
+  expect(paged).toEqual(whole.items)
+  expect(paged).toHaveLength(8)
+})

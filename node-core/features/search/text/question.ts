@@ -1,0 +1,27 @@
+/** Reads a query as a question, for when no document has all its words. */
+import { isStopWord, type Language } from './languages.ts'
+import { allowedTypos, type Clause, isIdeograph, MAX_CLAUSES, type Query } from './query.ts'
+import { formsOf } from './spellings.ts'
+
+/** The query without its stop words. Quoted words and `OR` groups stay whole. Undefined if there is no word to give up. */
+export function questionOf(query: Query, language: Language): Query | undefined {
+  const all = query.required.flatMap((clause) => wordsOf(clause, language))
+  if (all.length < 2 && all[0] === query.required[0]) return undefined
+  const isFiller = (clause: Clause): boolean => clause.kind === 'word' && isLoose(clause) && isStopWord(clause.term, language)
+  const required = all.filter((clause) => !isFiller(clause))
+  return { ...query, required: (required.length > 0 ? required : all).slice(0, MAX_CLAUSES) }
+}
+
+/** Only unquoted clauses have `forms`. */
+const isLoose = (clause: Clause): boolean => clause.forms !== undefined && !clause.or
+
+/** Splits what only looks like a phrase: text without spaces, as in Japanese, and `Ada's` or `l'eau`. `snake_case` stays whole. */
+function wordsOf(clause: Clause, language: Language): Clause[] {
+  if (clause.kind === 'word' || !isLoose(clause)) return [clause]
+  const terms = clause.parts.map(({ term }) => term)
+  const [first = '', second] = terms
+  const isElided = /^(?:[cdjl]|qu)$/.test(first) && language.stopWords.has(first)
+  const isSplit = (terms.length === 2 && (second === 's' || isElided)) || terms.some((term) => isIdeograph([...term][0] ?? ''))
+  if (!isSplit) return [clause]
+  return clause.parts.map(({ term, prefix }) => ({ kind: 'word', term, prefix, typos: allowedTypos(term), forms: formsOf(term) }))
+}
