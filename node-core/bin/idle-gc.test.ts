@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { collect, createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
+import { collect } from '../util/collect.ts'
+import { createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 

@@ -2,8 +2,7 @@
  * Returns memory to the OS while the node is idle. V8 keeps its grown heap, so without this a node that has served one
  * window retains an extra 35 MiB until it exits.
  */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { collect } from '../util/collect.ts'
 
 /** Sampling interval in milliseconds. */
 const SAMPLE_INTERVAL_MS = 5000
@@ -29,16 +28,6 @@ export function createIdleGcPolicy(): { next(look: LoadSample): boolean; collect
       least = held
     },
   }
-}
-
-/** Runs a full garbage collection and returns the heap size in bytes. */
-export function collect(): number {
-  setFlagsFromString('--expose-gc')
-  const gc: unknown = runInNewContext('globalThis.gc')
-  setFlagsFromString('--no-expose-gc')
-  // `last-resort` makes V8 release free pages immediately.
-  if (typeof gc === 'function') gc({ type: 'major', flavor: 'last-resort' })
-  return process.memoryUsage().heapTotal
 }
 
 /** Measures CPU load between calls. Event loop utilization is no substitute: it is always 0 in Electron's utility process. */

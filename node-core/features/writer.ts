@@ -5,13 +5,15 @@ import type { Did } from '../contract/ids.ts'
 import type { EventOrigin, Outcome } from '../log/accept.ts'
 import type { IncomingEvent } from '../log/accept-check.ts'
 import type { Appended, Change } from '../log/append.ts'
+import type { SealedChunk } from '../log/chunk.ts'
 import type { Query, Statement, StatementResult, StorageStats } from '../ports/storage.ts'
 import type { OpenAccount } from './identity/index.ts'
 
 /** An event with DAG-CBOR-encoded parts. The writer encrypts them while the importer continues reading. */
 export interface EncodedChange {
   type: EventType
-  encoded: Uint8Array[]
+  /** A part that is already a sealed chunk is stored as it is. */
+  encoded: (Uint8Array | SealedChunk)[]
   prepared?: unknown
 }
 

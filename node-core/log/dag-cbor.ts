@@ -22,7 +22,8 @@ export function encode(value: unknown): Uint8Array {
   at = 0
   try {
     write(value)
-    return new Uint8Array(out.subarray(0, at))
+    // A large buffer is not reused, so if it is full it needs no copy.
+    return out.length > MAX_RETAINED_BYTES && at === out.length ? new Uint8Array(out.buffer) : new Uint8Array(out.subarray(0, at))
   } catch (error) {
     if (error !== fallback) throw error
     return encodeAny(value)

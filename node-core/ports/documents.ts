@@ -19,7 +19,7 @@ export interface SearchDocument {
   time: number
   /** Index into the contract's `roles`, or one of {@link documentRoles}. */
   role: number
-  model?: string
+  model?: string | undefined
   text: string
 }
 /** Documents already tokenised and sealed off the writer's thread. Opaque to all but the index. */

@@ -14,6 +14,7 @@ import { fileAccess } from '../../features/imports/reading/local.ts'
 import { type Input, openSource } from '../../features/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../features/imports/run.ts'
 import type { Writer } from '../../features/writer.ts'
+import { collect } from '../../util/collect.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
 import { openBlobs, openStaging } from '../storage/files.ts'
 import { connect, expose } from './rpc.ts'
@@ -39,6 +40,9 @@ export interface ImporterThread {
 /** The most bytes of disk that must be free beyond the export's own size. */
 const MARGIN = 64 * 1024 * 1024
 
+/** Smaller buffers are copied faster than they are transferred. */
+const MOVED_FROM = 16 * 1024
+
 const data = workerData as ImporterData
 const port = parentPort as MessagePort
 const cancelling = new AbortController()
@@ -58,7 +62,7 @@ async function run(): Promise<RunReport> {
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.
   const size = source.files.reduce((sum, file) => sum + file.size, 0)
   await ensureFree(dataDirectory, size + Math.min(size, MARGIN))
-  const writer = connect<Writer>(data.writer)
+  const writer = connect<Writer>(data.writer, undefined, ([, changes]) => batchBuffers(changes))
   const files = fileStore({ account, blobs, reader, write: (queries) => writer.write(queries), signal: cancelling.signal })
   const intake = createIntake({
     account,
@@ -68,6 +72,7 @@ async function run(): Promise<RunReport> {
     keys: keyring.keysOf(account.id),
     searchSealer: keyring.searchSealer(account.id),
     random: systemRandom,
+    collect,
     spill: (bytes) =>
       files.store(
         (async function* () {
@@ -98,6 +103,18 @@ async function run(): Promise<RunReport> {
     if (input.within === undefined) return await Promise.all(input.paths.map(openPath))
     return [{ kind: 'files', folder: input.within, paths: input.paths }]
   }
+}
+
+/** The large buffers of an append's batches. The importer never reads them again: after a conflict it encodes afresh. */
+function batchBuffers(changes: unknown): Set<ArrayBuffer> {
+  const buffers = new Set<ArrayBuffer>()
+  const visit = (value: unknown): void => {
+    if (value instanceof Uint8Array) {
+      if (value.length >= MOVED_FROM && value.length === value.buffer.byteLength) buffers.add(value.buffer as ArrayBuffer)
+    } else if (typeof value === 'object' && value !== null) for (const inner of Object.values(value)) visit(inner)
+  }
+  if (Array.isArray(changes)) visit(changes.filter((change) => 'encoded' in change))
+  return buffers
 }
 
 async function openPath(path: string): Promise<Input> {

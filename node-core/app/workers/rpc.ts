@@ -52,8 +52,15 @@ export function expose(port: Port, methods: object): void {
   })
 }
 
-/** Returns a client proxy. Once `ended` settles, pending and new calls fail with `unavailable`. */
-export function connect<T extends object>(port: Port, ended?: Promise<unknown>): T {
+/**
+ * Returns a client proxy. Once `ended` settles, pending and new calls fail with `unavailable`. `moved` names the buffers
+ * of a call's arguments that are transferred instead of copied.
+ */
+export function connect<T extends object>(
+  port: Port,
+  ended?: Promise<unknown>,
+  moved?: (args: readonly unknown[]) => Iterable<ArrayBuffer>,
+): T {
   const open = new Map<number, { resolve(value: unknown): void; reject(error: unknown): void }>()
   let next = 1
   let over = false
@@ -81,12 +88,15 @@ export function connect<T extends object>(port: Port, ended?: Promise<unknown>):
               }
               const call = next++
               open.set(call, { resolve, reject })
-              port.postMessage({ call, method: String(method), args } satisfies Call, portsIn(args))
+              port.postMessage({ call, method: String(method), args } satisfies Call, [
+                ...portsIn(args),
+                ...(moved?.(args) ?? []),
+              ])
             }),
   })
 }
 
-/** Ports must be transferred. All other arguments are cloned. */
+/** Ports cannot be cloned. */
 const portsIn = (args: readonly unknown[]): MessagePort[] => args.filter((arg) => arg instanceof MessagePort)
 
 const failureOf = (error: unknown): Failure => ({

@@ -106,7 +106,10 @@ export function createWriter(deps: WriterDeps): Writer {
       const sealed = changes.map((change): Change | PreparedChange => {
         if (!('encoded' in change)) return change
         const { encoded, ...rest } = change
-        return { ...rest, chunks: encoded.map((value) => sealChunk(account, chunkOf(value, random), sealer)) }
+        return {
+          ...rest,
+          chunks: encoded.map((part) => ('sealed' in part ? part : sealChunk(account, chunkOf(part, random), sealer))),
+        }
       })
       return log.append(account, sealed, root && { ...root, sealer }, queries)
     },

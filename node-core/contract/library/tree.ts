@@ -17,10 +17,10 @@ export function activeLeaf<T extends TreeNode>(nodes: readonly T[], current?: st
 /** The path from the root to `leaf`. Stops at a cycle. */
 export function pathTo<T extends TreeNode>(byId: ReadonlyMap<string, T>, leaf: T | undefined): T[] {
   const path: T[] = []
-  const seen = new Set<string>()
-  for (let node = leaf; node && !seen.has(node.id); node = node.parent === null ? undefined : byId.get(node.parent)) {
-    seen.add(node.id)
+  for (let node = leaf; node; node = node.parent === null ? undefined : byId.get(node.parent)) {
     path.push(node)
+    // Only a cycle makes the path longer than all nodes and the leaf.
+    if (path.length > byId.size + 1) return path.slice(0, new Set(path.map(({ id }) => id)).size).reverse()
   }
   return path.reverse()
 }

@@ -9,4 +9,12 @@ export const conversationIdFor = (owner: Did, source: Source, key: string): Uint
   hash('sha256', conversationSeed(owner, source, key), 'buffer').subarray(0, 16)
 
 /** 8 bytes as 16 hex digits, scoped to the conversation. */
-export const messageKeyFor = (id: string): string => hash('sha256', messageSeed(id), 'hex').slice(0, 16)
+export const messageKeyFor = (id: string): string => shortHash(messageSeed(id))
+
+const scratch = Buffer.alloc(16)
+
+/** The first 8 bytes of SHA-256, as hex. Copied out, because a `slice` would keep the whole digest in memory. */
+export function shortHash(data: string | Uint8Array): string {
+  scratch.write(hash('sha256', data, 'hex'), 'latin1')
+  return scratch.toString('latin1')
+}

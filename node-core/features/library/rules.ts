@@ -86,6 +86,8 @@ export interface Contribution {
   fields: Partial<Fields>
   blobs: Readonly<Record<string, string>>
   entries: readonly IncomingEntry[]
+  /** The entries are not used again, so the state takes them over instead of copying them. */
+  handedOver?: true
 }
 
 export interface MergeResult {
@@ -128,6 +130,7 @@ export function mergeContribution(
   places = positionsIn(state),
 ): MergeResult {
   const { n, stamp } = contribution
+  const placed = contribution.handedOver ? placedItself : placedCopy
   const result: MergeResult = { changed: [], dead: [], added: 0, fields: [], pointers: [] }
   for (const name of Object.keys(contribution.fields) as FieldName[]) {
     if (setField(state.registers, name, contribution.fields[name], n, stamp, stampOf)) result.fields.push(name)
@@ -167,8 +170,11 @@ export function mergeContribution(
   return result
 }
 
+const placedItself = (entry: IncomingEntry, contribution: number, ordinal: number): TreeEntry =>
+  Object.assign(entry, { contribution, ordinal })
+
 /** Lists the fields, because a spread copy takes about twice the memory. */
-function placed(entry: IncomingEntry, contribution: number, ordinal: number): TreeEntry {
+function placedCopy(entry: IncomingEntry, contribution: number, ordinal: number): TreeEntry {
   const { id, parent, role, time, updated, hash, index, units, order, model, hidden, folded } = entry
   return { id, parent, role, time, updated, hash, index, units, order, model, hidden, folded, contribution, ordinal }
 }

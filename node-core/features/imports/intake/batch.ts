@@ -80,4 +80,5 @@ export const isFull = (batch: Batch): boolean =>
   batch.bytes >= BATCH.bytes ||
   batch.vouched.length >= BATCH.vouched
 
-const bytesOf = (additions: Prepared): number => additions.parts.reduce((sum, part) => sum + part.length, 0)
+const bytesOf = (additions: Prepared): number =>
+  additions.parts.reduce((sum, part) => sum + ('sealed' in part ? part.size : part.length), 0)

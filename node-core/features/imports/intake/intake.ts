@@ -36,10 +36,14 @@ export interface IntakeDeps {
   random: RandomBytes
   /** Stores data too large for a log chunk as a blob. */
   spill(bytes: Uint8Array): Promise<string>
+  /** Runs the garbage collector. */
+  collect?: PrepareContext['collect']
 }
 
 /** Maximum number of batches in flight to the writer. */
 const IN_FLIGHT = 2
+/** From this many messages, each step leaves tens of megabytes of garbage, which V8 would keep beside the next step's data. */
+const HUGE_CONVERSATION = 50_000
 const RESERVE = 512
 /** Maximum attempts when a conversation is modified concurrently. */
 const MAX_ATTEMPTS = 20
@@ -61,6 +65,7 @@ export function createIntake(parts: IntakeDeps): Intake {
     keys,
     import: parts.import,
     spill: parts.spill,
+    random,
     find: (name) => findExisting(reader, account.id, keys, name),
     async reserve() {
       if (reserved.next >= reserved.end) {
@@ -71,8 +76,8 @@ export function createIntake(parts: IntakeDeps): Intake {
     },
   }
 
-  async function compare(conversation: Conversation): Promise<ConversationDiff> {
-    const { vouches, additions } = await retryOnConflict(() => prepareConversation(context, conversation))
+  async function compare(conversation: Conversation, collect?: IntakeDeps['collect']): Promise<ConversationDiff> {
+    const { vouches, additions } = await retryOnConflict(() => prepareConversation({ ...context, collect }, conversation))
     const foreign = vouches ? await unvouchedParts(reader, account.id, vouches.local, parts.import) : []
     return { conversation, additions, vouched: foreign.filter(({ n }) => vouches?.holds(n)).map(({ id, part }) => [id, part]) }
   }
@@ -126,11 +131,15 @@ export function createIntake(parts: IntakeDeps): Intake {
       // Flush first, so that a duplicate within the export is diffed against its first copy.
       if (pending.has(keyOf(conversation))) await settle()
       await keepAnnotatedPrompts(conversation)
-      const compared = await compare(conversation)
+      const collect = conversation.messages.length >= HUGE_CONVERSATION ? parts.collect : undefined
+      collect?.()
+      const compared = await compare(conversation, collect)
+      collect?.()
       const { additions } = compared
       if (additions && overflows(batch, additions)) await close()
       if (additions) pending.add(keyOf(conversation))
       addToBatch(batch, compared)
+      collect?.()
       if (isFull(batch)) await close()
     },
     async personal(record) {

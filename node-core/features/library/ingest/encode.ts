@@ -2,12 +2,12 @@
  * Encodes a conversation for comparison and storage, hashing each message to detect changes. Unstorable conversations are
  * rejected here (`import-damaged`, `import-too-large`) so that they do not fail the whole import.
  */
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
 import { type Conversation, documentKindOf, type JsonObject, type Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
-import { messageKeyFor } from '../ids.ts'
+import { messageKeyFor, shortHash } from '../ids.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
 import { countUnits } from '../text/units.ts'
 import { rejectionError } from './refused.ts'
@@ -46,6 +46,7 @@ const LARGE_BYTES = 64 * 1024 * 1024
 const SPILL_OF_LARGE = 8 * 1024
 /** Messages beyond this many bytes of a conversation are encoded again when they are packed. */
 const RETAINED_BYTES = 4 * 1024 * 1024
+const HASHED_TOGETHER = 1000
 const EXTRA_BYTES = 32 * 1024
 /** Maximum nesting depth, low enough to decode on any thread's stack. */
 const MAX_DEPTH = 500
@@ -59,13 +60,11 @@ export async function encodeConversation(conversation: Conversation, spill: Spil
   const fields = fieldsOf(conversation)
   const messages: EncodedMessage[] = []
   const models = new Set<string>()
-  const keys = new Map<string, string>()
   let total = 0
   for (const [order, original] of conversation.messages.entries()) {
     const message = withoutBlobs(original, blobs)
     const bytes = encodeSafely(message, order + 1)
-    const digest = hash('sha256', bytes, 'hex').slice(0, 16)
-    const entry = entryOf(message, order, digest, updated, keys)
+    const entry = entryOf(message, order, shortHash(bytes), updated, messages.at(-1))
     messages.push({ message, bytes: total < RETAINED_BYTES ? bytes : undefined, size: bytes.length, entry })
     if (message.model !== undefined) models.add(message.model)
     total += bytes.length
@@ -81,19 +80,16 @@ export async function encodeConversation(conversation: Conversation, spill: Spil
   let extra: JsonObject | undefined
   if (conversation.extra) {
     const bytes = encodeSafely(conversation.extra)
-    fields.extra = hash('sha256', bytes, 'hex').slice(0, 16)
+    fields.extra = shortHash(bytes)
     extra = bytes.length > EXTRA_BYTES ? { spilled: await spill(bytes) } : decode<JsonObject>(bytes)
   }
-  const fingerprint = hash(
-    'sha256',
-    JSON.stringify([
-      fields,
-      blobs,
-      messages.map(({ entry }) => [entry.id, entry.hash]),
-      ...(conversation.asOf === undefined ? [] : [updated]),
-    ]),
-    'buffer',
-  )
+  // The hash of the JSON `[fields, blobs, [[id, hash], …], updated?]`, without building that text.
+  const digest = createHash('sha256').update(`[${JSON.stringify(fields)},${JSON.stringify(blobs)},[`)
+  for (let at = 0; at < messages.length; at += HASHED_TOGETHER) {
+    const pairs = messages.slice(at, at + HASHED_TOGETHER).map(({ entry }) => [entry.id, entry.hash])
+    digest.update((at > 0 ? ',' : '') + JSON.stringify(pairs).slice(1, -1))
+  }
+  const fingerprint = digest.update(conversation.asOf === undefined ? ']]' : `],${updated}]`).digest()
   return { updated, fields, extra, blobs, messages, fingerprint }
 }
 
@@ -143,16 +139,15 @@ function isDeeper(value: unknown, levels: number): boolean {
 /** Recomputes the entry that {@link encodeConversation} produced for a stored message. */
 export function entryOfStored(message: StoredMessage, order: number, fallback: number): IncomingEntry {
   if ('spilled' in message) return { ...entryOf({ ...message, parts: [] }, order, message.hash, fallback), units: message.units }
-  return entryOf(message, order, hash('sha256', encode(message), 'hex').slice(0, 16), fallback)
+  return entryOf(message, order, shortHash(encode(message)), fallback)
 }
 
-/** `keys` caches hashed ids, since parents usually precede their children. */
-function entryOf(message: Message, order: number, digest: string, fallback: number, keys?: Map<string, string>): IncomingEntry {
-  const id = messageKeyFor(message.id)
-  keys?.set(message.id, id)
+/** The `previous` message is usually the parent, which saves hashing its id again. */
+function entryOf(message: Message, order: number, digest: string, fallback: number, previous?: EncodedMessage): IncomingEntry {
+  const { parent } = message
   return {
-    id,
-    parent: message.parent === null ? null : (keys?.get(message.parent) ?? messageKeyFor(message.parent)),
+    id: messageKeyFor(message.id),
+    parent: parent === null ? null : parent === previous?.message.id ? previous.entry.id : messageKeyFor(parent),
     role: message.role,
     time: millis(message.time),
     updated: millis(message.updated) ?? fallback,

@@ -17,8 +17,9 @@ export interface PartMeta {
   updated: number
 }
 /** A part's encoded value, and the entries of its messages with their index in it. */
-export interface EncodedPart {
-  value: Uint8Array
+export interface EncodedPart<Value = Uint8Array> {
+  value: Value
+  messages: readonly EncodedMessage[]
   entries: IncomingEntry[]
   fields: Partial<Fields>
   blobs: Record<string, string>
@@ -33,7 +34,15 @@ const TARGET_PART_COUNT = 400
 const CHUNK_HEAD = 18
 
 /** Returns at least one part. The first carries the fields. Error: `import-too-large`. */
-export function encodeParts(meta: PartMeta, delta: ConversationDelta): EncodedPart[] {
+export const encodeParts = (meta: PartMeta, delta: ConversationDelta): EncodedPart[] =>
+  encodePartsAs(meta, delta, (value) => value)
+
+/** Like {@link encodeParts}, but keeps only what `convert` makes of each value. `total` is the size of all messages. */
+export function encodePartsAs<Value>(
+  meta: PartMeta,
+  delta: ConversationDelta,
+  convert: (value: Uint8Array, total: number) => Value,
+): EncodedPart<Value>[] {
   const head = encode(meta)
   const total = delta.messages.reduce((sum, { size }) => sum + size, 0)
   const groups = groupsOf(
@@ -42,7 +51,7 @@ export function encodeParts(meta: PartMeta, delta: ConversationDelta): EncodedPa
     Math.min(Math.max(PART_BYTES, total / TARGET_PART_COUNT), MAX_PART_BYTES),
   )
   const pointers = groupsOf(Object.entries(delta.blobs), ([pointer, blob]) => 2 * pointer.length + blob.length + 8, PART_BYTES)
-  const parts: EncodedPart[] = []
+  const parts: EncodedPart<Value>[] = []
   for (let n = 0; n < Math.max(groups.length, pointers.length, 1); n++) {
     const group = groups[n] ?? []
     const fields = n === 0 ? delta.fields : {}
@@ -58,7 +67,7 @@ export function encodeParts(meta: PartMeta, delta: ConversationDelta): EncodedPa
     )
     if (value.length + CHUNK_HEAD > limits.chunkBytes) throw rejectionError('import-too-large', importReason('long-name'))
     for (const [index, { entry }] of group.entries()) entry.index = index
-    parts.push({ value, entries: group.map(({ entry }) => entry), fields, blobs })
+    parts.push({ value: convert(value, total), messages: group, entries: group.map(({ entry }) => entry), fields, blobs })
   }
   if (parts.length > limits.chunks) throw rejectionError('import-too-large', importReason('parts', { parts: parts.length }))
   return parts

@@ -3,8 +3,10 @@
  * Invariant: `prepared` rows equal the rows {@link libraryProjection} would derive from the same event and state. They
  * record their base version and are rejected with `conflict` if it has changed.
  */
-import type { Conversation, Message } from '../../../contract/content.ts'
+import type { Conversation } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { chunkOf, type SealedChunk, sealChunk } from '../../../log/chunk.ts'
+import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import { importedFacets } from '../facets/facets.ts'
@@ -14,6 +16,7 @@ import { documentsOf, ordinalsOf, retitle } from '../projection/documents.ts'
 import { type Contribution, type ConversationState, carryOverEdits, emptyState, mergeAll, type Stamp } from '../rules.ts'
 import { contributionFrom } from '../store/content.ts'
 import { conversationHash, rowOf } from '../store/rows.ts'
+import type { TreeEntry } from '../store/tree-block.ts'
 import { viewOf } from '../store/view.ts'
 import type { StoredContribution } from '../store/visibility.ts'
 import {
@@ -26,8 +29,11 @@ import {
   pendingStamp,
 } from './compare.ts'
 import { type EncodedConversation, encodeConversation, type Spill } from './encode.ts'
-import { encodeParts } from './pack.ts'
+import { encodePartsAs } from './pack.ts'
 import { outcomes, type PreparedConversation } from './prepared.ts'
+
+/** The writer usually compresses and encrypts the parts. Above this size they are sealed one by one, and never all in memory plain. */
+const SEAL_EARLY_BYTES = 4 * 1024 * 1024
 
 /** A conversation as it is stored now. */
 export interface ExistingConversation {
@@ -51,7 +57,8 @@ export interface ExistingConversation {
 
 /** The data to store for one conversation. */
 export interface Prepared {
-  parts: Uint8Array[]
+  /** Encoded values, or encrypted chunks for a large conversation. */
+  parts: (Uint8Array | SealedChunk)[]
   prepared: PreparedConversation
   documents: SearchDocument[]
 }
@@ -71,6 +78,9 @@ export interface PrepareContext {
   keys: AccountKeys
   import: Uint8Array
   spill: Spill
+  random: RandomBytes
+  /** Runs the garbage collector between the steps for a huge conversation. */
+  collect?: ((only?: 'young') => void) | undefined
   /** Looks up a stored conversation by its keyed hash. */
   find(name: Uint8Array): Promise<ExistingConversation | undefined>
   /** Allocates a local id for a new conversation. */
@@ -182,19 +192,28 @@ function buildPrepared(
     key: state.key,
     updated,
   }
-  const parts = encodeParts(meta, delta)
+  const parts = encodePartsAs(meta, delta, (value, total) => {
+    // Buffers take little heap, so V8 would let the dead ones of many parts pile up.
+    context.collect?.('young')
+    return total > SEAL_EARLY_BYTES ? sealChunk(account, chunkOf(value, context.random), keys.sealer) : value
+  })
+  context.collect?.()
   const contributions = parts.map(({ fields, blobs, entries }, at) => ({
     n: firstN + at,
     stamp: pendingStamp(updated),
     fields,
     blobs,
     entries,
+    handedOver: true as const,
   }))
   const { changed, dead, added, changes } = mergeAll(state, contributions, (n) =>
     n < firstN ? stampOf(n) : pendingStamp(updated),
   )
-  const messages = new Map(delta.messages.map(({ entry, message }): [string, Message] => [entry.id, message]))
+  const messages = {
+    get: (_: string, { contribution, index }: TreeEntry) => parts[contribution - firstN]?.messages[index]?.message,
+  }
   const view = viewOf(state)
+  context.collect?.()
   const documents = [...documentsOf(place.local, changed, messages), ...retitle(state, titleBefore, dead, place.local, view)]
   return {
     parts: parts.map((part) => part.value),

@@ -7,24 +7,19 @@ import { type View, viewOf } from '../store/view.ts'
 import { searchTextOf } from '../text/units.ts'
 
 /** One document per message with searchable text. */
-export function documentsOf(
+export function documentsOf<Entry extends Pick<TreeEntry, 'id' | 'ordinal' | 'time' | 'role' | 'model'>>(
   local: number,
-  entries: readonly Pick<TreeEntry, 'id' | 'ordinal' | 'time' | 'role' | 'model'>[],
-  messages: ReadonlyMap<string, Message>,
+  entries: readonly Entry[],
+  messages: { get(id: string, entry: Entry): Message | undefined },
 ): SearchDocument[] {
   const documents: SearchDocument[] = []
   for (const entry of entries) {
-    const message = messages.get(entry.id)
+    const message = messages.get(entry.id, entry)
     const text = message ? searchTextOf(message) : ''
     if (!message || text.length === 0) continue
-    documents.push({
-      conversation: local,
-      ordinal: entry.ordinal,
-      time: Math.floor((entry.time ?? 0) / 1000),
-      role: documentRole(message, text),
-      ...(entry.model !== undefined ? { model: entry.model } : {}),
-      text,
-    })
+    const { ordinal, model } = entry
+    const time = Math.floor((entry.time ?? 0) / 1000)
+    documents.push({ conversation: local, ordinal, time, role: documentRole(message, text), model, text })
   }
   return documents
 }

@@ -106,6 +106,8 @@ export function createAgentThreads(): AgentThreads {
       else for (const message of messages) if (message.role === 'user' || message.role === 'assistant') delete message.folded
 
       const current = main.last?.id ?? messages.at(-1)?.id
+      // Only a subagent's first message can precede its parent.
+      if (beginnings.length === 0) return { messages, current }
       let tree = ordered(current)
       if ('reason' in tree) {
         for (const { message } of beginnings) message.parent = null

@@ -100,16 +100,27 @@ async function* readSession(
   files: readonly ExportFile[],
   context: FormatContext,
 ): AsyncIterable<ImportItem> {
+  // In a function of its own, so that the session's tables are freed before the conversation is stored.
+  const item = yield* parseSession(file, beside, files, context)
+  if (item) yield item
+}
+
+async function* parseSession(
+  file: ExportFile,
+  beside: RelatedFiles,
+  files: readonly ExportFile[],
+  context: FormatContext,
+): AsyncGenerator<ImportItem, ImportItem | undefined> {
   const session = claudeCodeSession(context, fileStem(file.path))
   for (const part of [file, ...beside.agents]) {
     const agent = part === file ? undefined : fileStem(part.path).replace(/^agent-/i, '')
     const broken = yield* readLines(session, part, files, context, agent)
-    if (broken) return yield broken
+    if (broken) return broken
   }
   for (const output of beside.outputs) await session.output(fileStem(output.path), output)
   const conversation = await session.finish(beside.summaries)
-  if (!conversation) return
-  yield { type: 'conversation', ref: conversation.title ? `${file.path} “${conversation.title}”` : file.path, conversation }
+  if (!conversation) return undefined
+  return { type: 'conversation', ref: conversation.title ? `${file.path} “${conversation.title}”` : file.path, conversation }
 }
 
 /** Adds a file's lines to the session. Returns an `unreadable` entry on failure, so the caller can skip the whole session. */

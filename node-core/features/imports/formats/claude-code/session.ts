@@ -173,7 +173,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       // After `push`, an array has room for 16 more items. Most messages have one part.
       if (message?.parts.length === 1) message.parts = message.parts.slice()
       const content = obj(line['message'])?.['content']
-      if (!message || typeof content !== 'object') return
+      if (!message || typeof content !== 'object' || isPlainText(content)) return
       const raw: [string, JsonObject] = [agent === undefined ? `line ${number}` : `${agent} line ${number}`, { content }]
       if (!raws.get(message)?.push(raw)) raws.set(message, [raw])
     },
@@ -187,7 +187,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     },
 
     async finish(summaries) {
-      // The session stays reachable while its conversation is stored, so release what only reading needed.
+      // Release what only reading needed.
       for (const index of [known, seen, calls]) index.clear()
       const { messages, current } = strands.settle()
       if (messages.length === 0) return undefined
@@ -197,7 +197,6 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       const key = isId ? stem : /^agent-/i.test(stem) && sessionId ? `${sessionId}/${stem}` : (sessionId ?? stem)
       const conversation: Conversation = { source: 'claude-code', key, messages }
       const title = titles.best((leaf) => byLine.has(leaf), summaries, byLine.keys())
-      for (const index of [raws, notes, byLine]) index.clear()
       put(conversation, 'title', title)
       put(conversation, 'created', began)
       put(conversation, 'updated', ended)
@@ -223,6 +222,14 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
 
 const none: ReadonlySet<string> = new Set()
 const messageFields = new Set(['id', 'type', 'role', 'model', 'content'])
+
+/** Whether the content is only text blocks without other fields, which leave nothing over. */
+const isPlainText = (content: Json): boolean =>
+  Array.isArray(content) &&
+  content.every((block) => {
+    const fields = obj(block)
+    return fields?.['type'] === 'text' && typeof fields['text'] === 'string' && Object.keys(fields).length === 2
+  })
 
 function extend(message: Message, more: JsonObject): void {
   if (Object.keys(more).length > 0) message.extra = { ...message.extra, ...more }
