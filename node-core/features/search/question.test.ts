@@ -52,7 +52,10 @@ it('ranks the word as typed above its other forms, and highlights them', async (
 it('ranks a conversation with the words in different messages above a better single message', async () => {
   await using store = await testStore()
   const spread = ['we took the ferry', 'it was to Naxos', 'the tickets were cheap']
-  await store.import([chat('single', 'two ferry tickets please', 'that sounds just fine', 'many thanks for that'), chat('other', 'Naxos')])
+  await store.import([
+    chat('single', 'two ferry tickets please', 'that sounds just fine', 'many thanks for that'),
+    chat('other', 'Naxos'),
+  ])
   // In two imports, so that the conversation lies in two segments.
   await store.import([chat('spread', ...spread.slice(0, 2))])
   await store.import([chat('spread', ...spread)])
