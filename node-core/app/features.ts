@@ -3,6 +3,7 @@ import type { Proxies } from '../adapters/web/proxies.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { FeatureHooks } from '../features/feature.ts'
+import { smallBlobsMigration } from '../features/files/tables.ts'
 import { reconcileMigration } from '../features/reconcile/tables.ts'
 import type { NodeKey } from '../features/sessions/tokens.ts'
 import { socialSearchMigration } from '../features/social-search/tables.ts'
@@ -33,6 +34,7 @@ export interface Core {
 
 export const features = featureList<Core>()
   .add('library', {
+    tables: { 19: smallBlobsMigration },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
     create: async (_, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs),
   })

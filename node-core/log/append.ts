@@ -63,7 +63,7 @@ export interface LogDeps {
 export interface Log {
   /**
    * Signs and stores events as this node's device, or as the root key `as`. Root events depend on no clock or other chain.
-   * `queries` write operational rows in the same transaction.
+   * `queries` write operational rows in the same transaction, before the events.
    * Errors: `unavailable`, `event-revoked`, `event-fork`, `quota-exceeded`, `event-too-large`, `event-schema`, storage
    * errors.
    */
@@ -143,8 +143,8 @@ export function createLog(parts: LogDeps): Log {
         // Accounts are independent, so over a network their statements can share round trips.
         const lanes = (tx.pipelined ? [...byAccount.values()] : [group]).map(async (appends) => {
           for (const one of appends) {
-            one.result = await write(tx, one)
             for (const { sql, parameters } of one.queries) await tx.run(sql, parameters)
+            one.result = await write(tx, one)
           }
         })
         // No lane may still be running at the rollback.

@@ -60,6 +60,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   blob: { account: 'number', name: 'once', sealed: 'sealed' },
   blob_awaited: { account: 'number', name: 'once', sealed: 'sealed', pieces: 'sealed' },
   blob_orphan: { account: 'number', name: 'once', sealed: 'sealed' },
+  small_blob: { account: 'number', name: 'once', stored: 'number', sealed: 'sealed' },
   blob_ref: { account: 'number', chunk: 'number', name: 'random', sealed: 'sealed' },
   record: {
     account: 'number',

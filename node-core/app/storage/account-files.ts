@@ -1,5 +1,6 @@
 /** The files of all accounts: blobs and staged uploads. */
 import type { Did } from '../../contract/ids.ts'
+import { withSmallBlobs } from '../../features/files/small-blobs.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import { fenceBlobs } from '../cluster/fenced-blobs.ts'
@@ -19,7 +20,7 @@ export async function openAccountFiles(store: OpenedStore): Promise<AccountFiles
   const stored = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
   const blobs = cluster ? fenceBlobs(stored, (queries) => writer.write(queries), cluster.membership.isValid) : stored
   return {
-    blobs,
+    blobs: withSmallBlobs(blobs, store),
     async deleteAll(account) {
       deleting.set(account.did, account)
       try {

@@ -29,31 +29,42 @@ const keyBytes = (key: Key): Uint8Array<ArrayBuffer> => new Uint8Array(typeof ke
 async function gcm(
   mode: 'encrypt' | 'decrypt',
   key: Key,
-  purpose: string,
   nonce: Uint8Array,
+  associated: Uint8Array,
   data: Uint8Array,
 ): Promise<Uint8Array> {
   const imported = await crypto.subtle.importKey('raw', keyBytes(key), 'AES-GCM', false, [mode])
   const parameters = {
     name: 'AES-GCM',
     iv: new Uint8Array(nonce),
-    additionalData: new TextEncoder().encode(`vivim/v1/${purpose}`),
+    additionalData: new Uint8Array(associated),
   }
   return new Uint8Array(await crypto.subtle[mode](parameters, imported, data as Uint8Array<ArrayBuffer>))
 }
 
+/** AES-256-GCM with the tag appended. A node passes its own for small inputs, which is quicker. */
+type Encrypt = (key: Uint8Array, nonce: Uint8Array, associated: Uint8Array, plain: Uint8Array) => Uint8Array | Promise<Uint8Array>
+const encryptInPool: Encrypt = (...input) => gcm('encrypt', ...input)
+const associatedWith = (purpose: string): Uint8Array => new TextEncoder().encode(`vivim/v1/${purpose}`)
+
 /** `purpose` is authenticated with the data. `nonce` must be random. */
-export async function sealBox(key: Key, purpose: string, plain: Uint8Array, nonce: Uint8Array): Promise<Uint8Array> {
+export async function sealBox(
+  key: Key,
+  purpose: string,
+  plain: Uint8Array,
+  nonce: Uint8Array,
+  encrypt = encryptInPool,
+): Promise<Uint8Array> {
   const box = new Uint8Array(plain.length + BOX_OVERHEAD)
   box.set(nonce)
-  box.set(await gcm('encrypt', key, purpose, nonce, plain), NONCE_BYTES)
+  box.set(await encrypt(keyBytes(key), nonce, associatedWith(purpose), plain), NONCE_BYTES)
   return box
 }
 
 /** Error: `package-invalid`. */
 export async function openBox(key: Key, purpose: string, box: Uint8Array): Promise<Uint8Array> {
   try {
-    return await gcm('decrypt', key, purpose, box.subarray(0, NONCE_BYTES), box.subarray(NONCE_BYTES))
+    return await gcm('decrypt', key, box.subarray(0, NONCE_BYTES), associatedWith(purpose), box.subarray(NONCE_BYTES))
   } catch (cause) {
     throw new VivimError('package-invalid', undefined, { cause })
   }
@@ -86,6 +97,7 @@ export async function sealPackage(
   key: Key,
   { files, ...rest }: SharePackage,
   nonce: Uint8Array,
+  encrypt: Encrypt = encryptInPool,
 ): Promise<Uint8Array> {
   const json = new TextEncoder().encode(JSON.stringify(rest))
   const size = paddedSize(files.reduce((sum, file) => sum + file.length, BOX_OVERHEAD + 4 + json.length))
@@ -97,7 +109,7 @@ export async function sealPackage(
     plain.set(part, at)
     at += part.length
   }
-  return sealBox(key, `share-package/${id}`, plain, nonce)
+  return sealBox(key, `share-package/${id}`, plain, nonce, encrypt)
 }
 
 /** Error: `package-invalid`. */

@@ -70,11 +70,14 @@ export function createActivities(
     return position
   }
 
-  feed.onPost(async (account, post) => {
-    const after = await newest(account)
-    if (after === 0 || (await journal.count(account, { group: post })) > 0) return
-    await append(account, after, { post })
-    pubsub.publish(topic(account), null)
+  feed.onPost({
+    isActive: async (account) => (await newest(account)) > 0,
+    async added(account, post) {
+      const after = await newest(account)
+      if (after === 0 || (await journal.count(account, { group: post })) > 0) return
+      await append(account, after, { post })
+      pubsub.publish(topic(account), null)
+    },
   })
 
   async function readPage(account: Did, after: number): Promise<Page> {

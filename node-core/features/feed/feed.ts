@@ -75,6 +75,16 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
     scheduleSweep()
     return posts.put(account, post)
   })
+  sharing.onNewPost(async (batch, account, post) => {
+    // A listener must hear of the post even if the node crashes right after the commit.
+    for (const listener of posts.listeners) if (await listener.isActive(account)) return false
+    timeline.add(batch, post)
+    batch.afterCommit(() => {
+      scheduleSweep()
+      services.notifications.refresh(account, 'feed')
+    })
+    return true
+  })
   sharing.onWithdrawal(async (account, withdrawal) => {
     // An ActivityPub Delete does not say whether its object was a post or a reply.
     const reply = await responses.get(account, withdrawal.id)

@@ -12,6 +12,7 @@ import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
 import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
+import type { PostListener } from './types.ts'
 
 const STRANGER_MENTIONS_PER_HOUR = 30
 
@@ -33,7 +34,7 @@ export function createPosts(deps: FeedDeps) {
       if (await put(account, post)) sharing.keepPackage(account, post)
     },
   })
-  const listeners: ((account: Did, id: string) => Promise<void>)[] = []
+  const listeners: PostListener[] = []
 
   const isStale = async (account: Did, post: StoredPost): Promise<boolean> =>
     post.revision <= ((await removedRevisions.get(account, post.id)) ?? -1)
@@ -71,7 +72,8 @@ export function createPosts(deps: FeedDeps) {
       }
       // A date in the future must not pin a post to the top of the feed.
       await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post }, before)
-      if (!before || before.post.revision === post.revision) for (const listener of listeners) await listener(account, post.id)
+      if (!before || before.post.revision === post.revision)
+        for (const listener of listeners) await listener.added(account, post.id)
       if (before && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
       if (kind) await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
       notifications.refresh(account, 'feed')

@@ -76,6 +76,12 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     batch.delete(loggedPosts, id)
   }
 
+  function write(put: RecordBatch['put'], added: TimelineEntry): void {
+    const { post, at } = added
+    put(loggedPosts, post.id, added)
+    for (const list of listsOf(post)) put(listings, `${post.id} ${list}`, { list, id: post.id, at })
+  }
+
   const removeLogged = (account: Did, id: string): Promise<void> => records(account).update((batch) => erase(batch, id))
   /** A private post is in the cache if the log had no room for it. */
   async function remove(account: Did, post: StoredPost): Promise<void> {
@@ -130,14 +136,15 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     onCached: (listener: (account: number) => void): void => cache.onChange(listener),
     forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
     trim: cache.trim,
+    /** Stores an own post that is new. */
+    add: (batch: RecordBatch, post: StoredPost): void => write(batch.add, { post, at: post.published }),
     /** `before` is the stored revision, which may be in the other tier. */
     async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
-      const { post, at } = added
+      const { post } = added
       const log = (): Promise<void> =>
         records(account).update(async (batch) => {
           await erase(batch, post.id)
-          batch.put(loggedPosts, post.id, added)
-          for (const list of listsOf(post)) batch.put(listings, `${post.id} ${list}`, { list, id: post.id, at })
+          write(batch.put, added)
           await keepProfile(batch, account, post.author)
         })
       if (post.author === account) return await log()

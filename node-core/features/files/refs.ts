@@ -4,9 +4,12 @@ import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../ports/storage.ts'
 import { awaitBlob, blobName, blobPlace } from './rows.ts'
 
+const selectKnown =
+  'SELECT 1 FROM small_blob WHERE account = ? AND name = ? UNION ALL SELECT 1 FROM blob_ref WHERE account = ? AND name = ?'
+
 export async function addBlobRef(tx: Transaction, account: number, keys: AccountKeys, chunk: number, id: string): Promise<void> {
-  if (!(await isReferenced(tx, account, keys, id))) await awaitBlob({ tx, event: { account }, keys }, id)
   const name = blobName(keys, id)
+  if (!(await tx.get(selectKnown, [account, name, account, name]))) await awaitBlob({ tx, event: { account }, keys }, id)
   const sealed = sealCell(keys, blobPlace(account, name), { id })
   await tx.run('INSERT INTO blob_ref (account, chunk, name, sealed) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING', [
     account,

@@ -14,6 +14,8 @@ import { createUpdateLock } from './update-lock.ts'
 /** `get` sees this batch's own writes; `list`, `all` and `count` see committed records only. */
 export interface RecordBatch extends RecordReader {
   put<T>(collection: Collection<T>, key: string, value: T): void
+  /** Like `put`, for a key that cannot have a value yet, such as a random one. It saves the look-up. */
+  add<T>(collection: Collection<T>, key: string, value: T): void
   delete<T>(collection: Collection<T>, key: string): void
   /** Writes operational rows, which are not part of the log, in the same transaction. */
   execute(query: Query): void
@@ -83,6 +85,10 @@ export function createRecords(deps: RecordsDeps): Records {
         return entry?.value
       },
       put: (collection, key, value) => write(collection, key, partOf(collection, key, value)),
+      add(collection, key, value) {
+        seen.set(idOf(collection, key), [])
+        write(collection, key, partOf(collection, key, value))
+      },
       delete: (collection, key) => write(collection, key, undefined),
       execute: (query) => void queries.push(query),
       afterCommit: (callback) => void callbacks.push(callback),

@@ -34,8 +34,12 @@ export async function loadAccess(deps: SharingDeps, account: Did, id: string): P
   // A partly rebuilt index may have the share, but not yet an objection or the view count.
   await records.assertIndexed()
   const share = await records.get(shares, id)
-  if (!share) return undefined
-  const { policy } = share
+  return share && (await accessOf(deps, account, share, await records.get(progresses, id)))
+}
+
+export async function accessOf(deps: SharingDeps, account: Did, share: StoredShare, progress = noProgress): Promise<Access> {
+  const records = deps.context.records(account)
+  const { id, policy } = share
   const answers = await Promise.all(
     share.stakeholders.map(async (stakeholder) => {
       const last = (await records.get(consentHistories, `${id}/${stakeholder.id}`))?.answers.at(-1)
@@ -49,7 +53,7 @@ export async function loadAccess(deps: SharingDeps, account: Did, id: string): P
     account,
     share,
     answers,
-    progress: (await records.get(progresses, id)) ?? noProgress,
+    progress,
     rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
     facts: {
       policy,

@@ -1,4 +1,4 @@
-/** Creates and changes the account's shares. Nothing here sends anything: the publisher does. */
+/** Creates and changes the account's shares. What is sent, and when, is up to the publisher. */
 import { isDeepStrictEqual } from 'node:util'
 import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/shares.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -7,6 +7,9 @@ import type { ConsentRule, Policy } from '../../contract/social/policy.ts'
 import type { PostContent } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import type { Query } from '../../ports/storage.ts'
+import type { RecordBatch } from '../records/index.ts'
+import type { Access } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { type Composed, compose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
@@ -15,8 +18,8 @@ import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
-import { newKey, type OpenPackage, readBlob, storePackage } from './packages.ts'
-import { markDue } from './publisher.ts'
+import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePackage } from './packages.ts'
+import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
 import { type Snapshot, type StoredShare, shares } from './store.ts'
@@ -122,28 +125,27 @@ export async function previewOf(
   return { content, digest: old.digest, source: old.source, redactions: [], uncertain: [], files: [], omitted: 0, parts }
 }
 
+/** `queries` must be committed with the snapshot. */
 async function takeSnapshot(
   deps: SharingDeps,
   call: AccountCall,
   { id, created, snapshot: old }: StoredShare,
   given: ShareSource,
-): Promise<Snapshot> {
-  if (old && Object.keys(definedFields(given)).length === 0) return old
+): Promise<{ snapshot: Snapshot; queries?: Query[] }> {
+  if (old && Object.keys(definedFields(given)).length === 0) return { snapshot: old }
   const { content, bodies, digest, source, selection } = await prepare(deps, call, given, old)
   if (content.units.length + content.attachments.length === 0 && !content.comment)
     throw new VivimError('bad-request', 'There is nothing to share.')
-  if (old?.digest === digest) return { ...old, source, selection }
+  if (old?.digest === digest) return { snapshot: { ...old, source, selection } }
   const profile = await deps.people.profileOf(call.account)
   const author = profile && { name: profile.name, handle: profile.handle }
-  const ref = await storePackage(deps, call.account, id, { content, files: bodies, author, published: created })
-  return {
-    time: Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1),
-    source,
-    selection,
-    digest,
-    ...excerptOf(content),
-    package: ref,
-  }
+  const contents = { content, files: bodies, author, published: created }
+  const excerpt = excerptOf(content)
+  const { ref, queries } = needsPackage(excerpt)
+    ? { ref: await storePackage(deps, call.account, id, contents), queries: [] }
+    : await smallPackage(deps, call.account, id, contents)
+  const time = Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1)
+  return { snapshot: { time, source, selection, digest, ...excerpt, package: ref }, queries }
 }
 
 async function partiesOf(
@@ -194,14 +196,14 @@ async function checkSendable(deps: SharingDeps, account: Did, policy: Policy): P
     throw new VivimError('bad-request', 'The expiry time is in the past.')
 }
 
-/** Creates a share, or changes `existing`. Returns its id. */
+/** Creates a share, or changes `existing`. `published` is set if that left nothing for the publisher to do. */
 export async function saveShare(
   deps: SharingDeps,
   open: OpenPackage,
   call: AccountCall,
   change: ShareChange,
   existing?: StoredShare,
-): Promise<string> {
+): Promise<{ id: string; published?: Access | undefined }> {
   const { account } = call
   const { policy: givenPolicy, rule: givenRule, digest, draft, ...source } = change
   const records = deps.context.records(account)
@@ -212,7 +214,7 @@ export async function saveShare(
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
   if (old.draft && !draft) await checkSendable(deps, account, policy)
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
-  const snapshot = await takeSnapshot(deps, call, old, source)
+  const { snapshot, queries = [] } = await takeSnapshot(deps, call, old, source)
   if (digest && digest !== snapshot.digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)
@@ -234,13 +236,20 @@ export async function saveShare(
     Object.assign(share, await partiesOf(deps, account, snapshot.source, content, rule, old))
   }
   await removeWiderQuotes(deps, open, account, old, policy)
+  function store(batch: RecordBatch): void {
+    for (const query of queries) batch.execute(query)
+    batch[existing ? 'put' : 'add'](shares, id, share)
+  }
+  const isNewPost = !existing && !draft && (await deps.delivery.isHome(account))
+  const outcome = isNewPost ? await publishNew(deps, account, share, store) : undefined
+  if (outcome) return { id, published: outcome.isDone ? outcome.access : undefined }
   await records.update(async (batch) => {
     if (!isDeepStrictEqual(await batch.get(shares, id), existing))
       throw new VivimError('conflict', 'The share was changed meanwhile.')
-    batch.put(shares, id, share)
+    store(batch)
     if (!draft) markDue(deps, batch, id)
   })
-  return id
+  return { id }
 }
 
 /** Erases the content and its key. The rest stays, so that the revocation wins over a concurrent edit. */

@@ -59,6 +59,10 @@ export const editionOf = ({ snapshot, policy }: StoredShare): string =>
 
 export async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
   for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
+  addSent(batch, share, sent)
+}
+
+function addSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): void {
   const entries = [...sent]
   for (let at = 0; at < entries.length; at += RECIPIENTS_PER_PAGE)
     batch.put(sentPages, `${share}/${at}`, { share, recipients: entries.slice(at, at + RECIPIENTS_PER_PAGE) })
@@ -159,7 +163,8 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   // A tombstone in a scope that the share returns to can be outdone only by a new version.
   const rescoped = before.scopes !== undefined && Object.keys(scopes).sort().join() !== Object.keys(before.scopes).sort().join()
   const edited = edition !== before.edition || rescoped
-  const sent = await sentTo(batch, share.id)
+  const isFirst = before.published === undefined
+  const sent = isFirst ? new Map<string, string>() : await sentTo(batch, share.id)
   if (edited && before.isPublic) for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
   const audience = snapshot ? await audienceOf(deps, access, sent.keys()) : []
   const staying = new Set(audience.map(({ id }) => id))
@@ -249,6 +254,6 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   progress.messages = progress.messages.slice(-MAX_TRACKED_MESSAGES)
   for (const id of dropped) sent.delete(id)
   for (const { id, variant } of due) sent.set(id, variant)
-  await saveSent(batch, share.id, sent)
+  await (isFirst ? addSent : saveSent)(batch, share.id, sent)
   return progress
 }

@@ -80,7 +80,8 @@ export function shareHandlers(
   }
 
   async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
-    const id = await saveShare(deps, open, call, change, existing)
+    const { id, published } = await saveShare(deps, open, call, change, existing)
+    if (published) return viewOf(published)
     await publish(call.account)
     return viewOf(await find(call.account, id))
   }

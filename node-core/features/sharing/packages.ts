@@ -11,8 +11,11 @@ import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/social/post.ts'
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/social/share-package.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
+import { encryptGcm } from '../../crypto/gcm.ts'
 import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
+import type { Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
+import { smallBlob } from '../files/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { postPiece, postTicket } from './messages.ts'
 
@@ -45,6 +48,21 @@ export async function storePackage(deps: SharingDeps, account: Did, id: string, 
     Readable.from([await sealPackage(id, key, contents, deps.context.random(NONCE_BYTES))]),
   )
   return { blob: stored.id, size: stored.size, key }
+}
+
+/** Like `storePackage`, for a short post without files. It is stored once `queries` have run. */
+export async function smallPackage(
+  deps: SharingDeps,
+  account: Did,
+  id: string,
+  contents: SharePackage,
+): Promise<{ ref: PackageRef; queries: Query[] }> {
+  const { accountOf, keysOf, random, clock } = deps.context
+  const key = newKey(deps)
+  const bytes = await sealPackage(id, key, contents, random(NONCE_BYTES), encryptGcm)
+  const { id: local } = accountOf(account)
+  const { id: blob, queries } = smallBlob(local, keysOf(local), bytes, clock.now())
+  return { ref: { blob, size: bytes.length, key }, queries }
 }
 
 export const downloadOf = (bytes: Uint8Array, mime: string, filename: string): Download => ({

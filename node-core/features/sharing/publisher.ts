@@ -4,14 +4,15 @@
  */
 
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { createLocks } from '../../util/lock.ts'
 import { withAllowance } from '../allowance.ts'
 import type { RecordBatch } from '../records/index.ts'
-import { type Access, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
+import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { fanOut } from './fan-out.ts'
 import { consentAsk, consentCancel } from './messages.ts'
-import { dueShares, type Progress, progresses, seenEpochs } from './store.ts'
+import { dueShares, type Progress, progresses, type StoredShare, seenEpochs } from './store.ts'
 
 const RETRY_DELAY = 60_000
 
@@ -56,21 +57,70 @@ async function askStakeholders(
   return asked
 }
 
-export async function showInOwnFeed(deps: SharingDeps, access: Access): Promise<void> {
-  const {
-    account,
-    share,
-    progress,
-    rosters: [roster],
-  } = access
-  const { id, policy, snapshot } = share
-  if (progress.published === undefined) return
-  if (!snapshot || stateOf(access) !== 'active')
-    return deps.announce.withdrawal(account, { id, author: account, revision: progress.revision })
+/** Undefined unless the share is live. */
+function ownPost(access: Access): StoredPost | undefined {
+  const { policy, snapshot } = access.share
+  if (!snapshot || stateOf(access) !== 'active') return undefined
   const post = postOf(access, snapshot, policy.permissions, true)
   if (policy.circles.length > 0) post.audience = 'circle'
   else if (policy.link && !policy.public && policy.people.length === 0) post.audience = 'link'
-  await deps.announce.post(account, { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) })
+  const [roster] = access.rosters
+  return { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) }
+}
+
+export async function showInOwnFeed({ announce }: SharingDeps, access: Access): Promise<void> {
+  const { account, share, progress } = access
+  if (progress.published === undefined) return
+  const post = ownPost(access)
+  if (post) await announce.post(account, post)
+  else await announce.withdrawal(account, { id: share.id, author: account, revision: progress.revision })
+}
+
+/** Queues whatever the share's state calls for, and returns the share with its new progress. */
+async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Promise<Access> {
+  const revision = Math.max(found.facts.now, found.progress.revision + 1)
+  const progress = { ...(await fanOut(deps, batch, found, revision)), asked: await askStakeholders(deps, batch, found, revision) }
+  return JSON.stringify(progress) === JSON.stringify(found.progress) ? found : { ...found, progress: { ...progress, revision } }
+}
+
+/** The next time at which the share's state changes by itself. */
+function nextChange({ share: { snapshot, policy }, facts }: Access): number {
+  return snapshot ? Math.min(...[policy.starts ?? 0, policy.expires ?? 0].filter((time) => time > facts.now)) : Infinity
+}
+
+/**
+ * On the home node, stores a new share, queues its messages and adds it to the own feed in one commit, which other new shares
+ * may join. No other device knows the share yet, so there is nothing to merge. Undefined, with nothing stored, if the share
+ * cannot be sent now.
+ */
+export async function publishNew(
+  deps: SharingDeps,
+  account: Did,
+  share: StoredShare,
+  store: (batch: RecordBatch) => void,
+): Promise<{ access: Access; isDone: boolean } | undefined> {
+  const { id } = share
+  let isPrepared = false
+  async function prepare(batch: RecordBatch) {
+    store(batch)
+    const found = await accessOf(deps, account, share)
+    const access = await advance(deps, batch, found)
+    if (access !== found) batch.add(progresses, id, access.progress)
+    const post = ownPost(access)
+    const isDone = !post || (await deps.announce.newPost(batch, account, post))
+    const at = nextChange(access)
+    if (!isDone) markDue(deps, batch, id)
+    else if (at < Infinity) batch.add(dueShares, id, { share: id, at })
+    isPrepared = true
+    return { access, isDone }
+  }
+  try {
+    return await deps.context.records(account).update(prepare, { subject: id })
+  } catch (error) {
+    if (isPrepared) throw error
+    // The publisher meets the same error, logs it and retries.
+    return undefined
+  }
 }
 
 /** On another node, the own feed shows a change at once. The home node's later revision replaces it. */
@@ -88,22 +138,13 @@ export function createPublisher(deps: SharingDeps): Publish {
   async function reconcile(account: Did, id: string): Promise<number> {
     const access = await deps.context.records(account).update(async (batch) => {
       const found = await loadAccess(deps, account, id)
-      if (!found) return undefined
-      const revision = Math.max(found.facts.now, found.progress.revision + 1)
-      const progress = {
-        ...(await fanOut(deps, batch, found, revision)),
-        asked: await askStakeholders(deps, batch, found, revision),
-      }
-      if (JSON.stringify(progress) === JSON.stringify(found.progress)) return found
-      progress.revision = revision
-      batch.put(progresses, id, progress)
-      return { ...found, progress }
+      const advanced = found && (await advance(deps, batch, found))
+      if (advanced && advanced !== found) batch.put(progresses, id, advanced.progress)
+      return advanced
     })
     if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
     if (access) await showInOwnFeed(deps, access)
-    if (!access?.share.snapshot) return Infinity
-    const { starts, expires } = access.share.policy
-    return Math.min(...[starts ?? 0, expires ?? 0].filter((time) => time > access.facts.now))
+    return access ? nextChange(access) : Infinity
   }
 
   async function markChangedCircles(account: Did): Promise<void> {

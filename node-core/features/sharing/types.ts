@@ -4,6 +4,7 @@ import type { Download } from '../../contract/method.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
+import type { RecordBatch } from '../records/index.ts'
 
 /** The account's own and received posts, as the feed has stored them. Safe inside a batch. */
 export interface StoredPosts {
@@ -20,10 +21,12 @@ export interface Withdrawal {
   revision: number
 }
 
-/** Listeners run outside record batches, at least once, and not in the order of revisions. */
+/** Apart from `onNewPost`, listeners run outside record batches, at least once, and not in the order of revisions. */
 export interface PostEvents {
   /** Calls `listener` with each own post, and with each received one once it is verified and decrypted. */
   onPost(listener: (account: Did, post: StoredPost) => Promise<unknown>): void
+  /** Offers a new own post inside the batch that publishes it. Unless `listener` returns true, `onPost` follows. */
+  onNewPost(listener: (batch: RecordBatch, account: Did, post: StoredPost) => Promise<boolean>): void
   onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
 }
 

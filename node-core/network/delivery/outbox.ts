@@ -266,7 +266,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
       for (const [part, to] of splitRecipients(recipients).entries()) {
         const key = `${id}.${part}`
-        batch.put(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
+        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
         batch.afterCommit(() => {
           contacts.save(account, to)
           found(account, key)
