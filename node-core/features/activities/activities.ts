@@ -58,15 +58,27 @@ export function createActivities(
     limits: () => ({ items: MAX_JOURNAL_ENTRIES, bytes: Infinity }),
   })
   const watches = new Map<Did, Watch>()
+  /** Accounts whose journal is known to be empty, because nobody has opened their stream. */
+  const unwatched = new Set<Did>()
   let lastPosition = 0
+  let appended = 0
   const topic = (account: Did): string => `activities/${account}`
-  const newest = async (account: Did): Promise<number> => (await journal.list(account, { limit: 1 })).items[0]?.position ?? 0
+
+  async function newest(account: Did): Promise<number> {
+    if (unwatched.has(account)) return 0
+    const before = appended
+    const position = (await journal.list(account, { limit: 1 })).items[0]?.position ?? 0
+    if (position === 0 && appended === before) unwatched.add(account)
+    return position
+  }
 
   /** Nothing is awaited between choosing a position and queueing the write, so entries commit in order. */
   async function append(account: Did, after: number, fields: Pick<Entry, 'post'>): Promise<number> {
     const position = Math.max(lastPosition + 1, after + 1, clock.now() * 1000)
     lastPosition = position
     await journal.put(account, String(position), { position, ...fields })
+    appended++
+    unwatched.delete(account)
     return position
   }
 
@@ -164,6 +176,7 @@ export function createActivities(
   }
 
   return {
+    closeAccount: ({ did }) => void unwatched.delete(did),
     handlers: {
       'activities.stream': ({ lastEventId }, { account, signal }) =>
         stream(account, lastEventId === undefined ? undefined : Number(lastEventId), signal),

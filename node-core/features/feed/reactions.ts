@@ -25,7 +25,8 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
 
   /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */
   async function announce(account: Did, post: StoredPost): Promise<void> {
-    if (post.audience !== 'public') await records(account).update((batch) => threads.relay(batch, account, post, account, {}))
+    if (post.audience !== 'public')
+      await records(account).update((batch) => threads.relay(batch, account, post, account, {}), { subject: post.id })
     notifications.refresh(account, 'feed')
   }
 

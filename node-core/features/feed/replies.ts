@@ -58,8 +58,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
       ...(warning && { warning }),
     }
-    const proof = await delivery.sign(account, replyStatement, body)
-    const reply = await threads.verified(account, proof)
+    const proof = await delivery.sign(account, replyStatement, body, body.published)
+    const reply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }
     const to = await recipients(account, body)
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
     await withPost(account, post.id, async () => {

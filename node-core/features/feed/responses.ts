@@ -110,11 +110,14 @@ export function createResponses(context: FeatureContext, people: People) {
     /** `send` queues messages in the same batch. For a cached response they go first, so a crash can only repeat them. */
     async put(account: Did, post: StoredPost, value: Response, send?: (batch: RecordBatch) => Promise<void>): Promise<void> {
       const log = (): Promise<void> =>
-        records(account).update(async (batch) => {
-          batch.put(loggedResponses, value.id, value)
-          if (value.body) await people.keep(batch, account, value.author)
-          await send?.(batch)
-        })
+        records(account).update(
+          async (batch) => {
+            batch.put(loggedResponses, value.id, value)
+            if (value.body) await people.keep(batch, account, value.author)
+            await send?.(batch)
+          },
+          { subject: post.id },
+        )
       if (await belongsInLog(account, post, value)) {
         if (value.author === account || (await records(account).get(loggedResponses, value.id))) return await log()
         if (await storeIfRoom(log)) return

@@ -142,11 +142,14 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
       const { post } = added
       const log = (): Promise<void> =>
-        records(account).update(async (batch) => {
-          await erase(batch, post.id)
-          write(batch.put, added)
-          await keepProfile(batch, account, post.author)
-        })
+        records(account).update(
+          async (batch) => {
+            await erase(batch, post.id)
+            write(batch.put, added)
+            await keepProfile(batch, account, post.author)
+          },
+          { subject: post.id },
+        )
       if (post.author === account) return await log()
       if (belongsInLog(account, post) && (await storeIfRoom(log))) return before && (await cache.delete(account, post.id))
       await cache.put(account, post.id, added)

@@ -4,7 +4,7 @@ import type { ChangedRecord } from '../../log/append.ts'
 const MAX_ENTRIES = 2000
 
 export interface Memo {
-  /** `load` must read nothing but committed records of `collections`. Callers share its result, and must not change it. */
+  /** `load` may read committed records of `collections`, and the account's devices. Callers share its result, and must not change it. */
   cached<T>(collections: readonly { name: string }[], name: string, load: () => Promise<T>): Promise<T>
   /** Call it after each commit to the log. Without `changed`, any record may have changed. */
   invalidate(changed: readonly ChangedRecord[] | undefined): void

@@ -19,6 +19,8 @@ export interface RecordBatch extends RecordReader {
   delete<T>(collection: Collection<T>, key: string): void
   /** Writes operational rows, which are not part of the log, in the same transaction. */
   execute(query: Query): void
+  /** Runs `step` after the update's work, as its last part. */
+  beforeCommit(step: () => Promise<void>): void
   /** Runs `callback` once the batch is durable. It must not throw. */
   afterCommit(callback: () => void): void
 }
@@ -66,6 +68,7 @@ export function createRecords(deps: RecordsDeps): Records {
     // Only versions that `work` has read are replaced. One that sync brings in meanwhile stays, as a concurrent version.
     const seen = new Map<string, Uint8Array[]>()
     const queries: Query[] = []
+    const steps: (() => Promise<void>)[] = []
     const callbacks: (() => void)[] = []
     const idOf = ({ name }: { name: string }, key: string): string => `${name}\0${key}`
     const load = <T>(collection: Collection<T>, key: string) =>
@@ -91,8 +94,10 @@ export function createRecords(deps: RecordsDeps): Records {
       },
       delete: (collection, key) => write(collection, key, undefined),
       execute: (query) => void queries.push(query),
+      beforeCommit: (step) => void steps.push(step),
       afterCommit: (callback) => void callbacks.push(callback),
     })
+    for (const step of steps) await step()
     const replaced: Uint8Array[] = []
     for (const { replaces } of writes.values()) replaced.push(...(await replaces()))
     const recorded = [...writes.values()].flatMap(({ part }) => part ?? [])
@@ -154,5 +159,11 @@ export function encodable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(encodable)
   if (value instanceof Uint8Array) return new Uint8Array(value)
   if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, encodable(item)]])))
+  const copy: Record<string, unknown> = { ...value }
+  for (const key of Object.keys(copy)) {
+    const item = copy[key]
+    if (item === undefined) delete copy[key]
+    else if (typeof item === 'object' || typeof item === 'string') copy[key] = encodable(item)
+  }
+  return copy
 }

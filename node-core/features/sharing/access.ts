@@ -64,17 +64,15 @@ export async function accessOf(deps: SharingDeps, account: Did, share: StoredSha
   }
 }
 
-export async function viewerOf(
-  { people }: SharingDeps,
-  { account, share, rosters }: Access,
-  id: string | undefined,
-): Promise<Viewer> {
-  if (id === undefined) return {}
+export const viewerOf = async ({ people }: SharingDeps, access: Access, id: string | undefined): Promise<Viewer> =>
+  id === undefined ? {} : knownViewer(access, id, await people.isBlocked(access.account, id))
+
+export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
   const memberships = rosters.flatMap(({ id: circle, members, history }) => {
     const member = members.get(id)
     return member ? { circle, role: member.role, joinedLater: !history && member.since > (share.epochs[circle] ?? 0) } : []
   })
-  return { id, memberships, isOwner: id === account, isBlocked: await people.isBlocked(account, id) }
+  return { id, memberships, isOwner: id === account, isBlocked }
 }
 
 /** For whatever does not use up a view: the notice of a limited post, and ciphertext without its key. */

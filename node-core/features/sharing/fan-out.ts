@@ -8,7 +8,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'
 import { deliveryStateOf } from '../people/index.ts'
 import type { RecordBatch, RecordReader } from '../records/index.ts'
-import { type Access, ignoringViews, postOf, stateOf, viewerOf } from './access.ts'
+import { type Access, ignoringViews, knownViewer, postOf, stateOf } from './access.ts'
 import { createSigner, dayOf, digestOf, noteProof } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import {
@@ -77,8 +77,10 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   )
   candidates.delete(account)
   const audience: Recipient[] = []
+  const blocked = new Set(candidates.size > 0 ? await deps.people.blocked(account) : [])
+  const facts = ignoringViews(access)
   for (const id of candidates) {
-    const permissions = permissionsOf(ignoringViews(access), await viewerOf(deps, access, id))
+    const permissions = permissionsOf(facts, knownViewer(access, id, blocked.has(id)))
     const roster = rosters.find(({ members }) => members.has(id))
     const variant = `${roster?.id ?? ''}:${actions.map((action) => Number(permissions[action])).join('')}`
     if (permissions.view) audience.push({ id, roster, permissions, variant })

@@ -49,6 +49,8 @@ export function createContacts(
   const { reader, writer, clock } = context
   const locked = createLocks()
   const unsaved = new Map<Did, Set<Did>>()
+  /** Part of the name under which cards are remembered, so that a new row outdates them. */
+  let rowsWritten = 0
 
   function rowOf(account: Did, who: Did) {
     const { id } = context.accountOf(account)
@@ -56,7 +58,7 @@ export function createContacts(
     const name = keyed('delivery-contact', who)
     return { id, name, sealer, associatedData: `delivery_contact/${account}/${toText(name)}` }
   }
-  async function read(account: Did, who: Did): Promise<{ best: Card | undefined; saved: Card | undefined }> {
+  async function load(account: Did, who: Did): Promise<{ cached: Card | undefined; saved: Card | undefined }> {
     const { id, name, sealer, associatedData } = rowOf(account, who)
     const row = await reader.get<{ sealed: Uint8Array }>('SELECT sealed FROM delivery_contact WHERE account = ? AND name = ?', [
       id,
@@ -64,13 +66,24 @@ export function createContacts(
     ])
     const cached = row && fromStored(fromCbor(storedSchema, sealer.open(associatedData, row.sealed), 'storage-corrupt'))
     const record = await context.records(account).get(savedCards, who)
-    const saved = record && fromStored(record)
+    return { cached, saved: record && fromStored(record) }
+  }
+  const stored = (account: Did, who: Did) =>
+    context.records(account).cached([savedCards], `${who} ${rowsWritten}`, () => load(account, who))
+
+  async function read(account: Did, who: Did): Promise<{ best: Card | undefined; saved: Card | undefined }> {
+    const { cached, saved } = await stored(account, who)
     const own = (await identities.canSign(who)) ? parseCard((await identities.signer(who)).card.bytes) : undefined
     const cards = [saved, cached, own].filter((card) => card !== undefined)
     return { saved, best: cards.length > 0 ? cards.reduce(mergeCards) : undefined }
   }
   const get = async (account: Did, who: ActorId): Promise<Card | undefined> =>
     isDid(who) ? (await read(account, who)).best : undefined
+
+  async function unsavedCard(account: Did, who: Did): Promise<Card | undefined> {
+    const { best, saved } = await read(account, who)
+    return best && !(best.term === saved?.term && sameRevocations(best, saved)) ? best : undefined
+  }
 
   /** Saves cards in the background. A change of multiaddrs alone is not worth a log event. */
   function save(account: Did, people: readonly ActorId[]): void {
@@ -81,14 +94,18 @@ export function createContacts(
     tasks.run(`contacts ${account}`, async () => {
       if (!(await identities.canSign(account))) return waiting.clear()
       while (waiting.size > 0) {
-        const some = [...waiting.values().take(64)]
-        await context.records(account).update(async (batch) => {
-          for (const who of some) {
-            waiting.delete(who)
-            const { best, saved } = await read(account, who)
-            if (best && !(best.term === saved?.term && sameRevocations(best, saved))) batch.put(savedCards, who, toStored(best))
-          }
-        })
+        const some: Did[] = []
+        for (const who of [...waiting.values().take(64)]) {
+          waiting.delete(who)
+          if (await unsavedCard(account, who)) some.push(who)
+        }
+        if (some.length > 0)
+          await context.records(account).update(async (batch) => {
+            for (const who of some) {
+              const card = await unsavedCard(account, who)
+              if (card) batch.put(savedCards, who, toStored(card))
+            }
+          })
         await setImmediate()
       }
     })
@@ -112,14 +129,14 @@ export function createContacts(
             parameters: [id, name, clock.now(), sealer.seal(associatedData, toCbor(toStored(best)))],
           },
         ])
+        rowsWritten++
         grew(account, 1)
         // Delayed, so that a contact who keeps changing its card cannot flood the log.
         if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, async () => save(account, [card.account]))
         return best
       }),
     savedIds,
-    isSaved: async (account: Did, who: Did): Promise<boolean> =>
-      (await context.records(account).get(savedCards, who)) !== undefined,
+    isSaved: async (account: Did, who: Did): Promise<boolean> => (await stored(account, who)).saved !== undefined,
     async saved(account: Did): Promise<Contact[]> {
       const cards: Contact[] = []
       for (const who of await savedIds(account)) {

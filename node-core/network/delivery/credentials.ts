@@ -25,9 +25,8 @@ export function createCredentials(context: FeatureContext): (account: Did) => Pr
   return async (did) => {
     const account = context.accountOf(did)
     const { id, device } = account
-    const newest = await reader.get<{ position: number }>('SELECT max(position) AS position FROM authority WHERE account = ?', [
-      id,
-    ])
+    const sql = 'SELECT max(position) AS position FROM authority WHERE account = ?'
+    const newest = await context.records(did).cached([], 'authority', () => reader.get<{ position: number }>(sql, [id]))
     const version = `${newest?.position} ${device}`
     const cached = cache.get(did)
     if (cached?.version === version) return cached

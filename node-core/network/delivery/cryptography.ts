@@ -19,9 +19,9 @@ export function createCryptography(clock: Clock, identities: Identities, contact
   return {
     card: async (account) => (await identities.signer(account)).card,
     prove: async (account, document, method) => addProof(document, await identities.signer(account), clock.now(), method),
-    async sign(account, { type, schema }, body) {
+    async sign(account, { type, schema }, body, time = clock.now()) {
       const { card, key } = await identities.signer(account)
-      const payload = toCbor({ card: card.bytes, type, time: clock.now(), body: toCbor(schema.parse(body)) })
+      const payload = toCbor({ card: card.bytes, type, time, body: toCbor(schema.parse(body)) })
       return toCbor([payload, signFor('statement', payload, key)])
     },
     async verify(account, { type, schema }, bytes) {

@@ -23,6 +23,8 @@ const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
 /** Progress is written to the log at most this often. */
 const CHECKPOINT_MS = 100
 const MESSAGES_PER_STEP = 64
+/** Up to this many queue rows are written in their messages' commit. */
+const ROWS_WITH_MESSAGES = 128
 
 /** Record keys of one account. */
 interface Progress {
@@ -76,6 +78,7 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
   const progress = new Map<Did, Progress>()
   const cache = new LRUCache<string, Promise<Message | undefined>>({ max: 32, ttl: 1000 })
   const queue = createQueue(context, { tasks, attempt, progressed })
+  const keysInBatch = new WeakMap<RecordBatch, string[]>()
   let lastTime = 0
 
   async function attempt(account: Did, key: string, to: ActorId, mailbox: boolean): Promise<Attempt> {
@@ -113,29 +116,61 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
     tasks.run(`expand ${account}`, () => expand(account, state))
   }
 
+  async function toQueue(account: Did, key: string, message: Message | undefined): Promise<QueuedMessage> {
+    const { to: recipients = [], type = '', time = 0, stream = type.replace(/\..*/, ''), urgent = false } = message ?? {}
+    const targets: Target[] = []
+    for (const to of recipients) {
+      const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
+      targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
+    }
+    return { key, time, stream, urgent, targets }
+  }
+
+  function expanded(account: Did, messages: readonly QueuedMessage[]): void {
+    queue.added()
+    for (const { key, targets } of messages) {
+      grew(account, targets.length)
+      progressed(account, key)
+    }
+  }
+
   async function expand(account: Did, { fresh }: Progress): Promise<void> {
     while (fresh.size > 0 && progress.get(account)?.fresh === fresh && !tasks.signal.aborted) {
       const messages: QueuedMessage[] = []
       let rows = 0
       for (const key of fresh) {
-        const message = await context.records(account).get(outboxMessages, key)
-        const { to: recipients = [], type = '', time = 0, stream = type.replace(/\..*/, ''), urgent = false } = message ?? {}
-        const targets: Target[] = []
-        for (const to of recipients) {
-          const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
-          targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
-        }
-        messages.push({ key, time, stream, urgent, targets })
-        rows += targets.length
+        const message = await toQueue(account, key, await context.records(account).get(outboxMessages, key))
+        messages.push(message)
+        rows += message.targets.length
         if (rows >= MESSAGES_PER_STEP) break
       }
-      await queue.add(account, messages)
-      grew(account, rows)
-      for (const { key } of messages) {
-        fresh.delete(key)
-        progressed(account, key)
-      }
+      await writer.execute(queue.insertions(account, messages))
+      for (const { key } of messages) fresh.delete(key)
+      expanded(account, messages)
     }
+  }
+
+  /** Adds the queue's rows to the messages' own commit, unless they are many, or would overtake messages that have none yet. */
+  async function expandIn(batch: RecordBatch, account: Did, keys: readonly string[]): Promise<void> {
+    const state = progress.get(account)
+    const written = await Promise.all(keys.map((key) => batch.get(outboxMessages, key)))
+    if (state?.fresh.size !== 0 || written.flatMap((message) => message?.to ?? []).length > ROWS_WITH_MESSAGES)
+      return batch.afterCommit(() => {
+        for (const key of keys) found(account, key)
+      })
+    const messages = await Promise.all(keys.map((key, index) => toQueue(account, key, written[index])))
+    for (const statement of queue.insertions(account, messages)) batch.execute(statement)
+    batch.afterCommit(() => {
+      for (const key of keys) state.known.add(key)
+      expanded(account, messages)
+    })
+  }
+
+  function noteWritten(batch: RecordBatch, account: Did, key: string): void {
+    const keys = keysInBatch.get(batch) ?? []
+    if (keys.push(key) > 1) return
+    keysInBatch.set(batch, keys)
+    batch.beforeCommit(() => expandIn(batch, account, keys))
   }
 
   /** Strikes finished recipients from a message once none of its rows is in progress. Returns true if none is left. */
@@ -267,10 +302,8 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       for (const [part, to] of splitRecipients(recipients).entries()) {
         const key = `${id}.${part}`
         batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
-        batch.afterCommit(() => {
-          contacts.save(account, to)
-          found(account, key)
-        })
+        noteWritten(batch, account, key)
+        batch.afterCommit(() => contacts.save(account, to))
       }
       return id
     },

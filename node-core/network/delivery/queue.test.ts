@@ -40,17 +40,17 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
   })
   queue.start()
   return {
-    add: (...recipients: string[]) =>
-      queue.add(
-        account.did,
-        recipients.map((to) => ({
-          key: to,
-          time: now++,
-          stream: '',
-          urgent: false,
-          targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }],
-        })),
-      ),
+    async add(...recipients: string[]) {
+      const messages = recipients.map((to) => ({
+        key: to,
+        time: now++,
+        stream: '',
+        urgent: false,
+        targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }],
+      }))
+      await writer.execute(queue.insertions(account.did, messages))
+      queue.added()
+    },
     /** Returns the recipients that were tried. */
     async pass(milliseconds: number): Promise<string[]> {
       now += milliseconds

@@ -251,36 +251,40 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
     wake()
   }
 
+  /** Statements that add the rows which do not exist yet. */
+  function insertions(account: Did, messages: readonly QueuedMessage[]): Statement[] {
+    const { id } = accountOf(account)
+    const { keyed, sealer } = keysOf(id)
+    const inherited = (column: string, where: string): string =>
+      `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
+    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, host, due)
+        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', waitingOf('stream'))})
+        ON CONFLICT DO NOTHING`
+    return messages.flatMap((message) =>
+      message.targets.map((target): Statement => {
+        const { key, time } = message
+        const recipient = recipientName(account, target.to)
+        const host = keyed('delivery-host', target.host ?? target.to)
+        // Other servers expect one order, for example a deletion after its post.
+        const urgent = message.urgent && isDid(target.to)
+        const stream = toText(keyed('delivery-stream', JSON.stringify([target.to, isDid(target.to) && message.stream, urgent])))
+        const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
+        const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
+        const values = [id, key, recipient, sealed, time, error, stream, Number(urgent)]
+        return { sql, parameters: [...values, id, recipient, host, id, stream, until] }
+      }),
+    )
+  }
+
   return {
     recipientName,
     targetOf,
     start(): void {
       started = true
     },
-    /** Adds the rows that do not exist yet. */
-    async add(account: Did, messages: readonly QueuedMessage[]): Promise<void> {
-      const { id } = accountOf(account)
-      const { keyed, sealer } = keysOf(id)
-      const inherited = (column: string, where: string): string =>
-        `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
-      const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, host, due)
-        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', waitingOf('stream'))})
-        ON CONFLICT DO NOTHING`
-      const statements = messages.flatMap((message) =>
-        message.targets.map((target): Statement => {
-          const { key, time } = message
-          const recipient = recipientName(account, target.to)
-          const host = keyed('delivery-host', target.host ?? target.to)
-          // Other servers expect one order, for example a deletion after its post.
-          const urgent = message.urgent && isDid(target.to)
-          const stream = toText(keyed('delivery-stream', JSON.stringify([target.to, isDid(target.to) && message.stream, urgent])))
-          const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
-          const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
-          const values = [id, key, recipient, sealed, time, error, stream, Number(urgent)]
-          return { sql, parameters: [...values, id, recipient, host, id, stream, until] }
-        }),
-      )
-      await writer.execute(statements)
+    insertions,
+    /** Call it once `insertions` are committed. */
+    added(): void {
       if (started) tasks.run('queue', startLanes)
     },
     /** Finishes a recipient's rows as its receipt says. A confirmation also corrects an earlier failure. */

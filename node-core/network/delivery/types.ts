@@ -144,8 +144,8 @@ export interface Messaging {
 
 /** None of these uses the network, so all are safe inside `records.update` once the account is activated. */
 export interface Cryptography {
-  /** A self-contained signed statement (about 1 KiB more than the body) that anyone can check. */
-  sign<Body>(account: Did, kind: MessageKind<Body>, body: Body): Promise<Uint8Array>
+  /** A self-contained signed statement (about 1 KiB more than the body) that anyone can check. `time` defaults to now. */
+  sign<Body>(account: Did, kind: MessageKind<Body>, body: Body, time?: number): Promise<Uint8Array>
   /** Checks a statement for `account`, and remembers the signer's card. Error: `proof-invalid`. */
   verify<Body>(account: Did, kind: MessageKind<Body>, statement: Uint8Array): Promise<{ from: Did; time: number; body: Body }>
   /** The account that a statement names as its signer. Nothing is verified. */

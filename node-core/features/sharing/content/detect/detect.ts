@@ -18,6 +18,8 @@ export interface DetectOptions {
   words?: readonly string[] | undefined
 }
 
+const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
+
 const phraseSource = (phrase: string): string => literal(phrase).replaceAll(/\s+/g, '\\s+')
 const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
 
@@ -35,7 +37,7 @@ function recurrences(text: string, spans: readonly Span[]): Span[] {
 export async function detect(source: string, json: readonly Range[], options: DetectOptions): Promise<Span[]> {
   const { region, redact = [], words = [] } = options
   if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
-  const country = region ?? new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
+  const country = region ?? systemCountry
   const written = decodeJson(source, json)
   const read = decodeEscapes(written.text)
   const { text } = read
