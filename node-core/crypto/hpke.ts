@@ -5,6 +5,7 @@
 import { CipherSuite, DhkemX25519HkdfSha256 } from '@hpke/core'
 import { VivimError } from '../contract/errors.ts'
 import { InlineAes256Gcm, InlineHkdfSha256, toArrayBuffer } from './hpke-primitives.ts'
+import { x25519Of } from './x25519.ts'
 
 /**
  * `data-key` wraps an account's data key for its recovery key. `backup` wraps a backup's key for each account's recovery
@@ -43,7 +44,7 @@ export async function hpkeOpen(
   privateKey: Uint8Array,
 ): Promise<Uint8Array> {
   try {
-    const recipientKey = await suite.kem.importKey('raw', toArrayBuffer(privateKey), false)
+    const recipientKey = pairs.get(privateKey) ?? (await importPair(privateKey))
     const enc = toArrayBuffer(sealed.subarray(0, ENC))
     return new Uint8Array(
       await suite.open({ recipientKey, enc, info: infoOf(purpose) }, toArrayBuffer(sealed.subarray(ENC)), utf8(place)),
@@ -51,6 +52,15 @@ export async function hpkeOpen(
   } catch (cause) {
     throw new VivimError('seal-broken', undefined, { cause })
   }
+}
+
+/** Importing a private key and deriving its public half costs as much as opening a message. */
+const pairs = new WeakMap<Uint8Array, Awaited<ReturnType<typeof suite.kem.generateKeyPair>>>()
+async function importPair(bytes: Uint8Array) {
+  const privateKey = await suite.kem.importKey('raw', toArrayBuffer(bytes), false)
+  const pair = { privateKey, publicKey: await suite.kem.deserializePublicKey(toArrayBuffer(x25519Of(bytes).publicKey)) }
+  pairs.set(bytes, pair)
+  return pair
 }
 
 const utf8 = (text: string): ArrayBuffer => toArrayBuffer(new TextEncoder().encode(text))

@@ -4,17 +4,20 @@ import type { FeatureContext, FeatureHooks } from './feature.ts'
 
 /** Spaces out the runs during a stream of commits, such as an import. */
 const COMMIT_DELAY = 250
+const UNWATCHED_DELAY = 5000
 /** Timers stand still while the computer sleeps, so a long wait is checked against the clock. */
 const MAX_DELAY = 60_000
 
 interface HomeTask {
   name: string
   isHome(account: Did): Promise<boolean>
+  /** Prefixes of the collections that the task reads. After a local change to others only, it runs later. */
+  watches?: readonly string[]
   /** Returns the time of the next run, or Infinity. */
   run(account: Did): Promise<number>
 }
 
-export function createHomeTask(context: FeatureContext, { name, isHome, run }: HomeTask): FeatureHooks {
+export function createHomeTask(context: FeatureContext, { name, isHome, watches = [''], run }: HomeTask): FeatureHooks {
   const tasks = context.scheduler.scope(name)
   let started = false
   const isOpenHome = async (account: Did): Promise<boolean> =>
@@ -25,26 +28,27 @@ export function createHomeTask(context: FeatureContext, { name, isHome, run }: H
     if (next < Infinity)
       tasks.later(account, Math.min(MAX_DELAY, Math.max(0, next - context.clock.now())), () => runOnce(account))
   }
-  function wake({ did }: { did: Did }): void {
+  function wake({ did }: { did: Did }, delay = COMMIT_DELAY): void {
     if (!started) return
-    tasks.run(`wake ${did}`, async () => {
-      if (await isOpenHome(did)) tasks.soon(did, COMMIT_DELAY, () => runOnce(did))
+    tasks.run(`wake ${delay} ${did}`, async () => {
+      if (await isOpenHome(did)) tasks.soon(did, delay, () => runOnce(did))
     })
   }
 
-  context.onCommit((id) => {
+  context.onCommit((id, _, records) => {
     const account = context.accounts().find((open) => open.id === id)
-    if (account) wake(account)
+    const isWatched = records?.some(({ collection }) => watches.some((prefix) => collection.startsWith(prefix))) ?? true
+    if (account) wake(account, isWatched ? COMMIT_DELAY : UNWATCHED_DELAY)
   })
   return {
-    openAccount: wake,
+    openAccount: (account) => wake(account),
     closeAccount({ did }) {
-      tasks.cancel(`wake ${did}`)
+      for (const delay of [COMMIT_DELAY, UNWATCHED_DELAY]) tasks.cancel(`wake ${delay} ${did}`)
       tasks.cancel(did)
     },
     start() {
       started = true
-      context.accounts().forEach(wake)
+      for (const account of context.accounts()) wake(account)
     },
     stop: tasks.stop,
   }

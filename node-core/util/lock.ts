@@ -1,6 +1,4 @@
 /** Runs asynchronous work one at a time, in order of arrival. Locks are not reentrant: work that waits for its own lock hangs. */
-import { AsyncResource } from 'node:async_hooks'
-import PQueue from 'p-queue'
 
 export interface Lock {
   /** Runs `work` after all earlier work has settled, and never synchronously. A failure reaches only its own caller. */
@@ -10,24 +8,29 @@ export interface Lock {
 }
 
 export function createLock(): Lock {
-  const queue = new PQueue({ concurrency: 1 })
+  const locked = createLocks()
+  let last: Promise<unknown> | undefined
   function run<T>(work: () => Promise<T> | T): Promise<T> {
-    // Unbound, waiting work would see the AsyncLocalStorage values of the work before it.
-    const bound = AsyncResource.bind(work)
-    return queue.add(() => Promise.resolve().then(bound))
+    const result = locked('', work)
+    last = result
+    return result
   }
-  return Object.assign(run, { idle: () => queue.onIdle() })
+  async function idle(): Promise<void> {
+    for (let awaited: typeof last; awaited !== last; await awaited?.catch(() => {})) awaited = last
+  }
+  return Object.assign(run, { idle })
 }
 
 /** One lock per key. A key takes memory only while it has work. */
 export function createLocks(): <T>(key: string | number, work: () => Promise<T> | T) => Promise<T> {
-  const locks = new Map<string | number, { lock: Lock; users: number }>()
+  const tails = new Map<string | number, Promise<void>>()
   return (key, work) => {
-    const entry = locks.get(key) ?? { lock: createLock(), users: 0 }
-    locks.set(key, entry)
-    entry.users++
-    return entry.lock(work).finally(() => {
-      if (--entry.users === 0) locks.delete(key)
-    })
+    const result = (tails.get(key) ?? Promise.resolve()).then(() => work())
+    const release = (): void => {
+      if (tails.get(key) === tail) tails.delete(key)
+    }
+    const tail = result.then(release, release)
+    tails.set(key, tail)
+    return result
   }
 }

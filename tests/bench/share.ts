@@ -1,10 +1,9 @@
 /** Removes one member of a large circle, until every other member's new key is encrypted, signed and handed to a transport. */
 import { hpkeSeal } from '../../node-core/crypto/hpke.ts'
-import { mergeMembers } from '../../node-core/features/circles/rules.ts'
-import { circles, rosterHash } from '../../node-core/features/circles/store.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { stranger } from '../kit/social/strangers.ts'
 import { median, printFigures } from './kit/figures.ts'
+import { circleWith } from './kit/large-circle.ts'
 import { readOptions } from './kit/options.ts'
 
 const TARGET = 1.5
@@ -16,16 +15,7 @@ node.delivery.addTransport({ name: 'counter', reaches: () => true, send: async (
 const contacts = await Promise.all(
   Array.from({ length: size + rounds + WARM_UP }, () => node.delivery.learn(node.did, stranger().card.bytes)),
 )
-const { id: circle } = await node.call('circles.create', { name: 'Large' })
-await node.context.records(node.did).update(async (batch) => {
-  const stored = await batch.get(circles, circle)
-  if (!stored) throw new Error('The circle is missing.')
-  const members = mergeMembers(
-    stored.members,
-    contacts.map(({ account }) => ({ id: account, role: 'member', state: 'active', version: 1, since: 1 })),
-  )
-  batch.put(circles, circle, { ...stored, members, epoch: { ...stored.epoch, roster: rosterHash(members) } })
-})
+const circle = await circleWith(node, 'Large', contacts)
 
 const rotations: number[] = []
 const bare: number[] = []

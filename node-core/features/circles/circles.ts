@@ -64,6 +64,7 @@ export function createCircles(
       createHomeTask(context, {
         name: 'rotating circle keys and credentials',
         isHome: (account) => delivery.isHome(account),
+        watches: ['circles.', 'delivery.home'],
         async run(account) {
           const nextRotation = await withAllowance('protective', () => owner.rotateDue(account))
           return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation

@@ -38,7 +38,12 @@ export function createSharing(context: FeatureContext, services: SharingServices
   const publish = createPublisher(deps)
   const requests = createOffers(context, people, consentRequests)
   const reader = createPostReader(deps, openPackage, requests)
-  const task = createHomeTask(context, { name: 'publishing shares', isHome: (account) => delivery.isHome(account), run: publish })
+  const task = createHomeTask(context, {
+    name: 'publishing shares',
+    isHome: (account) => delivery.isHome(account),
+    watches: ['sharing.due', 'circles.', 'delivery.home'],
+    run: publish,
+  })
   const downloads = createDownloads(deps, openPackage, stopping.signal)
   reconcilePosts(deps, receivePosts(deps, downloads), createTakeBack(deps, openPackage, publish))
   receiveAnswers(deps, publish)
