@@ -37,7 +37,7 @@ export interface Handshake {
 }
 
 export function createHandshake(
-  { instance, clock, random, config }: FeatureContext,
+  { instance, clock, random, config }: Pick<FeatureContext, 'instance' | 'clock' | 'random'> & { config: { version: string } },
   deps: {
     http: HttpClient
     publicUrl(): string | undefined

@@ -19,7 +19,7 @@ export const inlineWriter =
       clock,
       random: systemRandom,
       readBlob: unsupported,
-      onCommit: (account, contentOnly = false) => notify({ news: 'commit', account, contentOnly }),
+      onCommit: (account, contentOnly = false, records) => notify({ news: 'commit', account, contentOnly, records }),
     })
     const thread = { ...writer, ready: async () => {}, resume: async () => {}, connect: unsupported }
     return { writer: thread, closed: Promise.resolve(0), terminate: writer.close }
