@@ -195,6 +195,11 @@ describe('a group', () => {
     await ada.sees(chat, 'a1', 'b1')
     await wake(cy, ada, bo)
     await cy.sees(chat, 'a1', 'b1')
+    expect((await cy.call('chats.messages', { chat })).items.map(({ event, text }) => event ?? text)).toEqual([
+      'b1',
+      'a1',
+      'created',
+    ])
     await cy.say(chat, 'c1')
     for (const node of [ada, bo]) await node.sees(chat, 'a1', 'b1', 'c1')
     await expect(bo.call('chats.remove', { chat, who: cy.did })).rejects.toMatchObject({ code: 'forbidden' })

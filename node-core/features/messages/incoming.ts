@@ -81,7 +81,8 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
   async function takeRoster(turn: Turn, roster: wire.Roster): Promise<boolean> {
     const { account, chat } = turn
     const own = roster.members.find(({ id }) => id === account)
-    if (turn.created) await turn.note('created', roster.owner)
+    // The line is dated when the account was added, so that it comes before the messages that waited with the roster.
+    if (turn.created) await turn.note('created', roster.owner, '', own && Math.max(1, Math.min(own.added, clock.now())))
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
       // A group that changes hands after a restore has a current roster.

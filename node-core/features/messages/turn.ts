@@ -30,8 +30,8 @@ export interface Turn {
   /** Thrown after the changes are stored. */
   refusal?: VivimError
   send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void, options?: SendOptions): void
-  /** Adds a line about the group to the history, and returns its time. */
-  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string): Promise<number>
+  /** Adds a line about the group to the history, and returns its time. It goes last, unless `at` gives a time. */
+  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string, at?: number): Promise<number>
 }
 
 /** `create` makes the chat if it is unknown. Without it: error `not-found`. */
@@ -93,8 +93,8 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
           queued?.(id)
         })
       },
-      async note(event, from, text = '') {
-        const time = Math.max(await history.nextTime(account, turn.chat), ...turn.messages.map((one) => one.time + 1))
+      async note(event, from, text = '', at) {
+        const time = at ?? Math.max(await history.nextTime(account, turn.chat), ...turn.messages.map((one) => one.time + 1))
         turn.messages.push({ id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', time, text, files: [], event })
         return time
       },
