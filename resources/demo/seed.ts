@@ -3,8 +3,11 @@ import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { InputOf, NodeClient } from '../../node-core/bin/client/client.ts'
+import { did } from '../../node-core/contract/api/fields.ts'
 
 const PATIENCE_MS = 60_000
+/** Enough of a session description to ring. Nobody answers. */
+const CALL_OFFER = `v=0\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\na=fingerprint:sha-256 ${Array(32).fill('AA').join(':')}\r\n`
 export const WEEK_HOURS = 7 * 24
 
 const profiles = {
@@ -135,6 +138,19 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     id: loop,
     text: 'Dictionaries at least raise a `RuntimeError` when you try this. Lists just carry on.',
   })
+  await at(2)
+  const { id: direct } = await bob.call('chats.open', { who: await idOf(alice) })
+  const asked = await bob.call('chats.send', { chat: direct, text: 'I found two flats for Lisbon. Is now a good time to call?' })
+  await delivered()
+  const missed = await bob.call('calls.offer', { peer: did.parse(await idOf(alice)), sdp: CALL_OFFER })
+  await bob.call('calls.end', { id: missed.id, reason: 'unanswered' })
+  await at(1.5)
+  const { id: withBob } = await alice.call('chats.open', { who: await idOf(bob) })
+  const answer = 'Sorry, I was cycling. Which one is quieter?'
+  const sorry = await alice.call('chats.send', { chat: withBob, text: answer, replyTo: asked.id })
+  await at(1.2)
+  await bob.call('chats.react', { chat: direct, message: sorry.id, emoji: '👍' })
+  await bob.call('chats.send', { chat: direct, text: 'The one in Graça. It is two minutes from the tram stop.' })
   await at(1)
   const chat = await bob.call('chats.create', { name: 'Flights', members: [await idOf(alice), await idOf(emi)] })
   await bob.call('chats.send', { chat: chat.id, text: 'The Friday morning flight still has seats. Shall I book three?' })

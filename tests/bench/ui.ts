@@ -6,6 +6,7 @@
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { BrowserContext } from 'playwright-core'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { hardExport } from '../screens/conversations.ts'
 import { signIn } from '../screens/sign-in.ts'
@@ -15,8 +16,10 @@ import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
 import { findConversation, keystrokes, loads, openings, scrolling, usedMemory } from './kit/page.ts'
-import { serve } from './kit/served.ts'
+import { type Served, serve } from './kit/served.ts'
 import { quiet, storedNode } from './kit/stored.ts'
+
+type FeedFigures = Awaited<ReturnType<typeof measureFeed>>
 
 const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5 }
 /** Turns of the long conversation: some 5,000 units. */
@@ -24,80 +27,39 @@ const turns = 1670
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
 const hour = 180
 
-const { size, seed, rounds } = readOptions({ size: 100_000, seed: 1, rounds: 5 })
+const POSTS = 10_000
+
+// `--feed` measures only the feed.
+const { size, seed, rounds, has } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed'])
 const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-ui-'))
 try {
   const stored = await storedNode(await generatedExport(size, seed))
   await cp(stored.folder, folder, { recursive: true })
   const long = join(folder, 'claude.json')
   await writeFile(long, hardExport(turns))
+  say(`Storing ${POSTS} posts …`)
+  await writePosts(folder, POSTS)
   const node = await serve(folder)
   const browser = await launchChromium()
   try {
-    await importInto(node, long)
+    if (!has('feed')) await importInto(node, long)
     await quiet(node)
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
     await signIn(node, await context.newPage())
-    const talk = await findConversation(node, 'bees')
-
-    say(`Loading the page over ${stored.messages} messages …`)
-    const load = await loads(context, node.origin, rounds)
-    say('Typing …')
-    const typed = await keystrokes(context, node.origin, rounds)
-    say(`Opening a conversation of ${talk.units} units …`)
-    const opened = await openings(context, node.origin, talk.id, rounds)
-    say('Scrolling …')
-    const scrolled = await scrolling(context, node.origin, talk.id)
-    say('An hour’s use …')
-    const memory = await usedMemory(context, node.origin, talk.id, hour)
-    const posts = Math.ceil(size / 10)
-    say(`The feed with ${posts} posts …`)
-    await writePosts(node, posts)
-    await quiet(node)
-    const feed = await measureFeed(context, node.origin, rounds, posts / 4)
-
-    const usable = median(load.map((one) => one.usable))
-    const keystroke = atRank(typed, 0.95)
-    const opening = median(opened)
-    const task = atRank(scrolled.tasks, 0.95)
-    const ok = [
-      usable <= targets.usable,
-      keystroke <= targets.keystroke,
-      opening <= targets.opening,
-      task <= targets.task,
-      memory.level,
-      feed.ratio <= targets.feed,
-      feed.level,
-    ]
-    printFigures({
-      name: 'ui',
-      size: stored.messages,
-      unit: 'ms',
-      ours: usable,
-      limit: null,
-      target:
-        `usable in ≤ ${targets.usable} ms; keystroke to results p95 ≤ ${targets.keystroke} ms; 5,000 units open in ≤ ` +
-        `${targets.opening} ms; the longest task of a frame while scrolling p95 ≤ ${targets.task} ms; memory level; ` +
-        `the feed usable within ${targets.feed}× the library’s time, and its memory level`,
-      ok: ok.every(Boolean),
-      details: {
-        firstContentfulPaintMs: load.map((one) => rounded(one.painted)),
-        usableMs: load.map((one) => rounded(one.usable)),
-        keystrokeMs: { median: rounded(median(typed)), p95: rounded(keystroke), most: rounded(Math.max(...typed)) },
-        openingMs: opened.map(rounded),
-        units: talk.units,
-        scrolling: { frames: scrolled.frames, taskP95Ms: rounded(task), longestMs: rounded(Math.max(...scrolled.tasks)) },
-        memoryMiB: memory.samples.map(mebibytes),
-        elements: memory.elements,
-        feed: {
-          posts,
-          libraryMs: rounded(feed.libraryMs),
-          feedMs: rounded(feed.feedMs),
-          memoryMiB: feed.heap.map(mebibytes),
-          elements: feed.elements,
-        },
-      },
-    })
+    say(`The feed with ${POSTS} posts …`)
+    const feed = await measureFeed(context, node.origin, rounds, POSTS / 4)
+    if (has('feed'))
+      printFigures({
+        name: 'ui',
+        size: POSTS,
+        unit: 'ms until the feed is usable',
+        ours: feed.feedMs,
+        limit: feed.libraryMs,
+        target: `within ${targets.feed}× the library’s time, and level memory`,
+        ok: feed.ratio <= targets.feed && feed.level,
+        details: feedDetails(feed),
+      })
+    else await measureLibrary(context, node, stored.messages, feed)
   } finally {
     await browser.close()
     await node.stop()
@@ -109,4 +71,60 @@ try {
 function atRank(values: readonly number[], rank: number): number {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.min(sorted.length - 1, Math.ceil(rank * sorted.length) - 1)] ?? Number.NaN
+}
+
+function feedDetails({ libraryMs, feedMs, heap, elements }: FeedFigures) {
+  return { posts: POSTS, libraryMs: rounded(libraryMs), feedMs: rounded(feedMs), memoryMiB: heap.map(mebibytes), elements }
+}
+
+async function measureLibrary(context: BrowserContext, node: Served, messages: number, feed: FeedFigures): Promise<void> {
+  const talk = await findConversation(node, 'bees')
+
+  say(`Loading the page over ${messages} messages …`)
+  const load = await loads(context, node.origin, rounds)
+  say('Typing …')
+  const typed = await keystrokes(context, node.origin, rounds)
+  say(`Opening a conversation of ${talk.units} units …`)
+  const opened = await openings(context, node.origin, talk.id, rounds)
+  say('Scrolling …')
+  const scrolled = await scrolling(context, node.origin, talk.id)
+  say('An hour’s use …')
+  const memory = await usedMemory(context, node.origin, talk.id, hour)
+
+  const usable = median(load.map((one) => one.usable))
+  const keystroke = atRank(typed, 0.95)
+  const opening = median(opened)
+  const task = atRank(scrolled.tasks, 0.95)
+  const ok = [
+    usable <= targets.usable,
+    keystroke <= targets.keystroke,
+    opening <= targets.opening,
+    task <= targets.task,
+    memory.level,
+    feed.ratio <= targets.feed,
+    feed.level,
+  ]
+  printFigures({
+    name: 'ui',
+    size: messages,
+    unit: 'ms',
+    ours: usable,
+    limit: null,
+    target:
+      `usable in ≤ ${targets.usable} ms; keystroke to results p95 ≤ ${targets.keystroke} ms; 5,000 units open in ≤ ` +
+      `${targets.opening} ms; the longest task of a frame while scrolling p95 ≤ ${targets.task} ms; memory level; ` +
+      `the feed usable within ${targets.feed}× the library’s time, and its memory level`,
+    ok: ok.every(Boolean),
+    details: {
+      firstContentfulPaintMs: load.map((one) => rounded(one.painted)),
+      usableMs: load.map((one) => rounded(one.usable)),
+      keystrokeMs: { median: rounded(median(typed)), p95: rounded(keystroke), most: rounded(Math.max(...typed)) },
+      openingMs: opened.map(rounded),
+      units: talk.units,
+      scrolling: { frames: scrolled.frames, taskP95Ms: rounded(task), longestMs: rounded(Math.max(...scrolled.tasks)) },
+      memoryMiB: memory.samples.map(mebibytes),
+      elements: memory.elements,
+      feed: feedDetails(feed),
+    },
+  })
 }

@@ -9,7 +9,7 @@ import { fromBase32 } from '../../node-core/contract/ids.ts'
 import { privateKeyOf } from '../../node-core/crypto/ed25519.ts'
 import { generatedExport } from '../bench/kit/exports.ts'
 import { importInto } from '../bench/kit/importing.ts'
-import { type Served, serve } from '../bench/kit/served.ts'
+import { type Served, serve, serveDemo } from '../bench/kit/served.ts'
 import { storedNode } from '../bench/kit/stored.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
@@ -20,9 +20,9 @@ import { linkOf, signIn } from './sign-in.ts'
 
 /**
  * `empty`: nothing in it; `one`: one conversation; `sample`: what is offered at the first run; `full`: 100,000 messages and
- * the hard talks; `spare`: one that a scene may stop or fill.
+ * the hard talks; `spare`: one that a scene may stop or fill; `social`: the demo's Alice, with a week of content.
  */
-export type NodeName = 'empty' | 'one' | 'sample' | 'full' | 'spare'
+export type NodeName = 'empty' | 'one' | 'sample' | 'full' | 'spare' | 'social'
 
 export interface Stage {
   readonly node: Served
@@ -64,7 +64,7 @@ export async function openStages(): Promise<Stages> {
   const begin = async (name: NodeName): Promise<Stage> => {
     const home = join(folder, name)
     if (name === 'full') await cp((await storedNode(await generatedExport(messages, 1))).folder, home, { recursive: true })
-    const node = await serve(home)
+    const node = await (name === 'social' ? serveDemo() : serve(home))
     const stranger = () => browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Lisbon' })
     const context = await stranger()
     await signIn(node, await context.newPage())
@@ -122,7 +122,7 @@ export async function openStages(): Promise<Stages> {
     if (name === 'full') await importText('claude.json', hardExport(longConversation))
     if (name === 'one') await importText('claude.json', shortExport())
     if (name === 'sample') await addSample(node, await context.newPage())
-    const source = name === 'sample' ? 'vivim' : 'claude'
+    const source = name === 'sample' || name === 'social' ? 'vivim' : 'claude'
     const { items } = summaries.parse(JSON.parse((await node.get(`/api/v1/conversations?source=${source}`)).body.toString()))
     return {
       node,

@@ -11,6 +11,7 @@ import { phraseScenes } from './phrase-scenes.ts'
 import { sampleScenes } from './sample-scenes.ts'
 import { acted, type Scene, screen, talk, whole } from './scene.ts'
 import { searchScenes } from './search-scenes.ts'
+import { socialScenes } from './social-scenes.ts'
 import { spellingScenes } from './spelling-scenes.ts'
 import { troubleScenes } from './trouble-scenes.ts'
 import { updateScenes } from './update-scenes.ts'
@@ -78,6 +79,7 @@ export const scenes: readonly Scene[] = [
     readingFont: 'serif',
   }),
   ...sampleScenes,
+  ...socialScenes,
   ...searchScenes,
   ...importScenes,
   ...noteScenes,

@@ -1,6 +1,7 @@
 /**
  * Pictures of every screen and state, in three sizes, light and dark, for people to look at:
- * `npm run screens -- [--only WORDS] [--out FOLDER]`. The smallest is worked by touch, as a phone is. What goes on below the
+ * `npm run screens -- [--only PATTERN] [--sizes 1280x800,…] [--out FOLDER]`.
+ * The smallest is worked by touch, as a phone is. What goes on below the
  * edge of a long screen is on pictures of their own, `NAME-whole-…`.
  */
 import { mkdir } from 'node:fs/promises'
@@ -11,11 +12,6 @@ import { openStages, type Stage } from './nodes.ts'
 import type { Scene } from './scene.ts'
 import { scenes } from './scenes.ts'
 
-const sizes = [
-  { width: 1440, height: 900 },
-  { width: 1024, height: 700 },
-  { width: 390, height: 844 },
-]
 const themes = ['light', 'dark'] as const
 const phone = 390
 /** For a scene to come about, in milliseconds. */
@@ -23,10 +19,21 @@ const timeoutMs = 15_000
 /** A screen is no longer than that in a picture, in pixels. */
 const tallest = 3000
 
-const { values } = parseArgs({ options: { only: { type: 'string' }, out: { type: 'string', default: 'screens' } } })
+const { values } = parseArgs({
+  options: {
+    only: { type: 'string', default: '' },
+    sizes: { type: 'string', default: '1440x900,1024x700,390x844' },
+    out: { type: 'string', default: 'screens' },
+  },
+})
+const sizes = values.sizes.split(',').map((size) => {
+  const [, width, height] = /^(\d+)x(\d+)$/.exec(size) ?? []
+  if (!width) throw new Error(`--sizes takes sizes such as 1280x800, not “${size}”.`)
+  return { width: Number(width), height: Number(height) }
+})
 const out = resolve(values.out)
 await mkdir(out, { recursive: true })
-const chosen = scenes.filter((scene) => scene.name.includes(values.only ?? ''))
+const chosen = scenes.filter((scene) => new RegExp(values.only).test(scene.name))
 await using stages = await openStages()
 let failed = 0
 for (const scene of chosen) {

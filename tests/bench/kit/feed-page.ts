@@ -1,25 +1,21 @@
 /** The feed in the page: how soon it is usable beside the library, and its memory while scrolling. */
+import { join } from 'node:path'
 import type { BrowserContext } from 'playwright-core'
+import { openQuickKeychain } from '../../kit/nodes/quick-keychain.ts'
+import { socialNode } from '../../kit/nodes/social-node.ts'
+import { storePosts } from './feed-posts.ts'
 import { median } from './figures.ts'
 import { loads } from './page.ts'
-import type { Served } from './served.ts'
 
 const card = 'main article[data-post]'
-const AT_ONCE = 8
 const SAMPLES = 10
 
-/** The account's own public posts. Every other one has a title, as a shared conversation does. */
-export async function writePosts(node: Served, count: number): Promise<void> {
-  await node.local('POST', '/api/v1/profile', { handle: 'reader' })
-  let next = 0
-  async function write(): Promise<void> {
-    for (let n = next++; n < count; n = next++) {
-      const post = { comment: `${`Post ${n}. `.repeat(12)}#topic${n % 7}`, title: n % 2 ? `Title ${n}` : '' }
-      const { status, body } = await node.local('POST', '/api/v1/shares', { ...post, policy: { public: true } })
-      if (status !== 200) throw new Error(body.toString())
-    }
-  }
-  await Promise.all(Array.from({ length: AT_ONCE }, write))
+/** Adds posts to the store in `folder`, which must not be served meanwhile. */
+export async function writePosts(folder: string, count: number): Promise<void> {
+  const data = join(folder, 'data')
+  await using node = await socialNode({ handle: 'reader', store: data, keychain: () => openQuickKeychain(data) })
+  await storePosts(node, count)
+  await node.node.idle()
 }
 
 /** Loads the library and the feed in turn, then scrolls through `posts` posts. */

@@ -38,9 +38,23 @@ export async function serve(
   options: readonly string[] = ['--port', '0'],
 ): Promise<Served> {
   await mkdir(folder, { recursive: true, mode: 0o700 })
-  const data = join(folder, 'data')
   const { child, output } = await startProcess(folder, flags, options)
-  const link = new URL(output)
+  return await attach(child, new URL(output), join(folder, 'data'))
+}
+
+/** Starts the demo, and signs in as Alice. */
+export async function serveDemo(): Promise<Served> {
+  const child = spawn(process.execPath, [join(root, 'resources/demo/demo.ts')], { stdio: ['ignore', 'pipe', 'inherit'] })
+  let output = ''
+  for await (const piece of child.stdout.iterator({ destroyOnReturn: false })) {
+    output += piece
+    const [, link, data] = /Alice: (\S+).*--data "([^"]+)"/s.exec(output) ?? []
+    if (link && data) return await attach(child, new URL(link), join(data, '../alice'))
+  }
+  throw new Error(`The demo ended:\n${output}`)
+}
+
+async function attach(child: ChildProcess, link: URL, data: string): Promise<Served> {
   const agent = new Agent({ keepAlive: true, maxSockets: 8 })
   const ask = (target: object, method: string, path: string, headers: Record<string, string>, body?: string): Promise<Answer> =>
     new Promise((resolve, reject) => {

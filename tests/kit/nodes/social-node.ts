@@ -22,6 +22,8 @@ export interface SocialOptions {
   settings?: Partial<Settings>
   outbound?: OutboundAdapters
   clock?: Clock
+  /** An existing data directory to open instead of a temporary one. It is not deleted. */
+  store?: string
   /** Fills the data directory before the first start. */
   prepare?(data: string, keychain: Keychain): Promise<unknown>
   /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
@@ -40,11 +42,12 @@ export async function socialNode({
   settings,
   outbound,
   clock,
+  store,
   prepare,
   keychain: openKeychain,
   setup,
 }: SocialOptions = {}) {
-  const data = await mkdtemp(join(tmpdir(), 'vivim-social-'))
+  const data = store ?? (await mkdtemp(join(tmpdir(), 'vivim-social-')))
   let keychain: Keychain = new MemoryKeychain()
   /** Everything that the node logged as an error. */
   const errors: object[] = []
@@ -67,7 +70,7 @@ export async function socialNode({
   }
   async function close(): Promise<void> {
     await stop()
-    await rm(data, { recursive: true, force: true })
+    if (!store) await rm(data, { recursive: true, force: true })
   }
 
   await prepare?.(data, keychain)
