@@ -1,5 +1,5 @@
 /** Search beyond the library. Bo follows Ada. */
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import type { SearchScope } from '../../node-core/contract/api/search.ts'
 import { settled } from '../kit/nodes/social-node.ts'
 import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
@@ -119,4 +119,22 @@ it('indexes stored data in the background after a start', async () => {
   await bo.start()
   await bo.node.idle()
   expect(await rows('record_text')).toHaveLength(length)
+})
+
+// Last, because it moves the clock.
+it('hides expired posts and their replies at once, and drops their rows at the next maintenance', async () => {
+  const count = async () => [(await rows('record_text')).length, (await rows('cached_text')).length]
+  const before = await count()
+  const expires = Date.now() + 600_000
+  for (const audience of [{ people: [bo.did] }, { public: true }])
+    await ada.call('feed.reply', { id: await share('Mayflies', { ...audience, expires }), text: 'Mayflies live for a day' })
+  await settled(ada, bo)
+  expect((await kinds('mayflies')).sort()).toEqual(['post', 'post', 'reply', 'reply'])
+
+  await ada.stop()
+  using _later = vi.spyOn(bo.context.clock, 'now').mockImplementation(() => Date.now() + 601_000)
+  expect(await bo.call('search.find', { q: 'mayflies', in: 'all' })).toMatchObject({ items: [], total: 0 })
+  await bo.stop()
+  await bo.start()
+  await expect.poll(count).toEqual(before)
 })
