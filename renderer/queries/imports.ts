@@ -11,6 +11,9 @@ export type ImportState = ImportRun['state']
 export type ImportFinding = ImportReport['warnings'][number]
 export type ImportReport = Output<(typeof imports)['imports.report']>
 
+/** The sample import's name. Not translated. */
+export const sampleName = 'VIVIM sample'
+
 const activeStates: readonly ImportState[] = ['receiving', 'waiting', 'checking', 'importing']
 /** Whether an import is queued or running. */
 export const isInProgress = ({ state }: { readonly state: ImportState }): boolean => activeStates.includes(state)

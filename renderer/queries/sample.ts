@@ -4,10 +4,7 @@ import { notes } from '../../node-core/contract/api/notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useUploads } from '../app/uploads/uploads-context.tsx'
-import { type ImportRun, isInProgress, useImports, useUndoImport } from './imports.ts'
-
-/** The sample import's name. Not translated. */
-export const sampleName = 'VIVIM sample'
+import { type ImportRun, isInProgress, sampleName, useImports, useUndoImport } from './imports.ts'
 
 export interface Sample {
   /** The sample's import, if present. */

@@ -34,7 +34,7 @@ it('uses the system dialog to choose backup folders and watched folders', async 
   await mkdir(folder)
   const cases = [
     { path: '/settings/backup', name: 'Folder', start: 'Start', after: 'None yet' },
-    { path: '/import', name: 'Folder on the node’s machine', start: 'Watch', after: 'Watching' },
+    { path: '/import', name: 'Folder on the computer that runs VIVIM', start: 'Watch', after: 'Watching' },
   ]
   for (const { path, name, start, after } of cases) {
     await to(path)

@@ -43,7 +43,7 @@ it('queues opened files until the user unlocks the keys', async (test) => {
   await expect.poll(() => app.nodePid()).toBeUndefined()
   const locked = writeExport(first.home, 'claude', { seed: 6, conversations: 2 })
   expect(await app.secondInstance([locked.path])).toBe(0)
-  await page.getByRole('button', { name: 'Restart your node' }).click()
+  await page.getByRole('button', { name: 'Restart VIVIM' }).click()
   await unlock(page)
   await imported(page, /claude-6/)
   // The folder of the data, which stands behind a switch, is no export.

@@ -148,7 +148,7 @@ describe('without a keychain', () => {
     await heading(page, 'Everything is locked').waitFor()
     await expect.poll(() => app.nodePid()).toBeUndefined()
     expect(await readdir(app.data)).not.toContain('running')
-    await page.getByRole('button', { name: 'Restart your node' }).click()
+    await page.getByRole('button', { name: 'Restart VIVIM' }).click()
     await heading(page, 'Your passphrase').waitFor()
     await type(page, 'Passphrase', 'not the one', 'Open your library')
     await page.getByRole('alert').waitFor()

@@ -130,7 +130,7 @@ it('restarts a crashed node, keeps a crash report without personal data, and eve
     if (n < 5) await expect.poll(() => app.nodePid()).toBeDefined()
   }
   await expect.poll(statusLine).toBe('Stopped after several crashes')
-  await page.getByRole('heading', { name: 'Your node keeps crashing' }).waitFor()
+  await page.getByRole('heading', { name: 'VIVIM keeps crashing' }).waitFor()
   await page.getByText('It crashed 5 times within a few minutes').waitFor()
   expect((await tray()).menu?.map(({ id }) => id)).toContain('again')
   await page.getByRole('button', { name: 'Try again' }).click()

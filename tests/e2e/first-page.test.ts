@@ -37,7 +37,7 @@ describe('the first page', () => {
   it('asks for a sign-in link when there is no session', async () => {
     const page = await (await browser.newContext()).newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
-    await expect.poll(() => heading(page)).toBe('Sign in to your node')
+    await expect.poll(() => heading(page)).toBe('Sign in to VIVIM')
     await page.context().close()
   })
 

@@ -344,7 +344,7 @@ describe('an upload', () => {
     await go('/import')
     await page.route(uploads, (route) => route.abort())
     await choose('Choose files', path)
-    await page.getByRole('alert').getByText('The node').waitFor()
+    await page.getByRole('alert').getByText('VIVIM is not responding').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.unroute(uploads)
     await button('Try again').click()

@@ -143,7 +143,7 @@ describe('a node in the local network', () => {
     const page = await phone.open(secure())
     await page
       .getByRole('navigation', { name: 'Main navigation' })
-      .or(page.getByRole('heading', { name: 'Sign in to your node' }))
+      .or(page.getByRole('heading', { name: 'Sign in to VIVIM' }))
       .waitFor()
     await page.context().close()
     await node.stop()

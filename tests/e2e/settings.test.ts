@@ -49,7 +49,7 @@ describe('settings', () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
     await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()
-    await page.getByText(`Your node listens at ${node.origin}, where only programs on this machine can reach it.`).waitFor()
+    await page.getByText(`VIVIM runs at ${node.origin}, where only programs on this machine can reach it.`).waitFor()
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })
 
@@ -213,6 +213,6 @@ describe('settings', () => {
     await heading('You are signed out').waitFor()
     await expect.poll(() => page.evaluate(() => sessionStorage.length)).toBe(0)
     await page.reload()
-    await heading('Sign in to your node').waitFor()
+    await heading('Sign in to VIVIM').waitFor()
   })
 })

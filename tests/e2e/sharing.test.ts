@@ -71,7 +71,7 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   await ada.page.goto(`${ada.node.origin}/c/${hit?.conversation?.id}`)
   const toolbar = ada.page.getByRole('toolbar').filter({ has: ada.page.locator('[aria-keyshortcuts^="Control+F"]') })
   await press(toolbar, 'Share')
-  await ada.page.getByText(/^To share less/).waitFor()
+  await ada.page.getByText(/^Sharing (\d+) of \1 parts$/).waitFor()
   await press(ada.page, 'Close dialog')
   await ada.page.locator('article').filter({ hasText: 'Lisbon.' }).press('x')
   await press(toolbar, 'Share')

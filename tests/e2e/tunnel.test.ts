@@ -26,6 +26,7 @@ it('warns before the tunnel is turned on, then shows its address', async (test) 
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
   await goTo(page, 'Network')
+  await page.locator('summary', { hasText: 'Details' }).click()
 
   await page.getByLabel('Relay address, from its operator').fill('relay.example.org')
   await press(page, 'Turn on tunnel')

@@ -108,6 +108,7 @@ it('links to a page that names the inviter when the node has a public URL', asyn
   expect(link).toMatch(/^https:\/\/ada\.example\.org\/invite\/ada#[\w-]+$/)
   const page = await (await fetch(`${ada.url}/invite/ada`)).text()
   expect(page).toMatch(/<bdi>Ada &(lt|#60);b&(gt|#62);<\/bdi> invites you/)
+  expect(page).toMatch(/Ask <bdi>Ada.*for the VIVIM installer/)
   expect((await fetch(`${ada.url}/invite/nobody`)).status).toBe(404)
 })
 

@@ -5,7 +5,7 @@ import { afterAll, expect, it, vi } from 'vitest'
 import { ownProfile, SELF } from '../../node-core/features/people/collections.ts'
 import { acceptMessage, followMessage, profileMessage, unfollowMessage } from '../../node-core/features/people/index.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
-import { feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/social/feed.ts'
+import { circleOf, feedIds, follow, logLength, noticesAbout, publish, send } from '../kit/social/feed.ts'
 
 const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialNode({ handle: 'bob' })])
 afterAll(async () => {
@@ -162,4 +162,20 @@ it('keeps a handle with its owner when an older account takes it by sync', async
   })
   expect((await host.call('profile.get', {})).profile?.username).toBe('victim')
   expect((await bob.call('people.lookup', { who: `victim@${host.host}` })).id).toBe(did)
+})
+
+it('counts the posts received from a person, and lists only the circles in common', async () => {
+  await using cy = await socialNode({ handle: 'cy' })
+  await using di = await socialNode({ handle: 'di' })
+  await follow(di, cy)
+  await follow(cy, di)
+  for (const policy of [{ public: true }, { people: [di.did] }, { link: true }])
+    await cy.call('shares.create', { comment: 'Counted', policy })
+  await publish(di, 'Not counted')
+  await circleOf(di, 'Both', [cy])
+  await di.call('circles.invite', { circle: await circleOf(di, 'Only invited', []), who: cy.did })
+  await settled(cy, di)
+  expect((await di.call('feed.list', { person: cy.did, count: true, limit: 1 })).total).toBe(2)
+  expect((await di.call('circles.list', { member: cy.did })).items).toMatchObject([{ name: 'Both' }])
+  expect((await cy.call('circles.list', { member: di.did })).items).toMatchObject([{ name: 'Both' }])
 })

@@ -64,6 +64,28 @@ it('counts the selected parts, and shares injected text that was selected by its
   expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
 })
 
+it('shares nothing more when parts are omitted, and keeps them out after an edit', async () => {
+  const [conversation] = items as [ConversationId]
+  const { items: units } = await ada.call('conversations.units', { conversation })
+  const unitOf = (words: string) => units.find(({ text }) => text.includes(words)) as (typeof units)[number]
+  // The second unit opens a reminder, which continues in the next one.
+  const omit = [unitOf('dawn').message, unitOf('Be brief').id, unitOf('Print it').id]
+  const { content } = await ada.call('shares.preview', { items, omit, title: '' })
+  expect(textOf(content)).toBe('Add a schedule\n\nWater daily')
+  const { id: share } = await ada.call('shares.create', { items, omit, title: '', draft: true })
+  expect((await ada.call('shares.preview', { share, comment: 'Edited' })).content.units).toEqual(content.units)
+  await ada.call('shares.revoke', { share })
+})
+
+it('drops a title that repeats an omitted question', async () => {
+  const title = 'Is this rash serious?'
+  const { id } = await ada.call('library.capture', { title, text: `${title}\n\nHow do I prune roses?` })
+  const { items: units } = await ada.call('conversations.units', { conversation: id })
+  const { content } = await ada.call('shares.preview', { items: [id], omit: units.slice(0, 1).map((unit) => unit.id) })
+  expect(textOf(content)).not.toContain('rash')
+  await ada.call('conversations.delete', { conversation: id })
+})
+
 it('prints speakers, models, artifact titles and attached text in the CLI preview', async () => {
   const printed = previewLines(await ada.call('shares.preview', { items, include: ['hidden'] })).join('\n')
   for (const part of ['## user', '## assistant (ft:gpt-4o:[redacted model])', 'Leaflet', 'Bed 1: leeks'])

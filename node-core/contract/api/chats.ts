@@ -204,7 +204,9 @@ export const chats = defineMethods({
         .max(chatLimits.files)
         .default([]),
       share: z
-        .strictObject(shareSource.pick({ items: true, leaf: true, include: true, keep: true, redact: true, region: true }).shape)
+        .strictObject(
+          shareSource.pick({ items: true, omit: true, leaf: true, include: true, keep: true, redact: true, region: true }).shape,
+        )
         .optional()
         .describe('Library content to include, redacted as in `shares.preview` and without its files.'),
       digest: z.string().max(64).optional().describe('From `shares.preview`. Different content is a `conflict`.'),

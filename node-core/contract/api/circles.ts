@@ -1,7 +1,7 @@
 /** Circles: invited groups that share an encryption key. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { person, who } from '../social/person.ts'
+import { actorId, person, who } from '../social/person.ts'
 import { circleActions, circleId, circleRoles, circleVisibility } from '../social/policy.ts'
 import { count, cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
 
@@ -43,7 +43,11 @@ export const circles = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
-    input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
+    input: z.strictObject({
+      member: actorId.optional().describe('Lists only the circles that you and this person both belong to.'),
+      cursor: cursor.optional(),
+      limit: limitOf(50),
+    }),
     output: pageOf(circle),
     errors: [],
   },

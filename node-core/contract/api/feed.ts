@@ -65,10 +65,13 @@ export const feed = defineMethods({
       person: actorId.optional(),
       circle: circleId.optional(),
       tag: z.string().min(1).max(100).optional(),
+      count: z.boolean().optional().describe('With `person`: adds `total`.'),
       cursor: cursor.optional(),
       limit: limitOf(20),
     }),
-    output: pageOf(feedItem),
+    output: pageOf(feedItem).extend({
+      total: count.optional().describe('All of the person’s posts that are stored here, whatever the other filters.'),
+    }),
     errors: [],
   },
   'feed.thread': {

@@ -13,6 +13,11 @@ export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
 
 export const shareSource = z.object({
   items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
+  omit: z
+    .array(z.union([messageId, unitId]))
+    .max(2000)
+    .optional()
+    .describe('Messages and units of `items` to leave out.'),
   leaf: messageId.optional().describe('Selects a conversation’s branch; absent: the active one.'),
   include: z
     .array(z.enum(['hidden', 'system', 'reasoning', 'tools']))

@@ -145,11 +145,12 @@ export function circleHandlers(
   }
 
   return {
-    async 'circles.list'({ cursor, limit }, { account }) {
+    async 'circles.list'({ member, cursor, limit }, { account }) {
       const joined = await joinedCircles(context.records(account), account)
       joined.sort((a, b) => a.settings.name.localeCompare(b.settings.name))
       const invited = (await offers.all(account)).filter(({ id }) => !joined.some((circle) => circle.id === id))
-      const { items, next } = pageThrough([...joined, ...invited], cursor, limit)
+      const common = joined.filter(({ members }) => activeMembers(members).some(({ id }) => id === member))
+      const { items, next } = pageThrough(member ? common : [...joined, ...invited], cursor, limit)
       return { items: await Promise.all(items.map((item) => summary(account, item))), next }
     },
     'circles.get': ({ circle }, { account }) => detail(account, circle),

@@ -140,7 +140,10 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       await Promise.all([tasks.stop(), ...pulls.values()])
     },
     handlers: {
-      'feed.list': (query, { account }) => pageOf(account, query),
+      async 'feed.list'({ count, ...query }, { account }) {
+        if (!count || !query.person) return await pageOf(account, query)
+        return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }
+      },
       async 'feed.thread'({ id }, { account }) {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         await refreshThread(account, post)

@@ -155,6 +155,8 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
       await cache.put(account, post.id, added)
       if (before && belongsInLog(account, before.post)) await removeLogged(account, post.id)
     },
+    count: async (account: Did, group: string): Promise<number> =>
+      (await records(account).count(listings, group)) + (await cache.count(account, { group })),
     retention: async (account: Did) => ({ ...(await retentionOf(account)), stored: await cache.count(account) }),
     async setRetention(account: Did, change: { [Field in keyof Retention]?: number | undefined }): Promise<void> {
       await records(account).update(async (batch) => {

@@ -72,7 +72,7 @@ export async function prepare(
   const source = { ...old?.source, ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
   if (credited) source.quote = credited
-  const pinned = given.items || given.leaf || given.include ? undefined : old?.selection
+  const pinned = given.items || given.omit || given.leaf || given.include ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
@@ -87,7 +87,7 @@ export async function prepare(
   const composed = await compose(
     {
       units: withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared,
-      title: title && ownTitle(title, units, shared),
+      title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
       words: await wordsOf(deps, call.account),
       readBlob: (id) => readBlob(deps, call.account, id),

@@ -2,6 +2,7 @@ import { CircleAlert, CloudOff } from 'lucide-react'
 import { Link } from 'wouter'
 import { network } from '../../../node-core/contract/api/network.ts'
 import type { CacheStats } from '../../offline/offline.ts'
+import { sampleName, useImports } from '../../queries/imports.ts'
 import { useRead } from '../../queries/social.ts'
 import { useStatus } from '../../queries/status.ts'
 import { useText } from '../language/language.tsx'
@@ -17,24 +18,30 @@ export function StatusButton() {
   const { data: peer } = useRead(network['network.status'], {})
   // Relays come and go without a refresh event. This read updates the one above.
   useRead(network['network.status'], {}, { watch: true, enabled: peer?.mode === 'internet' })
+  const { runs } = useImports()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
-  // The recovery phrase reminder waits until the library has something to lose.
-  const warned = status?.warnings.some(({ code }) => code !== 'phrase-unconfirmed' || status.account.conversations > 0)
+  // The recovery phrase reminder waits until the library has something to lose. The sample can be imported again.
+  const sample = runs?.find(({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'))
+  const hasOwn = runs && sample?.state !== 'importing' && (status?.account.conversations ?? 0) > (sample?.conversations ?? 0)
+  const warned = status?.warnings.some(({ code }) => code !== 'phrase-unconfirmed')
   const state = !reachable
     ? 'offline'
     : status && (warned || status.integrity.state === 'damaged')
       ? 'trouble'
       : status && status.imports.running + status.imports.waiting > 0
         ? 'importing'
-        : status?.reach === 'network' || peer?.reach === 'internet'
-          ? 'network'
-          : peer?.reach === 'lan'
-            ? 'lan'
-            : 'local'
+        : hasOwn && status?.warnings.length
+          ? 'phrase'
+          : status?.reach === 'network' || peer?.reach === 'internet'
+            ? 'network'
+            : peer?.reach === 'lan'
+              ? 'lan'
+              : 'local'
+  const look = state === 'phrase' ? 'trouble' : state
   return (
-    <Link href={state === 'importing' ? '/import' : '/settings/status'} className={css.status} data-state={state}>
-      <StatusIcon state={state} />
+    <Link href={state === 'importing' ? '/import' : '/settings/status'} className={css.status} data-state={look}>
+      <StatusIcon state={look} />
       <span className={css.words} role="status">
         {text(`app.status.${state}`)}
       </span>

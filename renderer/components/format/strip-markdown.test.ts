@@ -15,8 +15,10 @@ describe('stripping Markdown from a snippet', () => {
     ['~~gone~~, *so* said', 'gone, so said'],
     ['use `npm test` now', 'use npm test now'],
     ['see [the page](https://example.org/a?b=c) there', 'see the page there'],
+    ['- [x] done\n- [ ] open', '- done\n- open'],
     ['![a cat](cat.png)', 'a cat'],
-    ['| a | b |\n|---|:-:|\n| 1 | 2 |', '| a | b |\n| 1 | 2 |'],
+    ['| a | b |\n|---|:-:|\n| 1 | 2 |', 'a · b ·\n1 · 2'],
+    ['day | 4 km |\n| Sunday | 6', 'day · 4 km ·\nSunday · 6'],
     ['重要な**点**です', '重要な**点**です'],
   ])('converts %j to %j', (text, expected) => {
     expect(plain(text)).toBe(expected)
@@ -32,6 +34,8 @@ describe('stripping Markdown from a snippet', () => {
     'a_b_c',
     '#tag',
     'x > y',
+    'ls | grep a | wc',
+    'a || b',
     'C#',
     '`',
     '**',
@@ -61,6 +65,7 @@ describe('stripping Markdown from a snippet', () => {
       ')',
       '~~',
       '|---|',
+      '| ',
       '\n',
       ' ',
       'word',
@@ -79,7 +84,7 @@ describe('stripping Markdown from a snippet', () => {
         const found = stripMarkdown({ text, marks })
         // Every character of the result stands in the text, in the same order.
         let at = 0
-        for (const one of found.text) {
+        for (const one of found.text.replaceAll('·', '|')) {
           at = text.indexOf(one, at) + one.length
           expect(at).toBeGreaterThan(0)
         }

@@ -13,7 +13,9 @@ const syntaxPatterns: readonly RegExp[] = [
   /^ {0,3}#{1,6}[ \t]+/gm,
   /^ {0,3}(?:>[ \t]?)+/gm,
   /^[ \t]*\|?(?:[ \t]*:?-+:?[ \t]*\|)+(?:[ \t]*:?-+:?)?[ \t]*\n?/gm,
-  // links and pictures
+  // The boxes of a task list
+  /(?<=^[ \t]{0,8}[-*+] )\[[ xX]\] /gm,
+  // Links and pictures
   /!?\[([^[\]\n]{1,200})\]\([^()\s]{0,200}(?:[ \t]+"[^"\n]{0,200}")?\)/g,
   // Bold, strikethrough and emphasis at word boundaries
   /(?<![\p{L}\p{N}*~])(?:\*\*\*|\*\*|~~)(?=[\p{L}\p{N}"'“„«([`¿¡])/gu,
@@ -22,6 +24,10 @@ const syntaxPatterns: readonly RegExp[] = [
   // Inline code
   /(?<!`)`([^`\n]{1,200})`(?!`)/g,
 ]
+
+/** A whole row of a table, or the end of one row and the start of the next. */
+const tableRow = /^[ \t]*\|.*\|[ \t]*$|\|[ \t]*\n[ \t]*\|/m
+const cellBorder = /(?<=^|[ \t])\|(?=$|[ \t])/gm
 
 /** Strips syntax, preserving matched text and adjusting its ranges. */
 export function stripMarkdown({ text, marks }: Snippet): Snippet {
@@ -41,11 +47,19 @@ export function stripMarkdown({ text, marks }: Snippet): Snippet {
         take(from + kept.length, index + whole.length)
       }
     }
+  const cellEnds = new Set<number>()
+  if (tableRow.test(text))
+    for (const { index } of text.matchAll(cellBorder)) {
+      const isFirst = /(?:^|\n)[ \t]*$/.test(text.slice(Math.max(0, index - 8), index))
+      if (isFirst) take(index, index + (text[index + 1] === ' ' ? 2 : 1))
+      else if (/^\|[ \t]*(?:$|\n(?![ \t]*\|))/.test(text.slice(index, index + 12))) take(index - 1, index + 1)
+      else if (!marks.some(([start, end]) => start <= index && end > index)) cellEnds.add(index)
+    }
   const places = new Uint32Array(text.length + 1)
   let plain = ''
   for (let at = 0; at < text.length; at++) {
     places[at] = plain.length
-    if (!out[at]) plain += text[at]
+    if (!out[at]) plain += cellEnds.has(at) ? '·' : text[at]
   }
   places[text.length] = plain.length
   return { text: plain, marks: marks.map(([from, to]) => [places[from] ?? 0, places[to] ?? 0] as const) }

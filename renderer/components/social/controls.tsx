@@ -1,5 +1,5 @@
 /** Forms, buttons and lists that the social screens share. */
-import { Dialog, DialogHeading } from '@ariakit/react'
+import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
 import { X } from 'lucide-react'
 import { type ComponentProps, type ReactNode, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
@@ -85,9 +85,10 @@ export function Modal({ title, close, className = '', children }: ModalProps) {
         {title}
       </DialogHeading>
       {children}
-      <IconButton label={text('places.dismiss')} className={css.dismiss} onClick={close}>
+      {/* Without a DialogDismiss, Ariakit adds a second, hidden close button. */}
+      <DialogDismiss render={<IconButton label={text('places.dismiss')} className={css.dismiss} />}>
         <X size={18} aria-hidden />
-      </IconButton>
+      </DialogDismiss>
     </Dialog>
   )
 }

@@ -29,21 +29,26 @@ export function Avatar({ person: { id, name, avatar }, size }: { person: Person;
   return image ? <img className={css.avatar} data-size={size} src={image} alt="" /> : <Monogram id={id} name={name} size={size} />
 }
 
-export const PersonNames = ({ person: { name, handle } }: { person: Person }) => (
+export const PersonNames = ({ person: { name, handle }, bio }: { person: Person; bio?: string | undefined }) => (
   <span className={css.names}>
     <b dir="auto">{name}</b>
     <span className={css.soft} dir="ltr">
       @{handle}
     </span>
+    {bio && (
+      <span className={css.bio} dir="auto">
+        {bio}
+      </span>
+    )}
   </span>
 )
 
 /** An avatar and name that link to the profile, followed by badges or actions. */
-export const PersonRow = ({ person, children }: { person: Person; children?: ReactNode }) => (
+export const PersonRow = ({ person, bio, children }: { person: Person; bio?: string; children?: ReactNode }) => (
   <div className={css.row}>
     <Link href={profilePath(person.id)} className={css.person}>
       <Avatar person={person} />
-      <PersonNames person={person} />
+      <PersonNames person={person} bio={bio} />
     </Link>
     {children}
   </div>

@@ -1,13 +1,12 @@
-/** What to check before sharing: how much is selected, finds that may be secrets, and a quote that would reach new people. */
+/** What to check before sharing: finds that may be secrets, and a quote that would reach new people. */
 import { type PolicyInput, type SharePreview, type ShareSource, widensQuote } from '../../../node-core/contract/api/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'
 import { toggled } from './share-policy.tsx'
-import css from './social.module.css'
 
 export function ShareChecks({
-  preview: { parts, uncertain, privateQuote },
+  preview: { uncertain, privateQuote },
   source,
   change,
   policy,
@@ -20,8 +19,6 @@ export function ShareChecks({
   const text = useText()
   return (
     <>
-      {parts.total > 0 && <p className={css.soft}>{text('redaction.parts', parts)}</p>}
-      {parts.total > 1 && parts.shared === parts.total && <p className={css.soft}>{text('redaction.parts.choose')}</p>}
       {uncertain.length > 0 && (
         <section aria-label={text('redaction.uncertain')}>
           <p>{text('redaction.uncertain')}</p>

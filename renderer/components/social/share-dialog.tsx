@@ -12,12 +12,14 @@ import { useThrottled } from '../hooks/use-throttled.ts'
 import { ErrorNotice, ErrorSubject } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
+import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
 import own from './share.module.css'
 import { ShareChecks } from './share-checks.tsx'
 import { placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
 import { ShareLink } from './share-link.tsx'
+import { ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
@@ -63,8 +65,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const setPolicy = (next: PolicyInput): void => save({ ...draft, policy: next })
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
-  const hasItems = Boolean(source.items?.length)
-  const hasContent = ({ comment, pictures }: ShareSource): boolean => Boolean(hasItems || comment?.trim() || pictures?.length)
+  const hasItems = Boolean(initial.items?.length)
+  const conversation = share ? undefined : conversationOf(initial.items)
+  const hasContent = ({ items, comment, pictures }: ShareSource): boolean =>
+    Boolean(hasItems ? items?.length : comment?.trim() || pictures?.length)
   const hasProfile = Boolean(useProfile().data?.profile)
   const enabled = hasContent({ ...initial, ...previewed })
   const preview = useQuery({
@@ -80,7 +84,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
   const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
-  const isCurrent = enabled && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
+  const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
+  const isCurrent = enabled && !isEmpty && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest }
     const saved = await (share
@@ -106,13 +111,18 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           </NeedsProfile>
           <TextArea
             label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
-            rows={hasItems ? 3 : 4}
+            rows={hasItems ? 2 : 4}
             maxLength={5000}
             data-autofocus={hasItems ? undefined : true}
             value={source.comment ?? ''}
             onChange={({ target }) => change({ comment: target.value })}
           />
           {!hasItems && <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />}
+          {conversation ? (
+            <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />
+          ) : (
+            hasItems && shown && <p className={css.soft}>{text('redaction.parts', shown.parts)}</p>
+          )}
           {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
         </div>
         <div className={own.side}>
@@ -161,7 +171,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('places.share.discard')}
           </Button>
         )}
-        {hasItems && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
+        {hasItems && enabled && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
         <ActionButton
           kind="primary"
           disabled={!hasProfile || !hasAudience || !isCurrent}

@@ -23,7 +23,7 @@ export function SocialPage({ title, back: link, actions, children }: Props) {
   return (
     <div className={css.page}>
       <StartAtTop />
-      {link && <div className={css.row}>{link}</div>}
+      {link && <div className={css.back}>{link}</div>}
       {title && (
         <header className={css.head}>
           <h1 dir="auto">{title}</h1>

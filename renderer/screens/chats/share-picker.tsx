@@ -5,17 +5,18 @@ import { chats } from '../../../node-core/contract/api/chats.ts'
 import { conversations } from '../../../node-core/contract/api/conversations.ts'
 import { search } from '../../../node-core/contract/api/search.ts'
 import { type ShareSource, shares } from '../../../node-core/contract/api/shares.ts'
-import type { ConversationId, UnitId } from '../../../node-core/contract/ids.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
-import { ActionButton, Checkbox, Field, Fold, Modal, PagedList, Pending } from '../../components/social/controls.tsx'
+import { ActionButton, Field, Modal, Pending } from '../../components/social/controls.tsx'
+import { ShareParts } from '../../components/social/share-parts.tsx'
 import { Preview } from '../../components/social/share-preview.tsx'
 import social from '../../components/social/social.module.css'
-import { usePages, useRead } from '../../queries/social.ts'
+import { useRead } from '../../queries/social.ts'
 import css from './chats.module.css'
 
 export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
@@ -67,42 +68,34 @@ function Library({ pick, close }: { pick: (id: ConversationId) => void; close: (
 function Confirmation({ chat, conversation, close }: { chat: string; conversation: ConversationId; close: () => void }) {
   const text = useText()
   const client = useClient()
-  const [source, setSource] = useState<ShareSource>({ region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1] })
-  const [chosen, setChosen] = useState<UnitId[]>([])
-  const units = usePages(conversations['conversations.units'], { conversation })
-  const parts = units.items?.filter(({ id }) => chosen.includes(id)).map(({ id }) => id)
-  const share = { items: parts?.length ? parts : [conversation], keep: source.keep, redact: source.redact, region: source.region }
+  const [source, setSource] = useState<ShareSource>({
+    items: [conversation],
+    region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1],
+  })
+  const change = (changes: ShareSource): void => setSource({ ...source, ...changes })
+  const { items, omit, keep, redact, region } = source
+  const share = { items, omit, keep, redact, region }
+  const enabled = Boolean(items?.length)
   const preview = useQuery({
     queryKey: ['share-preview', share],
     queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...share, attachments: false }, signal),
     placeholderData: keepPreviousData,
     gcTime: 0,
+    enabled,
   })
+  const shown = enabled ? preview.data : undefined
   return (
     <>
       {preview.error && <ErrorNotice error={preview.error} />}
-      {preview.data && (
-        <Preview preview={preview.data} source={source} change={(changes) => setSource({ ...source, ...changes })} />
-      )}
-      <Fold title={text('chat.share.parts')}>
-        <PagedList pages={{ ...units, items: units.items?.filter((unit) => unit.text.trim()) }}>
-          {({ id, text: content }) => (
-            <Checkbox
-              key={id}
-              label={content.slice(0, 120)}
-              checked={chosen.includes(id)}
-              onChange={({ target }) => setChosen(target.checked ? [...chosen, id] : chosen.filter((one) => one !== id))}
-            />
-          )}
-        </PagedList>
-      </Fold>
+      {shown && <Preview preview={shown} source={source} change={change} />}
+      <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       <p className={social.soft}>{text('chat.share.copy')}</p>
       <div className={dialog.actions}>
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"
           label={text('chat.send')}
-          disabled={!preview.isSuccess || preview.isPlaceholderData}
+          disabled={!shown?.content.units.length || !preview.isSuccess || preview.isPlaceholderData}
           action={async (call) => {
             await call(chats['chats.send'], { chat, share, digest: preview.data?.digest })
             close()

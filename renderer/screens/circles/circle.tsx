@@ -66,7 +66,7 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
         chosen={tab}
         choose={setTab}
         tabs={[
-          ['posts', text('social.retention.posts')],
+          ['posts', text('places.posts')],
           ['members', text('places.circle.members'), memberCount],
           ['settings', text('app.settings')],
         ]}

@@ -32,7 +32,7 @@ export default function FeedScreen() {
       actions={<ShareButton kind="primary" label={text('social.feed.new')} source={{}} />}
     >
       <NetworkOff>
-        <ConnectOverInternet advanced={false} />
+        <ConnectOverInternet />
       </NetworkOff>
       <HelpOffers />
       <Posts filter={{}} empty={empty} />

@@ -40,7 +40,7 @@ function AddFriendDialog({ close, invite, circle }: Props & { close: () => void 
   return (
     <Modal title={text('friends.add')} close={close}>
       <NeedsProfile>
-        <ConnectOverInternet advanced={false} />
+        <ConnectOverInternet />
         {invite === undefined && <SendInvite circle={circle} reach={reach} />}
         <PasteInvite invite={invite} close={close} />
         <HelpOffers />

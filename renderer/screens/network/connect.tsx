@@ -12,44 +12,54 @@ export const useNetworkStatus = () => useRead(network['network.status'], {}, { w
 const parts = ['portMapping', 'ipfs', 'publicStun'] as const
 
 /** The one recommended way to become reachable, then who can reach the user. */
-export function ConnectOverInternet({ advanced = true }: { advanced?: boolean }) {
+export function ConnectOverInternet() {
   const text = useText()
   const { data: status } = useNetworkStatus()
-  const { mutate, error } = useAction()
   if (useIsHostedUser() || !status || status.torOnly) return null
   const { mode, ipfs, reach, state } = status
   const isTrying = mode === 'internet' && ipfs && state !== 'failed'
   const isConnected = reach === 'internet'
+  const offer = (
+    <>
+      <div>
+        <ActionButton
+          kind="primary"
+          label={text('friends.connect')}
+          action={(call) => call(network['network.configure'], overInternet)}
+        />
+      </div>
+      <p className={css.soft}>{text('friends.connect.privacy')}</p>
+    </>
+  )
   return (
     <div className={css.stack}>
       <p role="status">{text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}</p>
-      {!isTrying && !(isConnected && mode !== 'off') && (
-        <>
-          <div>
-            <ActionButton
-              kind={isConnected ? 'plain' : 'primary'}
-              label={text('friends.connect')}
-              action={(call) => call(network['network.configure'], overInternet)}
-            />
-          </div>
-          <p className={css.soft}>{text('friends.connect.privacy')}</p>
-        </>
-      )}
-      {advanced && (
-        <Fold title={text('friends.advanced')}>
-          <NetworkMode />
-          {mode === 'internet' &&
-            parts.map((part) => (
-              <Checkbox
-                key={part}
-                label={text(`friends.part.${part}`)}
-                defaultChecked={status[part]}
-                onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
-              />
-            ))}
-          {error && <ErrorNotice error={error} />}
-        </Fold>
-      )}
+      {!isTrying && !isConnected && offer}
+      {/* A public address lets friends in, but does not reach those who have none. */}
+      {isConnected && mode === 'off' && <Fold title={text('friends.connect.others')}>{offer}</Fold>}
     </div>
+  )
+}
+
+/** The settings that “Connect over the internet” chooses, one by one. */
+export function NetworkChoices() {
+  const text = useText()
+  const { data: status } = useNetworkStatus()
+  const { mutate, error } = useAction()
+  if (useIsHostedUser() || !status || status.torOnly) return null
+  return (
+    <Fold title={text('friends.advanced')}>
+      <NetworkMode />
+      {status.mode === 'internet' &&
+        parts.map((part) => (
+          <Checkbox
+            key={part}
+            label={text(`friends.part.${part}`)}
+            defaultChecked={status[part]}
+            onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
+          />
+        ))}
+      {error && <ErrorNotice error={error} />}
+    </Fold>
   )
 }

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import { delivery } from '../../../node-core/contract/api/delivery.ts'
-import type { NetworkStatus } from '../../../node-core/contract/api/network.ts'
+import type { NetworkFinding, NetworkStatus } from '../../../node-core/contract/api/network.ts'
 import { network } from '../../../node-core/contract/api/network.ts'
 import { people } from '../../../node-core/contract/api/people.ts'
 import { errorOf } from '../../../node-core/contract/errors.ts'
@@ -15,54 +15,73 @@ import css from '../../components/social/social.module.css'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
-import { ConnectOverInternet } from './connect.tsx'
+import { ConnectOverInternet, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
 import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
 const watched = { watch: true }
 
+/** The state and the next step in plain words. Everything technical is behind “Details”. */
 export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, watched)
-  const peers = useRead(network['network.peers'], {}, watched).data?.items ?? []
   const isOperator = useRole().data?.role === 'operator'
   const tunnel = useTunnel(isOperator)
   return (
     <Page title={text('social.nav.network')}>
       {isOperator && <ConnectOverInternet />}
       <HelpOffers />
-      {status?.diagnosis
-        .filter(({ code }) => isOperator && !['off', 'not-reachable', 'lan-only', 'no-peers'].includes(code))
-        .map(({ code, severity, text: finding, remedy }) => (
-          <Notice key={code + finding} kind={severity === 'info' ? 'note' : 'warning'}>
-            {code === 'no-mailbox' ? (
-              <p>{text('friends.both-online')}</p>
-            ) : (
-              <p lang="en" dir="ltr">
+      {isOperator && status?.diagnosis.map((finding) => <Finding key={finding.code} finding={finding} />)}
+      {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
+      <Deliveries />
+      {!status && <Pending error={error} />}
+      {status && (
+        <Fold title={text('social.details')}>
+          {isOperator &&
+            status.diagnosis.map(({ code, text: finding, remedy }) => (
+              <p key={code} className={css.soft} lang="en" dir="ltr">
                 {finding} {remedy}
               </p>
-            )}
-          </Notice>
-        ))}
-      {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
-      {status && tunnel && <TunnelSection status={tunnel} peer={status} />}
-      <Deliveries tunnelUrl={tunnel?.url} />
-      <PageSection title={text('social.network.peers')}>
-        {peers.length === 0 && <p className={css.soft}>{text('social.network.peers.none')}</p>}
-        {peers.map(({ id, path, contacts, transport, isRelay }) => (
-          <div key={id} className={css.row}>
-            {contacts.length > 0 ? (
-              contacts.map((contact) => <Contact key={contact} id={contact} />)
-            ) : (
-              <span>{isRelay ? text('social.path.relay') : `…${id.slice(-8)}`}</span>
-            )}
-            <span className={css.badge}>{text(`social.path.${path}`)}</span>
-            <span className={css.soft}>{transport}</span>
-          </div>
-        ))}
-      </PageSection>
-      {status ? isOperator && <Advanced status={status} /> : <Pending error={error} />}
+            ))}
+          {tunnel && <TunnelSection status={tunnel} peer={status} />}
+          <OwnAddress tunnelUrl={tunnel?.url} />
+          <Peers />
+          {isOperator && <Advanced status={status} />}
+        </Fold>
+      )}
     </Page>
+  )
+}
+
+function Finding({ finding: { code, severity } }: { finding: NetworkFinding }) {
+  const text = useText()
+  // The state at the top of the page already says these.
+  if (code === 'off' || code === 'not-reachable' || code === 'lan-only' || code === 'no-peers') return null
+  return (
+    <Notice kind={severity === 'info' ? 'note' : 'warning'}>
+      <p>{text(`friends.finding.${code}`)}</p>
+    </Notice>
+  )
+}
+
+function Peers() {
+  const text = useText()
+  const peers = useRead(network['network.peers'], {}, watched).data?.items ?? []
+  return (
+    <PageSection title={text('social.network.peers')}>
+      {peers.length === 0 && <p className={css.soft}>{text('social.network.peers.none')}</p>}
+      {peers.map(({ id, path, contacts, transport, isRelay }) => (
+        <div key={id} className={css.row}>
+          {contacts.length > 0 ? (
+            contacts.map((contact) => <Contact key={contact} id={contact} />)
+          ) : (
+            <span>{isRelay ? text('social.path.relay') : `…${id.slice(-8)}`}</span>
+          )}
+          <span className={css.badge}>{text(`social.path.${path}`)}</span>
+          <span className={css.soft}>{transport}</span>
+        </div>
+      ))}
+    </PageSection>
   )
 }
 
@@ -71,42 +90,45 @@ function Contact({ id }: { id: string }) {
   return data && <PersonRow person={data} />
 }
 
-function Deliveries({ tunnelUrl }: { tunnelUrl: string | null | undefined }) {
+function OwnAddress({ tunnelUrl }: { tunnelUrl: string | null | undefined }) {
+  const text = useText()
+  const publicUrl = useRead(delivery['delivery.status'], {}).data?.publicUrl
+  if (!publicUrl || publicUrl === tunnelUrl) return null
+  return (
+    <PageSection title={text('social.network.address')}>
+      <PublicAddress url={publicUrl} />
+    </PageSection>
+  )
+}
+
+function Deliveries() {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, watched)
-  if (!data) return null
-  const { publicUrl, home, pending, failed, items } = data
+  if (!data?.home.device) return null
+  const { home, pending, failed, items } = data
+  const isDone = home.here && pending + failed === 0
   return (
-    <>
-      {publicUrl && publicUrl !== tunnelUrl && (
-        <PageSection title={text('social.network.address')}>
-          <PublicAddress url={publicUrl} />
-        </PageSection>
+    <PageSection title={text('social.network.deliveries')}>
+      <p>{isDone ? text('friends.delivered') : text('social.network.queue', { pending, failed, name: home.name ?? '' })}</p>
+      {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
+        <div key={to} className={css.row}>
+          <Contact id={to} />
+          <span className={css.soft}>
+            {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('social.pending')}
+          </span>
+        </div>
+      ))}
+      {pending > 0 && (
+        <div>
+          <ActionButton label={text('app.again')} action={(call) => call(delivery['delivery.retry'], {})} />
+        </div>
       )}
-      {home.device && (
-        <PageSection title={text('social.network.deliveries')}>
-          <p>{text('social.network.queue', { pending, failed, name: home.name ?? '' })}</p>
-          {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
-            <div key={to} className={css.row}>
-              <Contact id={to} />
-              <span className={css.soft}>
-                {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('social.pending')}
-              </span>
-            </div>
-          ))}
-          {pending > 0 && (
-            <div>
-              <ActionButton label={text('app.again')} action={(call) => call(delivery['delivery.retry'], {})} />
-            </div>
-          )}
-          {!home.here && (
-            <div>
-              <ActionButton label={text('social.network.home')} action={(call) => call(delivery['delivery.set-home'], {})} />
-            </div>
-          )}
-        </PageSection>
+      {!home.here && (
+        <div>
+          <ActionButton label={text('social.network.home')} action={(call) => call(delivery['delivery.set-home'], {})} />
+        </div>
       )}
-    </>
+    </PageSection>
   )
 }
 
@@ -115,6 +137,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
   const [report, setReport] = useState<Output<(typeof delivery)['delivery.diagnose']>>()
   return (
     <div>
+      <NetworkChoices />
       <Fold title={text('social.network.relays')}>
         <Form
           keep
@@ -153,7 +176,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
           </Notice>
         ))}
       </Fold>
-      <Fold title={text('social.details')}>
+      <Fold title={text('friends.id')}>
         {[status.peerId, ...status.addresses].map((line) => (
           <code key={line} className={css.soft} dir="ltr">
             {line}

@@ -31,6 +31,7 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
         <>
           <p>{text(made.reachable ? 'friends.invite.send' : 'friends.invite.nearby')}</p>
           <InviteLink link={made.link} message={text('friends.invite.message', { name, link: made.link })} />
+          <p className={css.soft}>{text('friends.invite.installer')}</p>
         </>
       ) : (
         <Form

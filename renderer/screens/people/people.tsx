@@ -44,7 +44,7 @@ function Overview() {
       actions={<AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />}
     >
       <NetworkOff>
-        <ConnectOverInternet advanced={false} />
+        <ConnectOverInternet />
       </NetworkOff>
       <HelpOffers />
       <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
@@ -58,7 +58,7 @@ function Overview() {
         empty={<Empty title={text('places.people.empty')}>{text(`places.people.empty.${relation}`)}</Empty>}
       >
         {(person) => (
-          <PersonRow key={person.id} person={person}>
+          <PersonRow key={person.id} person={person} bio={person.bio}>
             <PresenceDot id={person.id} />
             {relation === 'muted' ? (
               <ActionButton

@@ -1,6 +1,8 @@
 import { Ellipsis } from 'lucide-react'
 import { useState } from 'react'
 import { Link } from 'wouter'
+import { circles } from '../../../node-core/contract/api/circles.ts'
+import { feed } from '../../../node-core/contract/api/feed.ts'
 import { type PersonDetails, type Profile, people } from '../../../node-core/contract/api/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
@@ -34,6 +36,7 @@ export function ProfilePage({ id }: { id: string | undefined }) {
 function Person({ id, own }: { id: string; own: Profile }) {
   const text = useText()
   const { data: person, error } = useRead(people['people.get'], { person: id })
+  const [more, setMore] = useState(false)
   if (!person) return <Pending error={error} />
   const { self, name, handle, bio } = person
   return (
@@ -50,9 +53,16 @@ function Person({ id, own }: { id: string; own: Profile }) {
             {!self && <PresenceDot id={id} label />}
           </div>
         </div>
+        {!self && (
+          <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
+            <Ellipsis size={18} aria-hidden />
+          </IconButton>
+        )}
       </header>
+      {more && <MoreActions person={person} />}
       {bio && <p dir="auto">{bio}</p>}
       {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
+      {!person.blocked && <Counts person={person} own={own} />}
       {self ? <OwnActions profile={own} /> : <Actions person={person} />}
       <Posts
         filter={{ person: id }}
@@ -68,18 +78,38 @@ function Person({ id, own }: { id: string; own: Profile }) {
   )
 }
 
+/** Whom other people follow is not published, so their counts are of what the user has in common with them. */
+function Counts({ person: { id, self, vivim }, own }: { person: PersonDetails; own: Profile }) {
+  const text = useText()
+  const posts = useRead(feed['feed.list'], { person: id, count: true, limit: 1 }).data?.total
+  const common = useRead(circles['circles.list'], { member: id, limit: 200 }, { enabled: vivim && !self }).data?.items
+  return (
+    <div className={css.counts}>
+      {posts !== undefined && (
+        <span>
+          {text(self ? 'places.posts' : 'places.people.posts')} <b>{posts}</b>
+        </span>
+      )}
+      {self &&
+        (['following', 'followers'] as const).map((list) => (
+          <Link key={list} href={`/people?list=${list}`}>
+            {text(`social.people.${list}`)} <b>{own[list]}</b>
+          </Link>
+        ))}
+      {common && (
+        <Link href={common.length === 1 ? `/circles/${common[0]?.id}` : '/circles'}>
+          {text('places.people.circles')} <b>{common.length}</b>
+        </Link>
+      )}
+    </div>
+  )
+}
+
 function OwnActions({ profile }: { profile: Profile }) {
   const text = useText()
   const [editing, setEditing] = useState(false)
   return (
     <>
-      <div className={css.counts}>
-        {(['following', 'followers'] as const).map((list) => (
-          <Link key={list} href={`/people?list=${list}`}>
-            {text(`social.people.${list}`)} <b>{profile[list]}</b>
-          </Link>
-        ))}
-      </div>
       <div className={css.row}>
         <ShareButton kind="primary" label={text('social.feed.new')} source={{}} />
         <Button onClick={() => setEditing(true)}>{text('social.profile.edit')}</Button>
@@ -104,9 +134,16 @@ function OwnActions({ profile }: { profile: Profile }) {
   )
 }
 
-function Actions({ person }: { person: PersonDetails }) {
+const Actions = ({ person }: { person: PersonDetails }) => (
+  <div className={css.buttons}>
+    <FollowButton person={person} />
+    {!person.blocked && person.vivim && <MessageLink id={person.id} />}
+    {!person.blocked && <CallButtons id={person.id} />}
+  </div>
+)
+
+function MoreActions({ person }: { person: PersonDetails }) {
   const text = useText()
-  const [more, setMore] = useState(false)
   const { id: who, blocked } = person
   const button = (verb: 'mute' | 'unmute' | 'block' | 'remove-follower') => (
     <ActionButton
@@ -116,32 +153,20 @@ function Actions({ person }: { person: PersonDetails }) {
     />
   )
   return (
-    <>
-      <div className={css.row}>
-        <FollowButton person={person} />
-        {!blocked && person.vivim && <MessageLink id={who} />}
-        {!blocked && <CallButtons id={who} />}
-        <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
-          <Ellipsis size={18} aria-hidden />
-        </IconButton>
-      </div>
-      {more && (
-        <div className={css.card}>
-          {!blocked && (
-            <div className={css.row}>
-              {button(person.muted ? 'unmute' : 'mute')}
-              {button('block')}
-              {person.follower === 'accepted' && button('remove-follower')}
-            </div>
-          )}
-          <div>
-            <ReportForm who={who} />
-            <Fold title={text('social.details')}>
-              <code dir="ltr">{who}</code>
-            </Fold>
-          </div>
+    <div className={css.card}>
+      {!blocked && (
+        <div className={css.row}>
+          {button(person.muted ? 'unmute' : 'mute')}
+          {button('block')}
+          {person.follower === 'accepted' && button('remove-follower')}
         </div>
       )}
-    </>
+      <div>
+        <ReportForm who={who} />
+        <Fold title={text('social.details')}>
+          <code dir="ltr">{who}</code>
+        </Fold>
+      </div>
+    </div>
   )
 }

@@ -5,7 +5,7 @@ import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Field } from '../../components/social/controls.tsx'
 import { useAction, useProfile } from '../../queries/social.ts'
-import { ConnectOverInternet } from '../network/connect.tsx'
+import { ConnectOverInternet, NetworkChoices } from '../network/connect.tsx'
 import css from './welcome.module.css'
 
 const suggestHandle = (name: string): string => name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30)
@@ -47,6 +47,7 @@ export function IdentityStep({ formId, next }: { formId: string; next: () => voi
       </form>
       {error && <ErrorNotice error={error} />}
       <ConnectOverInternet />
+      <NetworkChoices />
       <p>
         <Link href="/restore">{text('restore.link')}</Link>
       </p>

@@ -10,6 +10,7 @@ import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/li
 import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
 import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
+import { requiredChoices } from '../../../text/share-choices.ts'
 import { rolledBack, separate } from './own-words.ts'
 
 export type Unit = z.output<typeof unit> & Pick<PostUnit, 'step'>
@@ -35,21 +36,6 @@ async function* pages<T>(
     // SQLite reads never wait, so a long conversation would otherwise block every other request.
     if (cursor) await setImmediate()
   } while (cursor)
-}
-
-/** The choices that a unit needs. `head` is the first unit of its message. */
-function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<ShareSource['include']> {
-  const choices: ShareSource['include'] = []
-  if (role === 'system') choices.push('system')
-  if (kind === 'reasoning') choices.push('reasoning')
-  // Providers add memories and reminders to a prompt as blocks of their own types.
-  else if (kind === 'unknown' && role === 'user') choices.push('system')
-  // Generated images arrive as tool messages, but are part of the answer.
-  else if (['tool-call', 'tool-result', 'unknown'].includes(kind) || (role === 'tool' && file?.kind !== 'image'))
-    choices.push('tools')
-  else if (head.folded && role !== 'system' && role !== 'tool') choices.push(role === 'user' ? 'system' : 'tools')
-  if (head.hidden) choices.push('hidden')
-  return choices
 }
 
 /** Sub-agents' steps are left out once a share would have more characters than this. */
@@ -97,6 +83,8 @@ function separated(units: readonly Unit[], include: NonNullable<ShareSource['inc
 
 interface Selection {
   units: Unit[]
+  /** The units that `omit` names. */
+  removed: Unit[]
   /** What is shared for each of `units`: nothing, if a program wrote it or the user took it back. */
   shared: Unit[][]
   /** For each of `units`: the steps of the sub-agent that it started. */
@@ -111,7 +99,7 @@ interface Selection {
 export async function selectUnits(
   library: LibraryReads,
   call: AccountCall,
-  { items = [], leaf, include = [] }: ShareSource,
+  { items = [], omit, leaf, include = [] }: ShareSource,
 ): Promise<Selection> {
   const chosen = new Map<string, Unit>()
   const takenBack = new Set<string>()
@@ -166,9 +154,13 @@ export async function selectUnits(
       kind: one.kind === 'code' && !code ? 'prose' : one.kind,
     }
   }
-  const units = [...chosen.values()].map(edited)
+  const all = [...chosen.values()].map(edited)
+  const unwanted = new Set<string>(omit)
+  const isRemoved = ({ id, message }: Unit): boolean => unwanted.has(id) || unwanted.has(message)
+  const units = all.filter((one) => !isRemoved(one))
   const named = new Set<string>(items)
-  const replaced = separated(units, include)
+  // Injected text can span units, so it is found before any is removed.
+  const replaced = separated(all, include)
   const shared = units.map((one) => {
     const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
     // A unit that the user picked by itself is shared, whoever wrote it.
@@ -192,5 +184,5 @@ export async function selectUnits(
     total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
   const title = conversations[0] && (await describe(conversations[0])).title
   omitted += shared.filter((own) => own.length === 0).length
-  return { units, shared, steps, omitted, total, title: title ?? undefined }
+  return { units, removed: all.filter(isRemoved), shared, steps, omitted, total, title: title ?? undefined }
 }

@@ -14,7 +14,9 @@ export const invitePageRoute =
       if (!name) throw new VivimError('not-found')
       const description = 'VIVIM is a private app for keeping your AI conversations and sharing them with friends.'
       const body = markup`<h1><bdi>${name}</bdi> invites you to VIVIM</h1><p>${description}</p>
-<ol><li>Install VIVIM on your computer and open it. If you don’t have it, ask <bdi>${name}</bdi> where to get it.</li>
+<p>It runs on your own computer, and needs no account with a company.</p>
+<ol><li><b>Get the app.</b> Ask <bdi>${name}</bdi> for the VIVIM installer, and say whether your computer runs Windows, macOS or
+Linux. Install it, open it and choose your name. It does not install on a phone, so open this page on your computer.</li>
 <li>Copy the whole address of this page, including the part after the # sign.</li>
 <li>In VIVIM, choose <b>Add a friend</b> and paste it.</li></ol>
 <p class="v-soft">Opening this page does not use up the invite.</p>`

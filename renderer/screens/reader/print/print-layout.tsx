@@ -37,7 +37,9 @@ export function PrintLayout({ conversation, units, annotations, shown, showHidde
     <div className={css.paper} aria-hidden data-print={units && shown >= units.length ? 'ready' : 'soon'}>
       <h1 dir="auto">{useTitle(conversation.id, conversation.title)}</h1>
       <p className={css.facts}>{facts.join(' · ')}</p>
-      {units && <Printed units={units} annotations={annotations} shown={shown} source={source} showHidden={showHidden} />}
+      {units && (
+        <Printed units={units} annotations={annotations} shown={shown} conversation={conversation} showHidden={showHidden} />
+      )}
       {left && <p className={css.facts}>{text('reader.print.limit', left)}</p>}
     </div>
   )
@@ -47,18 +49,18 @@ function Printed({
   units,
   annotations,
   shown,
-  source,
+  conversation,
   showHidden,
 }: {
   units: readonly Unit[]
   annotations: Annotations
   shown: number
-  source: Conversation['source']
+  conversation: Conversation
   showHidden: boolean
 }) {
   const text = useText()
   const intl = useIntl()
-  const speaker = useSpeaker(source)
+  const speaker = useSpeaker(conversation)
   const drawn = useMemo(() => units.map((unit) => unitForDisplay(unit, annotations.editsOf(unit.id))), [units, annotations])
   // Omit collapsed system and tool messages.
   const rows = useMemo(

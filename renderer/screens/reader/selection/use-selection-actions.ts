@@ -28,7 +28,7 @@ export function useSelectionActions(options: {
   const text = useText()
   const title = useTitle(conversation.id, conversation.title)
   const announce = useAnnounce()
-  const speaker = useSpeaker(conversation.source)
+  const speaker = useSpeaker(conversation)
   const chosen = [...choosing.chosen.values()]
   const only = chosen.length === 1 ? chosen[0] : undefined
   return {

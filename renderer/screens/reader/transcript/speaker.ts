@@ -1,13 +1,28 @@
-import type { Source } from '../../../../node-core/contract/content.ts'
+import { z } from 'zod'
+import { people } from '../../../../node-core/contract/api/people.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceNames } from '../../../components/format/source-name.ts'
+import type { Conversation } from '../../../queries/conversation.ts'
+import { useRead } from '../../../queries/social.ts'
 import type { Unit } from '../../../queries/units.ts'
 
-/** The speaker label: “You”, or the name of the model, tool or service. */
-export function useSpeaker(source: Source): (head: Unit) => string {
+const savedFrom = z.object({ author: z.string().optional(), handle: z.string().optional(), post: z.string().optional() })
+
+/** The user, or the author of a saved post or shared file whose messages were stored without a name. */
+function useAsker(extra: Conversation['extra']): string {
   const text = useText()
+  const saved = extra?.['savedFrom'] ? savedFrom.safeParse(extra['savedFrom']).data : undefined
+  const { data: person } = useRead(people['people.get'], { person: saved?.author ?? '' }, { enabled: Boolean(saved?.author) })
+  if (!saved || person?.self) return text('reader.you')
+  return (saved.post && person?.name) || (saved.handle ? `@${saved.handle}` : text('reader.author'))
+}
+
+/** The speaker label: who asked, or the name of the model, tool or service. */
+export function useSpeaker({ source, extra }: Pick<Conversation, 'source' | 'extra'>): (head: Unit) => string {
+  const text = useText()
+  const asker = useAsker(extra)
   return ({ role, author, model }) => {
-    if (role === 'user') return author ?? text('reader.you')
+    if (role === 'user') return author ?? asker
     if (role === 'assistant') return author ?? model ?? sourceNames[source]
     return author ?? text(role === 'system' ? 'reader.system' : 'reader.tool')
   }

@@ -1,11 +1,10 @@
-import type { Source } from '../../../../node-core/contract/content.ts'
+import type { Unit } from '../../../queries/units.ts'
 import type { Editor } from '../actions.ts'
 import { useRowActions } from '../actions.ts'
 import type { SelectionState } from '../selection/use-selection.ts'
 import type { Annotations } from '../use-annotations.ts'
 import { FoldLine } from './fold-line.tsx'
 import type { Row } from './rows.ts'
-import { useSpeaker } from './speaker.ts'
 import { MissingRow, UnitRow } from './unit-row.tsx'
 
 const nothing: readonly never[] = []
@@ -15,7 +14,7 @@ export function TranscriptRow(props: {
   index: number
   row: Row
   total: number
-  source: Source
+  speaker(head: Unit): string
   choosing: SelectionState
   current: boolean
   marked: boolean
@@ -23,8 +22,7 @@ export function TranscriptRow(props: {
   editor: Editor | undefined
   failed: boolean
 }) {
-  const { index, row, total, source, choosing, current, marked, annotations, editor, failed } = props
-  const speaker = useSpeaker(source)
+  const { index, row, total, speaker, choosing, current, marked, annotations, editor, failed } = props
   const { again } = useRowActions()
   if (row.kind === 'none') return null
   if (row.kind === 'missing') return <MissingRow index={index} error={failed} again={again} />

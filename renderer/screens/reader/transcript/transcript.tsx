@@ -26,6 +26,7 @@ import { onTranscriptKey, useReaderKeys } from '../use-keys.ts'
 import { unitForExport } from './edits.ts'
 import type { Position } from './positions.ts'
 import { rowsOf } from './rows.ts'
+import { useSpeaker } from './speaker.ts'
 import { createTopIndex, useTopIndex } from './top-index.ts'
 import { TranscriptHead } from './transcript-head.tsx'
 import { transcriptKeys } from './transcript-keys.ts'
@@ -67,6 +68,7 @@ export function Transcript(props: {
   const reveal = useCallback((message: MessageId) => setOpened((before) => new Set(before).add(message)), [])
   const jump = useJump({ path, total: known, virtual, scroller })
   const choosing = useSelection(path, (index) => rows.at(index).kind === 'unit')
+  const speaker = useSpeaker(conversation)
   const annotations = useAnnotations(conversation.id)
   const finding = useFindBar({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
   const scrollTop = () => scroller.current?.scrollTo({ top: 0 })
@@ -186,7 +188,7 @@ export function Transcript(props: {
               index={index}
               row={rows.at(index)}
               total={total}
-              source={conversation.source}
+              speaker={speaker}
               choosing={choosing}
               current={current === index}
               marked={jump.marked === index}

@@ -1,0 +1,119 @@
+/** Chooses the messages and paragraphs of a conversation that a share includes. */
+import { ListChecks } from 'lucide-react'
+import { useState } from 'react'
+import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import type { SharePreview, ShareSource } from '../../../node-core/contract/api/shares.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { requiredChoices } from '../../../node-core/text/share-choices.ts'
+import { useText } from '../../app/language/language.tsx'
+import { usePages } from '../../queries/social.ts'
+import type { Unit } from '../../queries/units.ts'
+import { Button } from '../button.tsx'
+import { stripMarkdown } from '../format/strip-markdown.ts'
+import { Pending } from './controls.tsx'
+import { isTicked, type Selection, withTicks } from './part-selection.ts'
+import own from './share-parts.module.css'
+import { toggled } from './share-policy.tsx'
+import css from './social.module.css'
+
+interface Props {
+  conversation: ConversationId
+  source: ShareSource
+  change(selection: Selection): void
+}
+
+/** `parts` is undefined while there is no preview. */
+export function ShareParts({ parts, ...props }: Props & { parts: SharePreview['parts'] | undefined }) {
+  const text = useText()
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <div className={own.parts}>
+      <div className={own.bar}>
+        <span className={css.soft} role="status">
+          {props.source.items?.length ? parts && text('redaction.parts', parts) : text('redaction.parts.empty')}
+        </span>
+        <Button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          <ListChecks size={16} aria-hidden />
+          {text('redaction.parts.choose')}
+        </Button>
+      </div>
+      {isOpen && <PartList {...props} />}
+    </div>
+  )
+}
+
+const wordsOf = ({ title, name, text, code }: Unit): string =>
+  title || name || (code?.slice(0, 200) ?? stripMarkdown({ text: text.slice(0, 300), marks: [] }).text).trim()
+
+function PartList({ conversation, source, change }: Props) {
+  const text = useText()
+  const { leaf, include = [] } = source
+  const { items: units, error, more } = usePages(conversations['conversations.units'], { conversation, leaf, limit: 100 })
+  if (!units) return <Pending error={error} />
+  // The last message may continue on the next page. Ticking it would share paragraphs that are not listed.
+  const complete = [...Map.groupBy(units, ({ message }) => message).values()].slice(0, more ? -1 : undefined)
+  const messages = complete.flatMap((parts) => {
+    const [head] = parts
+    const isOffered = (unit: Unit): boolean =>
+      Boolean(source.items?.includes(unit.id)) || requiredChoices(unit, head ?? unit).every((choice) => include.includes(choice))
+    const offered = parts.filter(isOffered)
+    return head && offered.length > 0 ? { head, parts: offered } : []
+  })
+  const all = messages.flatMap(({ parts }) => parts)
+  return (
+    <>
+      <div className={own.list}>
+        {messages.map(({ head, parts }) => {
+          const ticked = parts.filter((part) => isTicked(source, part)).map(({ id }) => id)
+          const set = (ids: typeof ticked): void => change(withTicks(source, all, head.message, ids))
+          const isAll = ticked.length === parts.length
+          const speaker = head.author ?? text(`library.role.${head.role}`)
+          return (
+            <fieldset key={head.message} className={css.group} aria-label={speaker}>
+              <Tick
+                speaker={speaker}
+                words={parts.length === 1 && parts[0] ? wordsOf(parts[0]) : ''}
+                state={isAll || (ticked.length > 0 && 'mixed')}
+                toggle={() => set(isAll ? [] : parts.map(({ id }) => id))}
+              />
+              {parts.length > 1 &&
+                parts.map((part) => (
+                  <Tick
+                    key={part.id}
+                    words={wordsOf(part) || '…'}
+                    state={ticked.includes(part.id)}
+                    toggle={() => set(toggled(ticked, part.id))}
+                  />
+                ))}
+            </fieldset>
+          )
+        })}
+        {more && <Button onClick={more}>{text('social.more')}</Button>}
+      </div>
+      <div className={css.row}>
+        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [conversation], omit: [] })}>
+          {text('redaction.parts.all')}
+        </Button>
+        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [], omit: [] })}>
+          {text('redaction.parts.none')}
+        </Button>
+      </div>
+    </>
+  )
+}
+
+function Tick({ speaker, words, state, toggle }: { speaker?: string; words: string; state: boolean | 'mixed'; toggle(): void }) {
+  return (
+    <label className={own.tick} data-nested={!speaker || undefined}>
+      <input
+        type="checkbox"
+        checked={state === true}
+        onChange={toggle}
+        ref={(input) => {
+          if (input) input.indeterminate = state === 'mixed'
+        }}
+      />
+      {speaker && <b dir="auto">{speaker}</b>} <span dir="auto">{words}</span>
+    </label>
+  )
+}
