@@ -82,6 +82,7 @@ export function createImports(
 
   return {
     jobs,
+    idle: jobs.idle,
     handlers: {
       ...importHandlers({ jobs, reader, keysOf, accountOf, clock, pack: archiveOf }),
       ...watchingHandlers({ watching, reader, accountOf, dataDirectory, places }),

@@ -63,7 +63,7 @@ export interface VivimNode extends AsyncDisposable {
   syncNow(): void
   /** Flushes pending edits to the log. Call before the machine sleeps. */
   settle(): Promise<void>
-  /** Resolves when no background task is running or due. */
+  /** Resolves when no background task or import is running or due, and the other nodes are in sync. */
   idle(): Promise<void>
   /** Names of all keychain entries the store may have created. */
   keychainEntries(): Promise<string[]>
@@ -189,7 +189,12 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       async settle() {
         for (const feature of hooks) await feature.flush?.()
       },
-      idle: store.scheduler.idle,
+      async idle() {
+        // Scheduled tasks start imports, and imports and syncs schedule tasks.
+        await store.scheduler.idle()
+        for (const feature of hooks) await feature.idle?.()
+        await store.scheduler.idle()
+      },
       async keychainEntries() {
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
         return keychainEntries(rows.map(({ device }) => device))

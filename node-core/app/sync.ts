@@ -62,7 +62,7 @@ export function createSync(store: OpenedStore, { blobs, library: { remake }, hos
   const authorizationOf = async (account: number, device: Did): Promise<HostAuthorization> => {
     const authorityEvents = await readAuthorityEvents(reader, account, keysOf(account).sealer)
     const found = listDevices(store.accountAt(account).did, authorityEvents).devices.get(device)
-    return found && (found.revoked ? 'revoked' : 'stands')
+    return found && (found.revoked ? 'revoked' : 'authorized')
   }
   const peers = syncPeers(host, proxies)
   const following = createReplication({
@@ -96,6 +96,7 @@ export function createSync(store: OpenedStore, { blobs, library: { remake }, hos
     clocks,
     following,
     tasks: [{ stop: () => acknowledged.close() }, { stop: () => following.close() }],
+    idle: following.idle,
     start: ({ acceptPeer }: Listeners) => serveSync(host, acceptPeer),
     openAccount: (account: OpenAccount) => following.start(account),
     async closeAccount({ id }: OpenAccount): Promise<void> {

@@ -84,6 +84,8 @@ export interface FeatureHooks {
   openAccount?(account: OpenAccount): void | Promise<void>
   /** Writes pending edits to the log, before an account closes or the computer sleeps. */
   flush?(): Promise<void>
+  /** Waits for work that runs outside the scheduler, apart from retries. */
+  idle?(): Promise<void>
   /** Ends an account's sessions and streams, before any feature's `closeAccount`. */
   disconnectAccount?(account: OpenAccount): void | Promise<void>
   /**

@@ -241,7 +241,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     for (const [name, value] of Object.entries(commonHeaders)) if (!reply.hasHeader(name)) reply.header(name, value)
     done(null, payload)
   })
-  const newRateLimit = await rateLimits(app, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isUnlimited, needs.rateCounters)
+  const newRateLimit = rateLimits(clock, config.rateLimit ?? Number.MAX_SAFE_INTEGER, isUnlimited, needs.rateCounters)
   const publicRateLimit = newRateLimit()
   addRoutes(app, {
     rateLimit: newRateLimit(),

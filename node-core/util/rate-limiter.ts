@@ -5,8 +5,12 @@ const HOUR_MS = 3_600_000
 const MAX_OWNERS = 10_000
 const MAX_KEYS_PER_OWNER = 10_000
 
-/** Counts one use and returns whether it is allowed. The owner is usually an account, and the key a sender or resource. */
-export type RateLimiter = (owner: string, key?: string) => boolean
+export interface RateLimiter {
+  /** Counts one use and returns whether it is allowed. The owner is usually an account, and the key a sender or resource. */
+  (owner: string, key?: string): boolean
+  /** Milliseconds until the owner's window ends. */
+  remainingMs(owner: string): number
+}
 
 /**
  * Allows `limit` uses per owner and key in each window, which starts at the owner's first use. An owner with too many keys is
@@ -15,7 +19,7 @@ export type RateLimiter = (owner: string, key?: string) => boolean
 export function createRateLimiter(clock: Pick<Clock, 'now'>, limit: number, windowMs = HOUR_MS): RateLimiter {
   /** The oldest first. */
   const windows = new Map<string, { start: number; counts: Map<string, number> }>()
-  return (owner, key = '') => {
+  function allow(owner: string, key = ''): boolean {
     const now = clock.now()
     for (const [name, { start }] of windows) {
       // Setting the clock back must not lengthen a window.
@@ -30,4 +34,6 @@ export function createRateLimiter(clock: Pick<Clock, 'now'>, limit: number, wind
     window.counts.set(key, count + 1)
     return true
   }
+  const remainingMs = (owner: string): number => Math.max(0, (windows.get(owner)?.start ?? -Infinity) + windowMs - clock.now())
+  return Object.assign(allow, { remainingMs })
 }

@@ -2,21 +2,23 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-let node: ServedNode
+let machine: Machine
+let node: Serving
 let browser: Browser
 let context: BrowserContext
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  node = await serveNode()
+  machine = await newMachine()
+  node = await machine.serve()
   browser = await launchChromium()
   context = await browser.newContext()
 })
 afterAll(async () => {
   await browser?.close()
-  await node?.[Symbol.asyncDispose]()
+  await machine?.[Symbol.asyncDispose]()
 })
 beforeEach((test) => requires(test, 'chromium'))
 

@@ -7,12 +7,13 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
 import { openPath } from '../kit/exports/exports.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
 import { requires } from '../kit/requires.ts'
 import { sampled } from '../kit/soak.ts'
 
-let node: ServedNode
+let machine: Machine
+let node: Serving
 let browser: Browser
 let http: PlainHttp
 let page: Page
@@ -20,7 +21,8 @@ let folder: string
 beforeAll(async () => {
   if (await chromiumMissing()) return
   folder = await mkdtemp(join(tmpdir(), 'vivim-uploads-'))
-  node = await serveNode()
+  machine = await newMachine()
+  node = await machine.serve()
   http = await signIn(node.link)
   browser = await launchChromium()
   page = await browser.newPage()
@@ -28,7 +30,7 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await browser?.close()
-  await node?.[Symbol.asyncDispose]()
+  await machine?.[Symbol.asyncDispose]()
   if (folder) await rm(folder, { recursive: true, force: true })
 })
 beforeEach((test) => requires(test, 'chromium'))

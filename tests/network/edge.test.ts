@@ -196,7 +196,7 @@ describe('behind a tunnel', () => {
     expect([(await edge.get(last)).cache, (await edge.get(first)).cache]).toEqual(['vivim; hit', 'vivim; fwd=miss'])
 
     let status = 404
-    for (let n = 0; n < 300 && status === 404; n++) ({ status } = await edge.get(`/@nobody${n}`))
+    for (let n = 0; n < 450 && status === 404; n++) ({ status } = await edge.get(`/@nobody${n}`))
     expect([status, (await edge.get(first)).status]).toEqual([429, 200])
   })
 })

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { conversationIdFor, messageKeyFor } from '../../node-core/features/library/ids.ts'
@@ -52,11 +52,15 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-const cells = function* (...kinds: Kind[]) {
-  for (const [table, kindsOf] of Object.entries(columns)) {
-    for (const [column, kind] of Object.entries(kindsOf))
-      if (kinds.includes(kind)) yield { table, column, kind, rows: tables.get(table) ?? [] }
-  }
+/** The columns of these kinds, with their table's rows. Fails if all are empty, since a search for leaks would then prove nothing. */
+function cells(...kinds: Kind[]) {
+  const found = Object.entries(columns).flatMap(([table, kindsOf]) =>
+    Object.entries(kindsOf)
+      .filter(([, kind]) => kinds.includes(kind))
+      .map(([column]) => ({ table, column, rows: tables.get(table) ?? [] })),
+  )
+  expect(found.flatMap(({ rows }) => rows).length).toBeGreaterThan(corpus.length)
+  return found
 }
 const keyOf = (value: unknown): string => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : String(value))
 /** How often each value occurs, the most frequent first. */
@@ -145,6 +149,7 @@ describe('a store analysed without its keys', () => {
       guesses.push(Buffer.from(messageKeyFor(text), 'hex'))
     }
     for (const did of dids) for (const { uuid } of corpus) guesses.push(Buffer.from(conversationIdFor(did, 'chatgpt', uuid)))
+    expect(files.map(({ path }) => basename(path))).toContain('store.db')
     const starts = new Map<number, Buffer[]>()
     for (const guess of guesses) starts.set(guess.readUInt32LE(0), [...(starts.get(guess.readUInt32LE(0)) ?? []), guess])
     for (const { path, bytes } of files) {
@@ -159,6 +164,7 @@ describe('a store analysed without its keys', () => {
   it('shares no encrypted or hashed value between two accounts with the same content', () => {
     const leaks: string[] = []
     const [a, b] = (tables.get('account') ?? []).map((row) => row['id'])
+    expect(b).toBeDefined()
     for (const { table, column, rows } of cells('once', 'sealed', 'wrapped', 'random', 'envelope')) {
       const of = (account: unknown) =>
         new Set(
@@ -183,6 +189,7 @@ describe('a store analysed without its keys', () => {
       .toSorted((x, y) => Number(x['id']) - Number(y['id']))
       .entries())
       local.set(row['id'], n)
+    expect(local.size).toBeGreaterThanOrEqual(100)
     const orders = {
       title: ranks(corpus.map(({ title }) => title)),
       model: ranks(corpus.map(({ model }) => model)),

@@ -7,10 +7,11 @@ import { createServer, type Server } from 'node:net'
 import type { Browser, Frame, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { type ServedNode, serveNode } from '../kit/nodes/served-node.ts'
+import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-let node: ServedNode
+let machine: Machine
+let node: Serving
 let browser: Browser
 let tcp: Server
 let udp: Socket
@@ -20,7 +21,8 @@ let world: { http: string; host: string; stun: string; turn: string }
 
 beforeAll(async () => {
   if (await chromiumMissing()) return
-  node = await serveNode()
+  machine = await newMachine()
+  node = await machine.serve()
   browser = await launchChromium()
   tcp = createServer((socket) => {
     arrived.push('a connection')
@@ -38,7 +40,7 @@ afterAll(async () => {
   await browser?.close()
   tcp?.close()
   udp?.close()
-  await node?.[Symbol.asyncDispose]()
+  await machine?.[Symbol.asyncDispose]()
 })
 beforeEach((test) => requires(test, 'chromium'))
 

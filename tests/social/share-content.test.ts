@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { previewLines } from '../../node-core/bin/cli/share-preview.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { textOf } from '../../node-core/contract/social/post.ts'
@@ -41,7 +41,7 @@ beforeAll(async () => {
     'conversations/a.json': { source: 'codex', key: 'a', title: 'AGENTS.md instructions for /home/mirela', messages },
   })
   await ada.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
-  await vi.waitFor(async () => expect((await ada.call('conversations.list', {})).items).toHaveLength(1), 20_000)
+  await ada.node.idle()
   items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
 })
 

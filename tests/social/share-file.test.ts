@@ -6,14 +6,13 @@ import { afterAll, expect, it } from 'vitest'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
 import { agentSession, exportOf, image, richAnswer } from '../kit/exports/share-samples.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
-import { eventually } from '../kit/social/federated.ts'
 
 const [ada, reader] = await Promise.all([socialNode({ handle: 'ada' }), socialNode()])
 afterAll(() => Promise.all([ada.close(), reader.close()]))
 
 async function importInto(node: SocialNode, name: string, bytes: Uint8Array | string) {
   const { id } = await node.client().upload('imports.upload', { name }, Readable.from([Buffer.from(bytes)]))
-  await eventually(async () => expect((await node.call('imports.get', { import: id })).finished).not.toBeNull())
+  await node.node.idle()
   return node.call('imports.report', { import: id })
 }
 const conversationsOf = async (node: SocialNode) => (await node.call('conversations.list', {})).items.map(({ id }) => id)

@@ -54,7 +54,7 @@ it('sends exactly the preview: redacted, without system prompts or image metadat
     'file-abc-a.png': photo,
   })
   await ada.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([zip]))
-  await expect.poll(async () => (await ada.call('conversations.list', {})).items).toHaveLength(1)
+  await ada.node.idle()
   const items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
   const { content, digest } = await ada.call('shares.preview', { items, comment: 'Look' })
   await expect(publish(ada, 'Other text', { people: [bo.did] }, { items, digest })).rejects.toMatchObject({ code: 'conflict' })

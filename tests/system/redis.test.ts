@@ -95,7 +95,7 @@ it('limits an address across processes, and in each process while Redis is down'
   async function serve() {
     const app = fastify()
     app.setErrorHandler((_error, _request, reply) => reply.code(429).send())
-    const newLimit = await rateLimits(app, 3, () => false, (await open()).rateCounters)
+    const newLimit = rateLimits(Date, 3, () => false, (await open()).rateCounters)
     app.get('/', { onRequest: newLimit() }, async () => 'ok')
     return (remoteAddress: string) => app.inject({ url: '/', remoteAddress })
   }

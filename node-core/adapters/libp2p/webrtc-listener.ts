@@ -2,7 +2,14 @@
  * webrtc-direct listeners that outlive their peer. Closing the native listener during a handshake can crash the process, and
  * it cannot bind a port twice. So a stopped peer's listener ignores handshakes until the next peer with that key takes it over.
  */
-import type { CreateListenerOptions, Listener, Transport, Upgrader } from '@libp2p/interface'
+import {
+  type CreateListenerOptions,
+  type Listener,
+  type ListenerEvents,
+  type Transport,
+  TypedEventEmitter,
+  type Upgrader,
+} from '@libp2p/interface'
 import { webRTCDirect } from '@libp2p/webrtc'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { VivimError } from '../../contract/errors.ts'
@@ -41,7 +48,7 @@ export const lastingWebRtcDirect: typeof webRTCDirect = (init) => (components) =
   }
 
   function createListener({ upgrader }: CreateListenerOptions): Listener {
-    const events = new EventTarget()
+    const events = new TypedEventEmitter<ListenerEvents>()
     let held: Socket | undefined
     const listener: Pick<Listener, 'listen' | 'getAddrs' | 'updateAnnounceAddrs' | 'close'> = {
       async listen(address) {
@@ -50,22 +57,22 @@ export const lastingWebRtcDirect: typeof webRTCDirect = (init) => (components) =
         held.upgrader = upgrader
         held.listener ??= await open(address, held)
         sockets.set(key, held)
-        events.dispatchEvent(new Event('listening'))
+        events.safeDispatchEvent('listening')
       },
       getAddrs: () => held?.listener?.getAddrs() ?? [],
       updateAnnounceAddrs: (addresses) => held?.listener?.updateAnnounceAddrs(addresses),
       async close() {
         if (held?.upgrader === upgrader) held.upgrader = undefined
         held = undefined
-        events.dispatchEvent(new Event('close'))
+        events.safeDispatchEvent('close')
       },
     }
-    return Object.assign(events, listener) as unknown as Listener
+    return Object.assign(events, listener)
   }
   return Object.assign(webRTCDirect(init)(components), { createListener })
 }
 
-/** Closes a stopped peer's listeners for good. */
+/** Permanently closes a stopped peer's listeners. */
 export function closeListeners(peer: string): void {
   for (const [key, socket] of sockets) {
     if (socket.peer !== peer) continue

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { seededRandom } from '../../../tests/kit/clock.ts'
-import { smallNode } from '../../../tests/kit/nodes/small-node.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
@@ -30,7 +30,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   const directory = join(folder, 'lost')
   const backup = join(folder, 'lost.backup')
   await using storage = await openSqliteStorage({ directory, migrations })
-  const node = await smallNode({
+  const node = await testStore({
     storage,
     random,
     keychain: new MemoryKeychain(),

@@ -4,6 +4,7 @@ import type { z } from 'zod'
 import { makeFolder } from '../../adapters/durable-file.ts'
 import { type agents, type Continuation, setupTargets } from '../../contract/api/agents.ts'
 import { type Api, api } from '../../contract/api/index.ts'
+import type { Part } from '../../contract/content.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
 import type { Call, Input, Output } from '../../contract/method.ts'
@@ -36,7 +37,8 @@ export function createAgents(context: FeatureContext, apiOf: (account: Did) => A
       const page = await call('conversations.messages', { conversation: found.id, leaf, cursor, limit: 200 })
       // A saved post starts with a message that names its author.
       const own = page.items.filter(({ key }) => !(found.extra?.['savedFrom'] && key === 'source'))
-      messages.push(...(own as unknown as HistoryMessage[]))
+      for (const { role, parts, hidden = false, folded = false } of own)
+        messages.push({ role, hidden, folded, parts: parts as Part[] })
       cursor = page.next ?? undefined
     } while (cursor)
     const unnamed = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ')

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
-import { type SmallNode, smallNode } from '../../../tests/kit/nodes/small-node.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
@@ -25,7 +25,7 @@ import { encodeManifest, newHeader } from './format.ts'
 import { createBackups } from './handlers.ts'
 
 let folder: string
-const running: SmallNode[] = []
+const running: TestStore[] = []
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
 })
@@ -38,9 +38,9 @@ const random = seededRandom('backups')
 const at = (name: string): string => join(folder, name)
 const namesIn = async (directory: string): Promise<string[]> => (await readdir(directory, { recursive: true })).sort()
 
-async function nodeIn(directory: string, keychain: Keychain = new MemoryKeychain()): Promise<SmallNode> {
+async function nodeIn(directory: string, keychain: Keychain = new MemoryKeychain()): Promise<TestStore> {
   const storage = await openSqliteStorage({ directory, migrations })
-  const node = await smallNode({ storage, keychain, random, blobs: (find) => openBlobs(directory, find, random) })
+  const node = await testStore({ storage, keychain, random, blobs: (find) => openBlobs(directory, find, random) })
   running.push(node)
   return node
 }
@@ -85,14 +85,14 @@ async function filled() {
   return { node, blob, phrase }
 }
 
-const backupOf = (node: SmallNode, path: string, signal?: AbortSignal) =>
+const backupOf = (node: TestStore, path: string, signal?: AbortSignal) =>
   createBackup(
     { dataDirectory: at('data'), product: '1.2.3', reader: node.storage, writer: node.writer, clock: node.clock, random },
     path,
     signal,
   )
 
-const handlersOf = async (node: SmallNode) => {
+const handlersOf = async (node: TestStore) => {
   const { storage: reader, writer, clock } = node
   const config = { dataDirectory: at('data'), version: '1' }
   const fail = (error: unknown) => {
@@ -120,7 +120,7 @@ const partsFor = (phrase: string, keychain: Keychain = new MemoryKeychain(), dat
   ({ dataDirectory, phrase, keychain, clock: fakeClock(), random, device: { name: 'another', kind: 'server' } }) as const
 
 /** What a reader of the node sees of {@link filled}. */
-async function contentOf(node: SmallNode, blob: BlobId) {
+async function contentOf(node: TestStore, blob: BlobId) {
   const shown = await node.library.at(node.account, 1)
   const tree = shown && (await node.library.tree(shown))
   const pieces: Uint8Array[] = []
@@ -233,7 +233,7 @@ describe('a backup', () => {
 
 describe('a backup that is downloaded', () => {
   const never = new AbortController().signal
-  const callOf = (node: SmallNode, caller: 'session' | 'local' = 'session') =>
+  const callOf = (node: TestStore, caller: 'session' | 'local' = 'session') =>
     ({ caller, capabilities: ['admin'], signal: never, account: node.account.did }) as const
 
   it('matches a backup written to disk, and leaves no temporary files', async () => {

@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
-import { type SmallNode, smallNode } from '../../../tests/kit/nodes/small-node.ts'
 import { lookInto } from '../../../tests/kit/store/opened-store.ts'
+import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
@@ -22,14 +22,14 @@ import { backUpInto } from './folder.ts'
 import { BLOCK, blocksIn } from './format.ts'
 
 let folder: string
-let node: SmallNode
+let node: TestStore
 let phrase: string
 const random = seededRandom('increments')
 const at = (name: string): string => join(folder, name)
-const running: SmallNode[] = []
-async function nodeIn(directory: string, keychain = new MemoryKeychain()): Promise<SmallNode> {
+const running: TestStore[] = []
+async function nodeIn(directory: string, keychain = new MemoryKeychain()): Promise<TestStore> {
   const storage = await openSqliteStorage({ directory, migrations })
-  const made = await smallNode({ storage, keychain, random, blobs: (find) => openBlobs(directory, find, random) })
+  const made = await testStore({ storage, keychain, random, blobs: (find) => openBlobs(directory, find, random) })
   running.push(made)
   return made
 }

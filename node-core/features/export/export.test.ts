@@ -1,18 +1,9 @@
 import fc from 'fast-check'
-import { afterEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { sized } from '../../../tests/kit/soak.ts'
 import { anyConversation } from '../../../tests/kit/store/arbitrary-conversation.ts'
-import {
-  closeNodes,
-  contentOf,
-  emptyNode,
-  exported,
-  importInto,
-  message,
-  opened,
-  sample,
-  textOf,
-} from '../../../tests/kit/store/exported.ts'
+import { contentOf, exported, importInto, message, opened, sample, textOf } from '../../../tests/kit/store/exported.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { exportManifest } from '../../contract/library/export.ts'
 import type { ExportFile } from '../imports/formats/format.ts'
@@ -20,11 +11,9 @@ import { detectFormat } from '../imports/formats/index.ts'
 import { vivim } from '../imports/formats/vivim/vivim.ts'
 import { validateSource } from '../imports/reading/check.ts'
 
-afterEach(closeNodes)
-
 describe('an export', () => {
   it('contains readable pages, exact JSON, files and the user’s annotations', async () => {
-    const node = await emptyNode(1)
+    await using node = await testStore({ seed: 1 })
     const blob = await node.put(Buffer.from('PNG bytes'))
     const intake = node.intake()
     const conversation = sample(blob)
@@ -163,7 +152,7 @@ describe('an export', () => {
   })
 
   it('reproduces the content in an empty node, and adds nothing to the node that made it', async () => {
-    const node = await emptyNode(2)
+    await using node = await testStore({ seed: 2 })
     const blob = await node.put(Buffer.from('bytes'))
     const intake = node.intake()
     await intake.add(sample(blob))
@@ -185,7 +174,7 @@ describe('an export', () => {
     await intake.flush()
     const bytes = await exported(node)
 
-    const other = await emptyNode(3)
+    await using other = await testStore({ seed: 3 })
     // notes keep when they were written
     other.clock.advance(86_400_000)
     const report = await importInto(other, bytes)
@@ -207,7 +196,7 @@ describe('an export', () => {
   it('round-trips any conversation', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
-        const node = await emptyNode(4)
+        await using node = await testStore({ seed: 4 })
         const intake = node.intake()
         for (const conversation of all) {
           for (const part of conversation.messages.flatMap(({ parts }) => parts)) {

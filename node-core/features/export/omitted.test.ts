@@ -1,11 +1,9 @@
 import { createHash } from 'node:crypto'
-import { afterEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { seededRandom } from '../../../tests/kit/clock.ts'
 import {
   call,
-  closeNodes,
   type ExportInput,
-  emptyNode,
   exported,
   handlersOf,
   importInto,
@@ -14,17 +12,16 @@ import {
   png,
   textOf,
 } from '../../../tests/kit/store/exported.ts'
+import { testStore } from '../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../contract/content.ts'
 import { type ConversationId, type NoteId, toBase32 } from '../../contract/ids.ts'
 import { exportManifest } from '../../contract/library/export.ts'
 import { conversationIdFor } from '../library/ids.ts'
 import { noteHandlers } from '../notes/handlers.ts'
 
-afterEach(closeNodes)
-
 describe('omissions from an export', () => {
   it('leaves out conversations that do not match the filters', async () => {
-    const node = await emptyNode(5)
+    await using node = await testStore({ seed: 5 })
     const intake = node.intake()
     const add = (key: string, more: Partial<Conversation>) =>
       intake.add({ source: 'claude', key, messages: [message('m', null, key)], ...more })
@@ -59,7 +56,7 @@ describe('omissions from an export', () => {
   })
 
   it('lists unreadable items, and exports the rest in importable form', async () => {
-    const node = await emptyNode(6)
+    await using node = await testStore({ seed: 6 })
     const gone = await node.put(Buffer.from('gone'))
     const intake = node.intake()
     await intake.add({
@@ -90,7 +87,7 @@ describe('omissions from an export', () => {
       `blobs/${gone}.png: the file is not on this node, or damaged`,
       'conversations/undated Hurt.json: 1 messages are damaged or gone',
     ])
-    const other = await emptyNode(7)
+    await using other = await testStore({ seed: 7 })
     expect(await importInto(other, bytes)).toMatchObject({
       conversations: { imported: 2 },
       messages: { total: 4 },
@@ -99,7 +96,7 @@ describe('omissions from an export', () => {
   })
 
   it('stops when the client stops reading', async () => {
-    const node = await emptyNode(8)
+    await using node = await testStore({ seed: 8 })
     const intake = node.intake()
     for (let n = 0; n < 40; n++)
       await intake.add({
@@ -122,7 +119,7 @@ describe('omissions from an export', () => {
 })
 
 it('leaves out deleted notes', async () => {
-  const node = await emptyNode(9)
+  await using node = await testStore({ seed: 9 })
   const notes = noteHandlers({
     library: node.library,
     accountOf: () => node.account,

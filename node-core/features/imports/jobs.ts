@@ -28,6 +28,8 @@ export interface ImportJobs {
   /** Resolves at the job's next change, or immediately with false if it is not active. */
   changed(id: Uint8Array, signal: AbortSignal): Promise<boolean>
   counts(account: ImportOwner): { running: number; waiting: number }
+  /** Resolves when no job is running or queued. Uploads in progress do not count. */
+  idle(): Promise<void>
   /** Resumes interrupted imports. */
   resumeInterrupted(account: ImportOwner): Promise<void>
   /** Interrupts the imports of an account that is closing. They resume when it opens again. */
@@ -146,6 +148,10 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     startJobs()
   }
 
+  async function idle(): Promise<void> {
+    while (current.size > 0) await Promise.all([...current.values()].map(({ ended }) => ended))
+  }
+
   const get: ImportJobs['get'] = async (account, id) => {
     const job = live.get(hex(id))
     if (job && job.account.id === account.id) return { record: job.record, progress: job.progress }
@@ -158,6 +164,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
 
   return {
     get,
+    idle,
     async receive(account, name, bytes) {
       const job = begin(account, newRecord(name, 'receiving'))
       let staged: string | undefined
@@ -270,7 +277,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     async close() {
       closing = true
       for (const { job } of current.values()) job.running?.cancel()
-      await Promise.all([...current.values()].map(({ ended }) => ended))
+      await idle()
       for (const job of [...live.values()]) release(job)
     },
   }

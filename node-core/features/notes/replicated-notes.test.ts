@@ -65,7 +65,7 @@ async function openNode(store: TestStore, name: string) {
         transport: () => transports.get(url) as ReturnType<typeof httpPeerTransport>,
       }),
     },
-    authorizationOf: async () => 'stands',
+    authorizationOf: async () => 'authorized',
     channels: [replicatedNotes(live, time.after)],
     onForked: () => {},
   })

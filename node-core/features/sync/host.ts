@@ -3,7 +3,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type OutboundDeps, pullUntil } from './outbound.ts'
 
 /** A device's state in the local log: `stands` (authorized), `revoked`, or undefined (unknown). */
-export type HostAuthorization = 'stands' | 'revoked' | undefined
+export type HostAuthorization = 'authorized' | 'revoked' | undefined
 
 /**
  * Call before sending any events to a peer. If its device is unknown, first pulls events to find its grant.
@@ -15,5 +15,5 @@ export async function checkHost(
   signal: AbortSignal,
 ): Promise<void> {
   if (!(await authorization())) await pullUntil(parts, async () => !!(await authorization()), signal)
-  if ((await authorization()) !== 'stands') throw new VivimError('node-revoked')
+  if ((await authorization()) !== 'authorized') throw new VivimError('node-revoked')
 }

@@ -50,7 +50,7 @@ async function follow() {
     accept: (...call) => writer.accept(...call),
     changed: createWakeups().next,
     after: () => () => {},
-    authorizationOf: async () => 'stands',
+    authorizationOf: async () => 'authorized',
     channels: [],
     peers: { at: () => ({ post: () => Promise.reject(new VivimError('unavailable')), transport: () => live }) },
     onForked: () => {},
@@ -102,6 +102,20 @@ it('contacts no node while paused, reports the pause, and catches up on resume',
   await expect.poll(titles).toEqual(['one', 'two'])
   expect((await of())?.state).toBe('polling')
   expect(errors).toEqual([])
+})
+
+it('has synced when idle() resolves, but does not retry an unreachable node for it', async () => {
+  const { asked, reach, titles, sync } = await follow()
+  await sync()
+  await first.import([conversation('one')])
+  await following?.idle()
+  expect(await titles()).toEqual(['one'])
+
+  reach.there = false
+  await sync()
+  const before = asked.length
+  await following?.idle()
+  expect(asked).toHaveLength(before)
 })
 
 it('syncs events but not files in saving mode, and the files afterwards', async () => {

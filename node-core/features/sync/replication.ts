@@ -211,7 +211,7 @@ export function createReplication(parts: ReplicationDeps) {
     /** Stops sending to a node whose device lost access, until it presents a valid device. */
     async leave(account: ReplicatedAccount, device: Did): Promise<void> {
       const isIt = (one: ReplicatedNode): boolean => one.account === account.id && one.host === device
-      if ([...all.values()].some(isIt) && (await authorizationOf(account.id, device)) !== 'stands')
+      if ([...all.values()].some(isIt) && (await authorizationOf(account.id, device)) !== 'authorized')
         await restartWhere(account, isIt)
     },
     async list(account: number): Promise<OtherNode[]> {
@@ -255,6 +255,12 @@ export function createReplication(parts: ReplicationDeps) {
       return toNodeStatus(follow(account, node), await readLogSnapshot(reader, account.id), workPolicy)
     },
     remove,
+    /** Finishes a sync with each node, except those that are waiting for a retry. */
+    async idle(): Promise<void> {
+      if (waiting || !workPolicy.allows('sync')) return
+      const healthy = [...all.values()].filter(({ trouble, stop }) => !trouble && !stop.signal.aborted)
+      await Promise.all(healthy.map((one) => triggerSync(one, one.stop.signal)))
+    },
     /** Stops replicating an account that is closing. */
     async stop(account: number): Promise<void> {
       const own = [...all.values()].filter((one) => one.account === account)

@@ -11,6 +11,8 @@ import {
 import { byteReader, writeMessage } from '../../contract/http/framed-http.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { clientKey } from '../rate-limit.ts'
 import type { InnerServer } from './inner-server.ts'
 import { createRequestKeys } from './request-keys.ts'
 
@@ -27,16 +29,15 @@ interface EncryptedRouteDeps {
 
 export function encryptedRoutes({ inner, instance, signRequestKey, clock, rateLimit }: EncryptedRouteDeps): FastifyPluginAsync {
   const keys = createRequestKeys(clock)
+  const allow = createRateLimiter(clock, RATE_LIMIT_FACTOR * (rateLimit ?? Infinity), 60_000)
   const base64url = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64url')
   return async (app) => {
-    const count = rateLimit && app.createRateLimit({ max: RATE_LIMIT_FACTOR * rateLimit, timeWindow: 60_000 })
     app.addHook('onRequest', async (request) => {
       request.methodName = 'encrypted'
       // The inner request is metered under its own method.
       request.meter = () => {}
       if (!request.ip) throw new VivimError('cancelled')
-      const result = count && (await count(request))
-      if (result && !result.isAllowed && result.isExceeded) throw new VivimError('too-many-requests')
+      if (!allow(clientKey(request.ip))) throw new VivimError('too-many-requests')
     })
     app.removeAllContentTypeParsers()
     app.addContentTypeParser(encryptedMediaType, (_request, _body, done) => done(null))

@@ -1,9 +1,5 @@
-/** Small nodes, what they export, and what that says. */
+/** Exports a test store, and reads or imports the result. */
 import { createHash } from 'node:crypto'
-import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
-import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
-import { openMemoryStorage } from '../../../node-core/adapters/storage-memory/storage.ts'
-import { migrations } from '../../../node-core/app/migrations.ts'
 import type { store } from '../../../node-core/contract/api/store.ts'
 import type { Attachment, Conversation, Message } from '../../../node-core/contract/content.ts'
 import type { Call } from '../../../node-core/contract/method.ts'
@@ -11,39 +7,19 @@ import { exportHandlers } from '../../../node-core/features/export/export.ts'
 import type { ExportFile } from '../../../node-core/features/imports/formats/format.ts'
 import { memoryAccess } from '../../../node-core/features/imports/reading/access.ts'
 import { openZip } from '../../../node-core/features/imports/reading/zip.ts'
-import { runImport } from '../../../node-core/features/imports/run.ts'
-import { seededRandom } from '../clock.ts'
-import { type SmallNode, smallNode } from '../nodes/small-node.ts'
-
-const nodes: SmallNode[] = []
-/** Closes what {@link emptyNode} opened. */
-export async function closeNodes(): Promise<void> {
-  for (const node of nodes.splice(0)) await node.storage[Symbol.asyncDispose]()
-}
-
-export async function emptyNode(seed: number | string): Promise<SmallNode> {
-  const storage = await openMemoryStorage({ migrations })
-  const node = await smallNode({
-    storage,
-    keychain: new MemoryKeychain(),
-    random: seededRandom(seed),
-    blobs: async () => new MemoryBlobs(),
-  })
-  nodes.push(node)
-  return node
-}
+import type { TestStore } from './store.ts'
 
 export type ExportInput = Parameters<ReturnType<typeof exportHandlers>['export.get']>[0]
-export const call = (node: SmallNode): Call<(typeof store)['export.get']> => ({
+export const call = (node: TestStore): Call<(typeof store)['export.get']> => ({
   caller: 'local',
   account: node.account.did,
   capabilities: [],
   signal: new AbortController().signal,
 })
-export const handlersOf = (node: SmallNode) =>
+export const handlersOf = (node: TestStore) =>
   exportHandlers({ library: node.library, accountOf: () => node.account, blobs: node.blobs, clock: node.clock })
 
-export async function exported(node: SmallNode, input: ExportInput = {}): Promise<Buffer> {
+export async function exported(node: TestStore, input: ExportInput = {}): Promise<Buffer> {
   const download = await handlersOf(node)['export.get'](input, call(node))
   const pieces: Uint8Array[] = []
   for await (const piece of download.open(undefined, new AbortController().signal)) pieces.push(piece)
@@ -56,26 +32,14 @@ export const opened = async (bytes: Uint8Array) => ({
 export const textOf = async (file: ExportFile | undefined): Promise<string> =>
   Buffer.from((await file?.bytes(2 ** 30)) ?? []).toString()
 
-export async function importInto(node: SmallNode, bytes: Uint8Array) {
-  return await runImport(
-    {
-      source: await opened(bytes),
-      intake: node.intake(),
-      store: async (content) => (await node.blobs.put(node.account.did, content)).id,
-      clock: node.clock,
-      onFormat: () => {},
-      onProgress: () => {},
-    },
-    new AbortController().signal,
-  )
-}
+export const importInto = async (node: TestStore, bytes: Uint8Array) => (await node.run(await opened(bytes))).report
 
-/** Everything that an export says, by the name of its file; blobs by their sums, the manifest without what is the node's own. */
+/** An export's content by file name. Blobs appear as hashes, and the manifest lacks the account and the time. */
 export async function contentOf(bytes: Uint8Array): Promise<Map<string, unknown>> {
   const found = new Map<string, unknown>()
   for (const file of (await opened(bytes)).files) {
     const content = await file.bytes(2 ** 30)
-    // ids are the owner's: names hold their first ten characters
+    // File names end in ten characters of an id, which depends on the owner.
     const name = file.path.replace(/ [a-z2-7]{10}(?=\.\w+$)/, '')
     const value =
       file.path.endsWith('.json') && !file.path.startsWith('blobs/')

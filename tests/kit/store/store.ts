@@ -1,4 +1,5 @@
-/** Half a node, without threads and doors: store, account, blobs, library, search and imports, all in the test's own thread. */
+/** A node's storage without threads or servers: store, account, blobs, library, search and imports. */
+import { Readable } from 'node:stream'
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../../../node-core/adapters/storage-memory/storage.ts'
@@ -15,7 +16,7 @@ import { toBase32 } from '../../../node-core/contract/ids.ts'
 import type { Input, Output } from '../../../node-core/contract/method.ts'
 import { createDispatch } from '../../../node-core/dispatch.ts'
 import { type AccountDeps, createAccount, openAccounts } from '../../../node-core/features/identity/accounts.ts'
-import { createKeyring } from '../../../node-core/features/identity/keyring.ts'
+import { createKeyring, type OpenAccount } from '../../../node-core/features/identity/keyring.ts'
 import type { ExportSource } from '../../../node-core/features/imports/formats/format.ts'
 import { createIntake, type IntakeDeps } from '../../../node-core/features/imports/intake/intake.ts'
 import { runImport } from '../../../node-core/features/imports/run.ts'
@@ -29,6 +30,7 @@ import { createFind } from '../../../node-core/features/search/find.ts'
 import { searchIndex } from '../../../node-core/features/search/matching/search.ts'
 import { BlockCache } from '../../../node-core/features/search/segments/cache.ts'
 import type { Writer } from '../../../node-core/features/writer.ts'
+import type { Blobs } from '../../../node-core/ports/blobs.ts'
 import type { RandomBytes } from '../../../node-core/ports/clock.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import type { Reader, Storage } from '../../../node-core/ports/storage.ts'
@@ -41,10 +43,11 @@ export interface TestStoreOptions {
   seed?: number | string
   /** In memory unless given. Closed with the test store. */
   storage?: Storage
-  /** A reader of its own, where the storage is a real one. */
+  /** A separate reader, for storage on disk. */
   reader?: Reader
   keychain?: Keychain
-  blobs?: MemoryBlobs
+  /** In memory unless given. A function receives the account lookup that blobs on disk need. */
+  blobs?: Blobs | ((find: (did: Did) => OpenAccount) => Promise<Blobs>)
   clock?: FakeClock
   random?: RandomBytes
 }
@@ -56,8 +59,9 @@ export async function testStore(options: TestStoreOptions = {}) {
   const storage = options.storage ?? (await openMemoryStorage({ migrations }))
   const reader = options.reader ?? storage
   const keychain = options.keychain ?? new MemoryKeychain()
-  const blobs = options.blobs ?? new MemoryBlobs()
   const keyring = createKeyring(random)
+  const accountOf = (did: Did) => keyring.get(did)
+  const blobs: Blobs = typeof options.blobs === 'function' ? await options.blobs(accountOf) : (options.blobs ?? new MemoryBlobs())
   const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   let commits = 0
   const listeners: (() => void)[] = []
@@ -74,7 +78,6 @@ export async function testStore(options: TestStoreOptions = {}) {
   if (!account) throw new Error('no account')
 
   const library = createLibrary({ reader, keysOf: keyring.keysOf, readBlob, cacheBytes: 4 << 20 })
-  const accountOf = (did: Did) => keyring.get(did)
   const append: Writer['append'] = (id, changes) => writer.append(id, changes)
   const texts = createHitResolver(
     library,
@@ -100,6 +103,7 @@ export async function testStore(options: TestStoreOptions = {}) {
   )
   const signal = new AbortController().signal
   const store = async (bytes: AsyncIterable<Uint8Array>) => (await blobs.put(account.did, bytes)).id
+  const put = (bytes: Uint8Array) => store(Readable.from([bytes]))
   const intakeParts = (importId: Uint8Array): IntakeDeps => ({
     account,
     import: importId,
@@ -108,12 +112,7 @@ export async function testStore(options: TestStoreOptions = {}) {
     keys: keyring.keysOf(account.id),
     searchSealer: keyring.searchSealer(account.id),
     random,
-    spill: (bytes) =>
-      store(
-        (async function* () {
-          yield bytes
-        })(),
-      ),
+    spill: put,
   })
 
   return {
@@ -131,6 +130,10 @@ export async function testStore(options: TestStoreOptions = {}) {
     writer,
     readBlob,
     intakeParts,
+    /** Stores bytes as a blob, and returns its id. */
+    put,
+    /** The library's side of one import. */
+    intake: (importId: Uint8Array = random(16)) => createIntake(intakeParts(importId)),
     accountOf,
     commits: () => commits,
     onCommit: (listener: () => void): void => void listeners.push(listener),
@@ -159,7 +162,7 @@ export async function testStore(options: TestStoreOptions = {}) {
       )
       return { id: importId, report }
     },
-    /** Makes the library anew from the log; whatever was cached of it is let go. */
+    /** Rebuilds the projections from the log, and drops the caches. */
     async rebuild() {
       for (const name of await writer.projections()) await writer.rebuild(account.id, name, true)
       commits++

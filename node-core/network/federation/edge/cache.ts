@@ -2,11 +2,13 @@
  * The edge's cache, in memory. Invariants: every entry comes from a verified statement, no entry outlives the expiry of a
  * post in it, and a stale entry is served only if the origin cannot confirm or replace it.
  */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
+import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { MAX_AGE_SECONDS, mediaHeaders } from '../site/responses.ts'
 import type { Origin } from './origin.ts'
 import { type Content, renderResource } from './render.ts'
@@ -39,10 +41,11 @@ const ENTRY_OVERHEAD_BYTES = 2048
 /** How long a browser may keep a response, which adds to the delay of a revocation. */
 const BROWSER_SECONDS = 10
 const POLL_MS = 2000
-/** With `LOADS_PER_SECOND`, this keeps the edge under the origin's default rate limit, so readers cannot starve the polls. */
+/** With `LOADS_PER_WINDOW`, this keeps the edge under the origin's default rate limit, so readers cannot starve the polls. */
 const POLL_GAP_MS = 100
-const LOADS_PER_SECOND = 15
-const LOAD_BURST = 200
+const LOADS_PER_WINDOW = 200
+/** As long as the `Retry-After` of a refused load. */
+const LOAD_WINDOW_MS = 10_000
 const MAX_CONCURRENT_LOADS = 32
 
 export function createEdgeCache({ origin, clock, maxBytes, staleMs, base, onFailure }: CacheDeps): EdgeCache {
@@ -55,19 +58,11 @@ export function createEdgeCache({ origin, clock, maxBytes, staleMs, base, onFail
   /** Accounts whose last poll failed. Their stale entries are served without waiting for a timeout. */
   let offline = new Set<Did>()
   let failing = false
-  let budget = { left: LOAD_BURST, at: clock.monotonic() }
+  const mayLoad = createRateLimiter(clock, LOADS_PER_WINDOW, LOAD_WINDOW_MS)
 
   function failed(error: unknown): void {
     if (!failing) onFailure(error)
     failing = true
-  }
-
-  function mayLoad(): boolean {
-    const at = clock.monotonic()
-    const left = Math.min(LOAD_BURST, budget.left + ((at - budget.at) / 1000) * LOADS_PER_SECOND)
-    if (left < 1 || loading.size >= MAX_CONCURRENT_LOADS) return false
-    budget = { left: left - 1, at }
-    return true
   }
 
   async function contentOf(path: string, { resource, expires }: VerifiedStatement): Promise<Content> {
@@ -107,7 +102,7 @@ export function createEdgeCache({ origin, clock, maxBytes, staleMs, base, onFail
   function fetchOnce(path: string): Promise<Entry | undefined> {
     const known = loading.get(path)
     if (known) return known
-    if (!mayLoad()) throw new VivimError('too-many-requests')
+    if (loading.size >= MAX_CONCURRENT_LOADS || !mayLoad('origin')) throw new VivimError('too-many-requests')
     const attempt = fetchEntry(path).finally(() => loading.delete(path))
     attempt.catch(failed)
     loading.set(path, attempt)
