@@ -71,7 +71,7 @@ export default defineConfig({
       chunkSizeWarningLimit: 700,
       rolldownOptions: {
         input: join(root, 'renderer/index.html'),
-        // What the first screen always needs compresses better as one file than as dozens of small ones.
+        // The first screen's code compresses better as one file than as dozens of small ones.
         output: { codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] } },
       },
     },

@@ -88,7 +88,7 @@ it('reads the data that a second instance sends, and ignores an instance that se
     expect(parseSecondInstance(data)).toEqual({ files: [], links: [], show: 'library' })
 })
 
-it('relaunches with the same options and with late arguments, but not earlier ones', () => {
+it('relaunches with the same options, plus only the files and links that arrived while quitting', () => {
   const late: LaunchRequest[] = [
     { files: [resolve('/tmp/-a b.zip')], links: [], show: 'library' },
     { files: [], links: ['vivim://open/x'], show: 'nothing' },

@@ -19,7 +19,7 @@ const own = defineMethods({
 })
 const method = own['thing.get']
 
-/** A node's door that answers with `answers` in turn and remembers what it was asked. */
+/** A server that responds with `answers` in order, and records its requests. */
 function server(...answers: [status: number, body: unknown][]) {
   const requests: { url: string; init: RequestInit; headers: Headers }[] = []
   const fetch: Fetch = async (input, init = {}) => {

@@ -7,7 +7,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import { createKeychainProxy } from './keychain-proxy.ts'
 import { openEntryNames } from './names.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-door-'))
+const folder = mkdtempSync(join(tmpdir(), 'vivim-server-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 let count = 0
 const newFile = () => join(folder, `${count++}.json`)

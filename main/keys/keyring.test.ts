@@ -165,7 +165,7 @@ it('requires the same check for a full lock as for a window lock, before startin
   expect([asked, keyring.locks.state.is, nodes.length]).toEqual([2, 'open', 2])
 })
 
-it('does not release a lock that engaged while another was being unlocked', async () => {
+it('keeps a new lock in place when it engages while an earlier one is being unlocked', async () => {
   let answer = () => {}
   const { keyring, last, ready, unlock } = await stage(() => new Promise((resolve) => (answer = resolve)))
   await ready('os')
@@ -246,7 +246,7 @@ it('keeps the node unavailable during a restore, and asks before a full lock int
   expect(Buffer.from(start?.keys?.restore?.phrase ?? []).toString()).toBe('all my words')
   last().say({ type: 'restoring', done: 1, total: 2 })
   await inProgress
-  // What is opened with the app waits for it, and an update finds no node that rests.
+  // Files opened with the app wait for the restore, and the updater does not see the node as idle.
   await expect(keyring.node.address(AbortSignal.timeout(20))).rejects.toMatchObject({ code: 'cancelled' })
   await handlers['locks.everything'](undefined, undefined)
   expect([keyring.locks.state.is, keyring.state().is]).toEqual(['open', 'restoring'])

@@ -47,7 +47,7 @@ it('stays unlocked when the user chooses to let the node finish its work', async
   expect([locks.state.is, done]).toEqual(['open', []])
 })
 
-it('on a full lock stops the node, then forgets its keys, and only then allows a restart', async () => {
+it('stops the node and forgets its keys on a full lock, before it allows a restart', async () => {
   const { locks, done, end } = stage()
   locks.lockWindows()
   const locked = locks.lockEverything()
@@ -102,7 +102,7 @@ it('locks and unlocks with the screen, and locks after the idle timeout', () => 
   look()
   expect(locks.state.is).toBe('open')
 
-  // Where the system tells nothing by itself it is looked at.
+  // Where the system sends no lock events, the state is polled.
   settings = { idleMinutes: 0, withSystem: true }
   look()
   expect(locks.state).toEqual({ is: 'windows', by: 'system' })

@@ -57,7 +57,7 @@ function stage() {
       timers.shift()?.()
       await settled()
     },
-    /** What was told since the last time. */
+    /** The messages sent since the last call. */
     output: () => reported.splice(0),
   }
 }

@@ -70,7 +70,7 @@ describe('forwarding to the node', () => {
     expect((await forward(new Request('http://page/'), '/api/v1/status', two, http)).status).toBe(200)
     expect(refused).toEqual(['ended'])
     refused.length = 0
-    // What was sent is gone: the page tries again by itself, and is not told that nobody is signed in.
+    // The request body is consumed, so the page must retry. It is not reported as signed out.
     const post = new Request('http://page/', { method: 'POST', body: '{}' })
     expect(await (await forward(post, '/api/v1/x', two, http)).json()).toMatchObject({ code: 'unavailable', retryable: true })
   })

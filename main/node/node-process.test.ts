@@ -74,7 +74,7 @@ function stage(options: () => Promise<{ data: string }> = () => Promise.resolve(
   node.on(({ state }) => void states.push(state))
   return { node, children, timers, child, ready, crashes, clock, states, received }
 }
-/** What was promised already has come. */
+/** Lets pending promises settle. */
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 const never = new AbortController().signal
 

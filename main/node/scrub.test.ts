@@ -49,7 +49,7 @@ it('keeps the runtime’s exit reason, and only the last lines', () => {
   expect(scrub(many).at(-1)).toContain(':99:1')
 })
 
-it('lets no planted word through, in any surrounding text', () => {
+it('removes every marker word from the output, whatever text surrounds it', () => {
   const planted = 'Quetzalcoatl'
   const around = [
     (word: string) => word,

@@ -218,7 +218,7 @@ it('discards the update when the user disables updates or changes channel, even 
   expect(ready.done).not.toContain('install')
 })
 
-it('does not claim that nothing will be installed when the system already has the update', async () => {
+it('admits that an update will still be installed when the system has already staged it', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)

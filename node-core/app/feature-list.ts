@@ -4,7 +4,7 @@ import type { CleanupStack } from './cleanup.ts'
 
 export interface Declaration<Services = never, Created = FeatureHooks> {
   /**
-   * What a hosted user may call: resources (`feed`) whose account-scoped methods touch only the caller's own data, and single
+   * The calls open to a hosted user: resources (`feed`) whose account-scoped methods touch only the caller's own data, and single
    * methods (`status.get`). Everything else is for the operator.
    */
   readonly hosted?: readonly string[]

@@ -17,7 +17,7 @@ let keyring: ReturnType<typeof createKeyring>
 /** Says that a node takes nothing more under this one's key; behind it all that this led to is done. */
 let reported: (by: Did) => Promise<void>
 const restarted: Did[] = []
-/** What this node's device was given. */
+/** The capabilities of this node's device. */
 let grant: Grant | undefined
 let isServing: boolean
 let renew: (account: number) => Promise<void>

@@ -1,4 +1,4 @@
-/** What the browser extension and the node agree on. The extension bundles this file, so it imports nothing. */
+/** Definitions shared by the browser extension and the node. The extension bundles this file, so it imports nothing. */
 
 export const chatSites = ['chatgpt', 'claude', 'gemini', 'deepseek', 'grok'] as const
 export type ChatSite = (typeof chatSites)[number]

@@ -9,7 +9,7 @@ import type { Did } from './ids.ts'
 export const apiRoot = '/api/v1'
 
 export type Verb = 'GET' | 'POST' | 'PATCH' | 'DELETE'
-/** What a session may do. The local socket may do everything. */
+/** A session's rights. The local socket may do everything. */
 export const capabilities = ['read', 'write', 'share', 'admin'] as const
 export type Capability = (typeof capabilities)[number]
 /** A signed-in browser or program: 16 random bytes as 26 characters. */

@@ -67,7 +67,7 @@ describe('Ed25519', () => {
     expect(() => privateKeyOf(new Uint8Array(31))).toThrow(RangeError)
   })
 
-  it('binds a signature to its purpose', () => {
+  it('rejects a signature that was made for another purpose', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = signFor('event', message, key)
     expect(verifyFor('event', message, signature, didOf(key))).toBe(true)

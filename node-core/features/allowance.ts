@@ -1,6 +1,6 @@
 /**
  * How much of an account's quota the running work may fill. Protective actions ignore the quota and may use the disk's reserve.
- * What other people send stops short of the quota, so the rest stays the owner's.
+ * Other people's content stops short of the quota, so the rest stays the owner's.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { isVivimError } from '../contract/errors.ts'

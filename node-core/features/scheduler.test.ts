@@ -54,7 +54,7 @@ it('logs a failing task under the name of its scope, and retries it with back-of
   expect(logged).toEqual(['sending', 'sending', 'sending'])
 })
 
-it('repeats work, and keeps the gap before a requested run', async () => {
+it('repeats work periodically, and waits the minimum gap before a requested run', async () => {
   const { scheduler, pass, times, record } = setup()
   const request = scheduler.repeat('a', { everyMs: 1000, firstMs: 500, gapMs: 300 }, record)
   await pass(600)

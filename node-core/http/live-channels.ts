@@ -17,7 +17,7 @@ export function apiChannels(dispatch: Dispatch): LiveChannel[] {
     capability: 'share',
     open(link) {
       let online = false
-      // If this fails, the presence expires by itself.
+      // If this fails, the presence expires anyway.
       const repeat = (input: object): void => void (online && call(link, 'presence.set', input).catch(() => {}))
       return {
         async receive(payload, id) {

@@ -17,7 +17,7 @@ export interface Subscriber {
   ready(): void
   /** The next event is not read until a returned promise resolves. */
   deliver(event: TopicEvent): void | Promise<void>
-  /** Called if the stream ends or fails by itself. */
+  /** Called if the stream ends or fails without being cancelled. */
   ended(error?: unknown): void
 }
 export type Subscriptions = ReturnType<typeof createSubscriptions>

@@ -18,7 +18,6 @@ const open = async (options?: HttpServerOptions) => {
 }
 afterEach(() => server[Symbol.asyncDispose]())
 
-const _blob = `/api/v1/blobs/bafkrei${'a'.repeat(52)}`
 const conversation = `/api/v1/conversations/${'a'.repeat(26)}`
 
 describe('the public routes', () => {

@@ -33,7 +33,7 @@ describe('uploads', () => {
       const large = await server
         .ask(path, { method: 'POST', token, body: new Uint8Array(300_001), headers })
         .catch((error: Error & { code?: string }) => ({ status: error.code }))
-      // The door closes without reading on, so a client that only writes may see its connection reset.
+      // The server closes without reading the rest, so a client that only writes may see its connection reset.
       expect([413, 'ECONNRESET', 'EPIPE']).toContain(large.status)
     }
   })

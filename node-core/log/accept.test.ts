@@ -247,7 +247,7 @@ describe('a store copy that keeps writing', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('detects a fork when it has already written its own events', async () => {
+  it('detects a fork when it has written events of its own since the copy', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'here')
     await write(copy, 'there')

@@ -205,7 +205,7 @@ describe('a store on disk', () => {
       const [grant, next] = rows
         .map(({ envelope }) => parseEnvelope(envelope).envelope)
         .filter(({ device }) => device === third.account.device)
-      // a node that lacks some of what is here can let it in by the first
+      // A node that lacks some of these events can authorize the device from its first one.
       expect(grant).toMatchObject({ type: 'device.granted', deps: [] })
       expect(next?.deps.map(({ device, seq }) => [device, seq]).sort()).toEqual(
         [

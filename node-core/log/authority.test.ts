@@ -154,7 +154,7 @@ describe('a revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(tablet))).toBeUndefined()
   })
 
-  it('needs the capability', () => {
+  it('is rejected from a device without the grant capability', () => {
     const history = signedHistory()
     history.genesis()
     history.grant(history.root, laptop, { capabilities: ['read', 'write'] })

@@ -3,26 +3,11 @@ import fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
 import { cidOf, digestOf } from './cid.ts'
+import { anyText, anyValue } from './dag-cbor.fixture.ts'
 import { decode } from './dag-cbor-read.ts'
 
 const byteOrderMark = '\ufeff'
-const text = fc
-  .oneof(fc.string({ unit: 'binary', maxLength: 80 }), fc.string({ maxLength: 300 }), fc.string({ unit: 'grapheme' }))
-  .filter((one) => !one.startsWith(byteOrderMark))
-const { value } = fc.letrec((tie) => ({
-  value: fc.oneof(
-    { depthSize: 'small' },
-    fc.constant(null),
-    fc.boolean(),
-    fc.maxSafeInteger(),
-    fc.double({ noNaN: true, noDefaultInfinity: true }),
-    fc.integer({ min: -300, max: 70_000 }),
-    text,
-    fc.uint8Array({ maxLength: 300 }),
-    fc.array(tie('value'), { maxLength: 40 }),
-    fc.dictionary(text, tie('value'), { maxKeys: 40 }),
-  ),
-}))
+const value = anyValue(anyText.filter((one) => !one.startsWith(byteOrderMark)))
 const outcome = (work: () => unknown): unknown => {
   try {
     return { value: work() }
@@ -74,7 +59,7 @@ describe('reading DAG-CBOR', () => {
     expect(decode(Uint8Array.of(0x81, 1))).toEqual([1])
   })
 
-  it('reads links', () => {
+  it('decodes CID links', () => {
     const link = cidOf(digestOf(Uint8Array.of(1)))
     expect(CID.asCID(decode<{ prev: unknown }>(encode({ prev: link })).prev)?.equals(link)).toBe(true)
   })

@@ -3,27 +3,10 @@ import fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
 import { cidOf, digestOf } from './cid.ts'
+import { anyValue } from './dag-cbor.fixture.ts'
 import { encode } from './dag-cbor.ts'
 
-const text = fc.oneof(
-  fc.string({ unit: 'binary', maxLength: 80 }),
-  fc.string({ maxLength: 300 }),
-  fc.string({ unit: 'grapheme' }),
-)
-const { value } = fc.letrec((tie) => ({
-  value: fc.oneof(
-    { depthSize: 'small' },
-    fc.constant(null),
-    fc.boolean(),
-    fc.maxSafeInteger(),
-    fc.double({ noNaN: true, noDefaultInfinity: true }),
-    fc.integer({ min: -300, max: 70_000 }),
-    text,
-    fc.uint8Array({ maxLength: 300 }),
-    fc.array(tie('value'), { maxLength: 40 }),
-    fc.dictionary(text, tie('value'), { maxKeys: 40 }),
-  ),
-}))
+const value = anyValue()
 
 describe('DAG-CBOR', () => {
   it('encodes the same bytes as the reference implementation', () => {
@@ -34,7 +17,7 @@ describe('DAG-CBOR', () => {
     )
   })
 
-  it('writes links', () => {
+  it('encodes CID links', () => {
     const link = cidOf(digestOf(Uint8Array.of(1)))
     const bytes = encode({ before: [1, 'two'], prev: link })
     expect(bytes).toEqual(reference({ before: [1, 'two'], prev: link }))

@@ -19,7 +19,7 @@ describe('the digest index', () => {
   it('finds events and chunks however many were appended since it was last updated', async () => {
     const store = await testStore()
     const { account, storage } = store
-    // 600 events and chunks more than the 512 after which an append notes them by itself
+    // 600 events and chunks: more than the 512 after which an append updates the index.
     for (const more of [1, 2, 600, 0, 3]) {
       await tag(store, more)
       const chunks = await storage.all<{ id: number; digest: Uint8Array }>('SELECT id, digest FROM chunk ORDER BY id')

@@ -148,7 +148,7 @@ describe('parseEnvelope', () => {
     expect(codeOf(() => parseEnvelope(changed(fields)))).toBe('event-not-canonical')
   })
 
-  it('refuses too many chunks and too many causes', () => {
+  it('refuses too many chunks and too many dependencies', () => {
     const links = Array.from({ length: 1001 }, (_, n) => cidOf(digest(String(n))))
     expect(codeOf(() => parseEnvelope(changed({ chunks: links })))).toBe('event-too-large')
     expect(codeOf(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')

@@ -23,7 +23,7 @@ export interface SignedEnvelope {
   /** Empty for an unsigned event within a run. */
   sig: Uint8Array
   bytes: Uint8Array
-  /** What the signature covers: the envelope without `sig`. */
+  /** The signed bytes: the envelope without `sig`. */
   unsigned: Uint8Array
 }
 

@@ -91,7 +91,7 @@ describe('a forked chain', () => {
     expect(await give(store, [other.grant, one], other.did)).toEqual(['stored', 'stored'])
     expect(await give(store, tail, other.did)).toEqual(['event-fork', 'event-fork'])
     expect(await give(store, tail)).toEqual(['known', 'stored'])
-    // neither tail goes on by that key, and no third begins
+    // Neither branch continues under that key, and no third one starts.
     expect(await give(store, [behind(other, one, 'late'), behind(other, other.grant, 'third')], other.did)).toEqual([
       'event-fork',
       'event-fork',

@@ -88,7 +88,7 @@ export interface Peer {
   isConnected(id: string): boolean
   /** Error: `peer-unreachable`. */
   connect(target: PeerTarget, signal?: AbortSignal): Promise<void>
-  /** Connects and opens a stream with back-pressure, which resumes by itself when a limited relay ends the connection.
+  /** Connects and opens a stream with back-pressure, which resumes automatically when a limited relay ends the connection.
    * `signal` covers only the opening. Error: `peer-unreachable`. */
   open(target: PeerTarget, protocol: string, signal?: AbortSignal): Promise<Duplex>
   /** `from` is authenticated. `maxStreams` applies per connection and defaults to 32. */

@@ -1,4 +1,4 @@
-/** What the render thread turns into HTML. */
+/** The render thread's input. */
 import type { PostContent } from '../contract/social/post.ts'
 import type { BylineProps, FrameProps } from '../view/page.ts'
 import type { PageLanguage } from './language.ts'

@@ -29,4 +29,4 @@ it.each([
   '<system-reminder> tags appear in my log. Why?',
   'Parse this:\n```xml\n<session_context>a</session_context>\n```',
   '<timestamp>12</timestamp>\n<rules>none</rules>',
-])('leaves %j whole', (text) => expect(withoutInjected(text)).toBe(text))
+])('leaves the ordinary text %j unchanged', (text) => expect(withoutInjected(text)).toBe(text))

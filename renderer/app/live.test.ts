@@ -111,7 +111,7 @@ describe('the tabs of one browser', () => {
     page.close()
   })
 
-  it('relays a subscription to the tab that made it, and ends it when that tab closes', async () => {
+  it('relay a subscription to the tab that made it, and end it when that tab closes', async () => {
     const { open, client, calls } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))

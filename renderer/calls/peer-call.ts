@@ -108,7 +108,7 @@ export class PeerCall {
   end(reason: EndReason, outcome: Outcome = reason): void {
     if (this.state.phase === 'ended') return
     this.#close(outcome)
-    // The other side also notices the closed connection, or stops ringing by itself.
+    // The other side also notices the closed connection, or its ringing times out.
     void this.#sending.then(() => this.#call(calls['calls.end'], { id: this.state.id, reason })).catch(() => {})
   }
 
@@ -138,7 +138,7 @@ export class PeerCall {
 
   #attempt(work: () => Promise<void>): void {
     work().catch((error: unknown) => {
-      // Another device answered first, and its call must go on.
+      // Another device answered first, and its call must continue.
       if (isVivimError(error, 'conflict')) this.#close('elsewhere')
       else this.end('failed')
       // The node's own signal may have ended the call already, but only the response gives the reason.

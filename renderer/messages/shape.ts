@@ -1,4 +1,4 @@
-/** What every catalogue has to hold. English is the measure. */
+/** The keys that every catalogue must have: those of the English one. */
 import type en from './en/index.ts'
 
 export type MessageId = keyof typeof en

@@ -76,7 +76,7 @@ async function writeNote(target: object | null, text = 'secret'): Promise<NoteId
   await write('library.note-written', ...initialNoteUpdates(id, text).map((update) => ({ note, target, update })))
   return id
 }
-/** What is kept of own changes, by their type: null for what was erased. */
+/** The stored copies of this device's changes, by type. Null if erased. */
 async function kept(): Promise<(string | null)[]> {
   const all: (string | null)[] = []
   for (let seq = 2; ; seq++) {

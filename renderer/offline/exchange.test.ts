@@ -31,7 +31,7 @@ beforeEach(() => {
   globalThis.indexedDB = new IDBFactory()
 })
 
-/** What this browser keeps, as a page opens it. */
+/** Opens this browser's storage as a page does. */
 async function opened() {
   const database = await openDatabase(random)
   const held = createOfflineCache(database)
@@ -78,7 +78,7 @@ describe('a browser that got a new key', () => {
     expect(after.slice(1).map(({ parts: values }) => values)).toEqual(before.slice(1).map(({ parts: values }) => values))
     for (const { envelope } of after) expect(decode(fromBase64url(envelope))).toMatchObject({ device: fresh.did })
     expect(await outbox.currentState()).toMatchObject({ by: fresh.did, former: [old.did], own: { seq: 3 } })
-    // how far its chain goes is known by now: writing goes on without the node
+    // The end of its chain is known by now, so it can write without the node.
     await append({ outbox, signer: fresh, now: () => 5, random }, [tagged('four')])
     after.push(...(await outbox.behind(3)))
     expect(after.at(-1)).toMatchObject({ seq: 4, shown: { text: 'four' } })

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { takeOver } from '../worker/messages.ts'
 import { createWorkerInstaller } from './install.ts'
 
-/** What of a browser's workers the page uses. */
+/** The parts of the service worker API that the page uses. */
 class Worker extends EventTarget {
   state = 'installing'
   told: unknown[] = []

@@ -32,7 +32,7 @@ const random = (length: number) => crypto.getRandomValues(new Uint8Array(length)
 let store: TestStore
 let layer: Layer
 let figures: CacheStats | undefined
-/** What the node was asked, by the names of the methods. */
+/** The names of the methods that were called on the node. */
 let asked: string[]
 /** Called before the node does what it is asked: it may take its time, or not answer. */
 let meanwhile: (name: string, signal: AbortSignal | undefined) => Promise<void> | void
@@ -128,7 +128,7 @@ it('sends changes made during a successful cache refresh', async () => {
   expect(await written()).toEqual(['Meanwhile'])
 })
 
-it('immediately sends changes signed just after the exchange that reconnected to the node', async () => {
+it('sends changes at once when they are signed just after a reconnection', async () => {
   meanwhile = gone
   await write('Before')
   const continues = Promise.withResolvers<void>()

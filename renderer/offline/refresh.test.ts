@@ -143,7 +143,7 @@ describe('a stale cache entry', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('for a deleted note is the conversation that contained it, if any', async () => {
+  it('is created for the conversation that contained a deleted note, if any', async () => {
     const { id } = await store.call('notes.create', { target: store.idOf(other), text: 'old' })
     await meet()
     await fetch()

@@ -71,7 +71,7 @@ it('loses and duplicates nothing that the phone wrote before, during and after a
   await phone.tag('when it is right')
   expect(await phone.sync()).toMatchObject({ sent: 1, refused: 0 })
 
-  await phone.tag('before the node has dated its events anew')
+  await phone.tag('before the node has re-dated its events')
   const report = await syncOnce(outboundOf(second, transportOf(first, undefined, second.account.device)), unknownPeer(), signal)
   expect(report).toMatchObject({ equal: true, refused: [] })
   expect([await tagsAt(first), await tagsAt(second)]).toEqual([2, 2])

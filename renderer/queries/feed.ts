@@ -11,7 +11,7 @@ export interface FeedFilter {
   tag?: string | undefined
 }
 
-/** What is remembered of a page while its posts are not in memory. Set by its first load. */
+/** The data kept for a page while its posts are not in memory. Set by its first load. */
 export interface FeedPage {
   readonly cursor: Cursor | undefined
   ids?: readonly string[]

@@ -21,7 +21,7 @@ import { teaTimer } from './tea-timer.ts'
 const conversations = [skippedItems, lisbon, doubling, teaTimer, neighbours, lunchbox]
 
 const noted = Date.parse('2026-03-09T08:20:00Z')
-/** What a person might have said of them. */
+/** A user's annotations of them. */
 const personal: Readonly<Record<string, ExportedPersonal>> = {
   'sample-lisbon': {
     conversation: { source: 'vivim', key: 'sample-lisbon' },

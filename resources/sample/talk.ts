@@ -12,15 +12,15 @@ const makeMessage = (role: Role, id: string, parent: string | null, pieces: read
   role,
   parts: pieces.map(partOf),
 })
-/** What the person asks. `parent`: the message that it follows. */
+/** A user's message. `parent`: the message that it follows. */
 export const ask = (id: string, parent: string | null, ...pieces: Piece[]): SampleMessage =>
   makeMessage('user', id, parent, pieces)
-/** What the model answers. */
+/** A model's answer. */
 export const answer = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => ({
   ...makeMessage('assistant', id, parent, pieces),
   model: 'sample-model',
 })
-/** What a tool gives back. */
+/** A tool's result. */
 export const tool = (id: string, parent: string, ...pieces: Piece[]): SampleMessage => makeMessage('tool', id, parent, pieces)
 
 const minute = 60_000

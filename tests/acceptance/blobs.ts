@@ -1,4 +1,4 @@
-/** What every adapter of the blobs port must do. A test file of the adapter calls {@link blobsAcceptance}. */
+/** The acceptance suite of the blobs port. Each adapter's test file calls {@link blobsAcceptance}. */
 import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import { CID } from 'multiformats/cid'

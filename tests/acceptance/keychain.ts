@@ -1,4 +1,4 @@
-/** What every adapter of the keychain port must do. A test file of the adapter calls {@link keychainAcceptance}. */
+/** The acceptance suite of the keychain port. Each adapter's test file calls {@link keychainAcceptance}. */
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import type { Keychain } from '../../node-core/ports/keychain.ts'

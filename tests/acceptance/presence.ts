@@ -34,7 +34,7 @@ export function presenceSuite(name: string, open: () => Promise<PresenceStore>):
       expect((await store.get('race', 'k'))?.value).toBe(won.indexOf(true))
     })
 
-    it('expires each entry by itself, together with its counter', async () => {
+    it('expires each entry separately, together with its counter', async () => {
       const store = await open()
       await store.put('expiry', 'long', { counter: 1, value: 0 }, LONG_MS)
       await store.put('expiry', 'short', { counter: 5, value: 0 }, 30)

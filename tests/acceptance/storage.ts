@@ -1,4 +1,4 @@
-/** What every adapter of the storage port must do. A test file of the adapter calls {@link storageAcceptance}. */
+/** The acceptance suite of the storage port. Each adapter's test file calls {@link storageAcceptance}. */
 import { randomBytes } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

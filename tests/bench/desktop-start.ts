@@ -144,13 +144,13 @@ async function usedWhileImporting() {
 }
 
 /**
- * What the node takes when no window is left: its share of a core, and bytes; and `again`, milliseconds from a click on the
+ * The node’s resource use when no window is left: its share of a core, and bytes; and `again`, milliseconds from a click on the
  * tray until the library is on the screen. Undefined where the app ends with its windows.
  */
 async function idleUse(): Promise<{ share: number; resident: number; again: number } | undefined> {
   await using app = await launchApp({ headless: true, folder })
   await (await app.firstWindow()).locator('main a[href^="/c/"]').first().waitFor()
-  // Where no panel is known to show the tray it asks, once, whether it shall go on without windows: it shall.
+  // Without a known tray, the app asks once whether to keep running without windows. The answer is yes.
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
   for (const { id } of await app.drive.windows()) await app.drive.closeWindow(id)
   await setTimeout(rest.before)

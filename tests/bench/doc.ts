@@ -112,7 +112,7 @@ async function newNote(node: Served): Promise<string> {
   return z.object({ id: z.string() }).parse(JSON.parse(made.body.toString())).id
 }
 
-/** Runs a node until it has made one part of the note, as it does by itself. */
+/** Runs a node until it has compacted the note into one part. */
 async function compacted(): Promise<void> {
   const node = await serve(folder)
   for (let n = 0; !noteSize(data).compacted; n++) {

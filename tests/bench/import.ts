@@ -13,7 +13,7 @@ import { readOptions } from './kit/options.ts'
 import { plainImport } from './kit/plain-import.ts'
 import { serve } from './kit/served.ts'
 
-/** What V8 can hold as one string, which the plain way needs. */
+/** V8's longest string, which limits the baseline import. */
 const longestString = 500 * 2 ** 20
 /** Milliseconds between two reads. */
 const readEvery = 20

@@ -1,6 +1,6 @@
 /**
- * What a sync with nothing new costs a node, whatever the length of its log: the request decoded, answered and encoded, as
- * the door does it, without the socket. One store grows from 1,000 events on; with a cursor and by the clock alone.
+ * The cost of a sync with nothing new, whatever the length of its log: the request decoded, answered and encoded, as
+ * the server does it, without the socket. One store grows from 1,000 events on; with a cursor and by the clock alone.
  */
 import { rm } from 'node:fs/promises'
 import { decode, encode } from '@ipld/dag-cbor'

@@ -124,7 +124,7 @@ afterAll(async () => {
   await Promise.all(loops)
 })
 
-it('brings a share that is posted through one node to a WebSocket client on another', async () => {
+it('delivers a share posted through one node to a WebSocket client on another', async () => {
   await shareArrives('Through two nodes', cluster.nodes[1]?.url)
   listenAt = undefined
   await everyoneWrites()
@@ -173,7 +173,7 @@ it('answers 503 with Retry-After while the primary is dead, and carries on with 
   await shareArrives('After the failover')
 })
 
-it('has lost no acknowledged write, forked no chain and signed nobody out', async () => {
+it('has lost no acknowledged write, forked no chain and signed nobody out after all the faults', async () => {
   stopping.abort()
   await Promise.all(loops)
   for (const user of users) {

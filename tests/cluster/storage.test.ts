@@ -151,7 +151,7 @@ describe('leases', () => {
     }
   })
 
-  it('change hands only after the open transaction of an expired holder, and reject its next one', async () => {
+  it('pass to a new holder only after the expired holder’s open transaction ends, and reject its next one', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]
     await one.leases.acquire(7)

@@ -38,7 +38,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     ['a renamed field', '"lastSynced"', '"synced"'],
     ['a removed enum value', '"chatgpt",', ''],
     ['a new required input', '"required":["text"]', '"required":["text","title"]'],
-  ])('would notice %s', (_, from, to) => {
+  ])('fails the compatibility check for %s', (_, from, to) => {
     expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
   })
 })

@@ -1,4 +1,4 @@
-/** What Ada and Bo do while a release's fixtures are recorded. */
+/** The actions of Ada and Bo while a release's fixtures are recorded. */
 import { setTimeout } from 'node:timers/promises'
 import type { ProcessNode } from '../kit/nodes/process-node.ts'
 

@@ -129,7 +129,7 @@ it('locks without a prompt, and shows the typed text again only after unlocking'
   const capture = await small()
   await capture.getByRole('textbox', { name: 'Write or paste something' }).fill('half a thought')
   const asked = async () => (await app.drive.records()).filter(({ what }) => what === 'dialog.showMessageBoxSync').length
-  // What holds the page back goes with the lock's own screen, unless it is outside of any, as an upload is.
+  // The lock screen removes the page's unload guard, unless it belongs to no screen, as an upload's does.
   for (const one of [page, capture])
     await one.evaluate(() => {
       addEventListener('beforeunload', (event) => event.preventDefault())

@@ -1,4 +1,4 @@
-/** What a start of the app hands over, at moments when nobody can take it. */
+/** Files and links that are passed to the app while it cannot accept them. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -71,7 +71,7 @@ async function startLate(app: LaunchedApp): Promise<string> {
 it('relaunches when it is started while its store is closing', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
-  if (app.kind !== 'stand-in') leaveOut(test, 'Electron starts it by itself, where no test can follow')
+  if (app.kind !== 'stand-in') leaveOut(test, 'Electron starts it on its own, where no test can follow')
   await startLate(app)
   const { args } = JSON.parse(await readFile(join(app.userData, 'stand-in.relaunch'), 'utf8'))
   const { folder } = app

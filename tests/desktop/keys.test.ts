@@ -26,7 +26,7 @@ const type = async (page: Page, label: string, text: string, button: string) => 
   await page.getByLabel(label, { exact: true }).fill(text)
   await page.getByRole('button', { name: button }).click()
 }
-/** The page is loaded anew under the very call. */
+/** The page reloads during the call. */
 const lock = (page: Page, name: string) =>
   page.evaluate((name) => void Reflect.get(globalThis, 'vivim').call(name), name).catch(() => undefined)
 
@@ -152,7 +152,7 @@ describe('without a keychain', () => {
     await heading(page, 'Your passphrase').waitFor()
     await type(page, 'Passphrase', 'not the one', 'Open your library')
     await page.getByRole('alert').waitFor()
-    // What was being written is for who knows the passphrase.
+    // The draft is shown only after the passphrase is entered.
     const drafts = await page.evaluate(() => Reflect.get(globalThis, 'vivim').call('drafts.load'))
     expect(drafts).toMatchObject({ error: { code: 'locked' } })
     await type(page, 'Passphrase', passphrase, 'Open your library')
@@ -233,7 +233,7 @@ describe('with a keychain', () => {
     expect(await findLeaks(app, [kek, root, seed, encryption, Buffer.from(phrase)])).toEqual([])
     expect(readFileSync(join(app.data, 'keychain.txt'), 'utf8')).toBe('os\n')
 
-    // The system locks its screen: the windows' session goes, and comes again by itself.
+    // The system locks its screen: the windows' session ends, and returns automatically.
     await app.drive.power('lock-screen')
     await heading(page, 'VIVIM is locked').waitFor()
     await app.drive.power('unlock-screen')

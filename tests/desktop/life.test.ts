@@ -36,7 +36,7 @@ describe('the desktop app', () => {
   })
 
   it('runs every thread of its node at a lower priority', async (test) => {
-    if (process.platform !== 'linux') leaveOut(test, 'the system prefers the window in front by itself')
+    if (process.platform !== 'linux') leaveOut(test, 'the system prefers the window in front on its own')
     await shown()
     const threads = `/proc/${await app.nodePid()}/task`
     const foremost = () => Math.min(...readdirSync(threads).map((thread) => getPriority(Number(thread))))

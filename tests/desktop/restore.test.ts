@@ -101,7 +101,7 @@ it('restores a backup into a new app, which continues as a new device', async (t
   expect(now.device).toMatchObject({ did: expect.not.stringMatching(account.device) })
   await ask(page, 'notes', { text: 'written afterwards' })
   expect(await noteIn(page)).toEqual(['written afterwards'])
-  // The lost machine is the person's own: nobody let it in just now.
+  // The lost machine is the user's own, so it is not reported as a new device.
   await page.goto(new URL('/settings/devices', page.url()).href)
   await page.getByRole('button', { name: 'Revoke' }).first().waitFor()
   expect(await page.getByText('was added to your account').count()).toBe(0)
@@ -226,7 +226,7 @@ it('recovers the account from the phrase alone, with its keys under the entered 
   await page.getByLabel('Confirm passphrase').fill(passphrase)
   await button(page, 'Use this passphrase').click()
   await page.getByRole('navigation').first().waitFor()
-  // It is not asked for again when the node starts anew.
+  // It is not requested again when the node restarts.
   await bringAccountBack(page)
   await app.quit()
   await using again = await launchApp({ passphrase: null, storage: 'basic_text', folder: app.folder })
@@ -310,7 +310,7 @@ it(`leaves either the old or the new library intact whenever the app is killed (
   await first.drive.answerNextDialog({ response: 1 })
   await button(page, 'Choose the backup…').click()
   await after((seededRandom(seed)(1)[0] ?? 0) * 4)
-  // As a power cut would: nothing of it goes on.
+  // Like a power cut, this ends every process.
   const node = await first.nodePid()
   if (node !== undefined) process.kill(node, 'SIGKILL')
   await first.kill('main')

@@ -49,7 +49,7 @@ it('blocks navigation away from the app and new windows', async (test) => {
     location.href = 'https://example.org/'
     window.open('app://vivim/', '_blank', 'noopener')
   })
-  // What comes after it is answered by the page that stayed.
+  // The page that stayed answers later calls.
   expect(await page.evaluate(() => document.title)).toBe('VIVIM')
   expect(await app.urlOf(page)).toBe(address)
   expect(await app.windows()).toHaveLength(1)

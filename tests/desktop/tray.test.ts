@@ -186,7 +186,7 @@ it('notifies once that it keeps running in the tray unless notifications are off
   const output = async () =>
     (await other.drive.records()).flatMap(({ what, details }) => (what === 'Notification.show' ? [details] : []))
   const open = async () => {
-    // It has decided to go on when the next window is there.
+    // The next window shows that it decided to keep running.
     const window = await other.firstWindow()
     await window.locator('h1').first().waitFor()
     const before = await output()

@@ -46,7 +46,7 @@ it('lists every command in its menu, and runs the chosen one', async (test) => {
   await expect.poll(enabled).toContain('back')
   await app.drive.clickMenu(['menu-go', 'back'])
   await expect.poll(address).toBe('/')
-  // What is about a conversation cannot be done where none is open.
+  // Conversation commands are disabled when no conversation is open.
   expect((await items()).find(({ id }) => id === 'rename')?.enabled).toBe(false)
   await app.drive.clickMenu(['menu-edit', 'palette'])
   await page.getByRole('dialog').waitFor()
@@ -70,7 +70,7 @@ it('uses the same language as the page', async (test) => {
 it('loads no spelling dictionary until the user chooses a language', async (test) => {
   await requires(test, 'desktop')
   if (app.kind !== 'stand-in') leaveOut(test, 'Electron would load the words from outside')
-  if (process.platform === 'darwin') leaveOut(test, 'the system checks by itself')
+  if (process.platform === 'darwin') leaveOut(test, 'the system checks on its own')
   const set = async () =>
     (await app.drive.records()).flatMap(({ what, details }) => (what === 'session.setSpellCheckerLanguages' ? [details] : []))
   expect(await set()).toEqual(expect.arrayContaining([{ session: 'window', languages: [] }]))

@@ -18,7 +18,7 @@ beforeAll(async () => {
   node = await machine.serve()
   browser = await launchChromium()
   page = await (await browser.newContext({ locale: 'en' })).newPage()
-  // What is saved comes as a download then, which a test can take.
+  // The saved file then arrives as a download, which the test can read.
   await page.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
   page.setDefaultTimeout(20_000)
   const { token } = await signIn(node.link)
@@ -40,7 +40,7 @@ it('the first run creates a backup with a button', async () => {
   await page.getByText('File saved', { exact: false }).waitFor()
 })
 
-/** What the node says of itself, with something that happens seldom. */
+/** The node's status, changed to include a rare condition. */
 async function withStatus(some: object, act: () => Promise<void>): Promise<void> {
   const status = await (await fetch(`${node.origin}/api/v1/status`, { headers: { authorization } })).json()
   await page.route('**/api/v1/status', (route) => route.fulfill({ json: { ...status, ...some } }))

@@ -1,4 +1,4 @@
-/** What the settings show beside the node's own where there is an app around the page; the app is played by the test. */
+/** The settings that appear only in the desktop app. The test plays the app. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'

@@ -1,5 +1,5 @@
 /**
- * What axe has against the page in every state that the tests of the screens do not hold it to: in English in light and
+ * Runs axe on the page in every state that the tests of the screens do not check: in English in light and
  * dark, and a sample of all states from right to left (every state in soak runs).
  */
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'

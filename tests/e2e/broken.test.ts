@@ -29,7 +29,7 @@ afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
 const stopped = (page: Page) => page.getByRole('heading', { level: 1, name: 'This screen crashed' })
-/** What the page loads for a screen throws when it is drawn. */
+/** Makes a screen's script throw when it renders. */
 const breakScript = (page: Page, name: string) =>
   page.route(new RegExp(`/assets/${name}-[\\w-]+\\.js$`), (route) =>
     route.fulfill({ contentType: 'text/javascript', body: 'export default () => { throw new Error("broken") }' }),

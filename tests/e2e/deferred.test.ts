@@ -1,4 +1,4 @@
-/** What is drawn a moment later, on a machine where that moment is long: no key and no place is lost. */
+/** Deferred rendering on a slow machine loses no key press and no scroll position. */
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'

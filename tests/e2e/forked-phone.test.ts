@@ -67,7 +67,7 @@ describe('a phone whose key has forked', () => {
     await expect.poll(tags).toEqual(['before'])
     await expect.poll(() => status(page).textContent()).not.toContain('Offline')
 
-    // the copy goes on by itself, and its word comes first
+    // The copy continues independently, and its event arrives first.
     const copy = await copyOf(http, key)
     await offline(page, async () => {
       await noteOnFirst(page, 'Written on the phone')
@@ -83,7 +83,7 @@ describe('a phone whose key has forked', () => {
     await page.getByText(waiting).waitFor()
     expect(await axeFindings(page)).toEqual([])
     expect(await stateOf(old)).toBe('forked')
-    // it is told so anew, and holds what it held
+    // It is told of the fork again, and keeps its data.
     await page.reload()
     await page.getByText(waiting).waitFor()
 
@@ -118,17 +118,17 @@ describe('a phone whose key has forked', () => {
     await expect.poll(tags).toEqual(['before', 'copy', 'phone'])
     await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await expect.poll(() => stateOf(device.did)).toBe('active')
-    // It has heard so itself: a page that ends before that begins anew, and rightly.
+    // Wait until the page has learned this: one that closes earlier correctly starts over.
     await expect.poll(() => status(page).textContent()).not.toMatch(/Offline|pending/)
 
-    // it goes on as it did before
+    // It continues as before.
     await offline(page, () => noteOnFirst(page, 'By the new key'))
     const asked: string[] = []
     page.on('request', (request) => asked.push(new URL(request.url()).pathname))
     await context.setOffline(false)
     await expect.poll(notes).toEqual(['By the new key', 'Written on the phone'])
     await expect.poll(() => status(page).textContent()).not.toContain('Offline')
-    // its root is the node's, with both tails in it: it begins nothing anew
+    // Its Merkle root matches the node's, including both branches, so it does not start over.
     expect(asked).toContain('/api/v1/sync')
     expect(asked).not.toContain('/api/v1/sync/heads')
     await page.close()

@@ -1,5 +1,5 @@
 /**
- * A machine that is put back to a copy of its data and goes on from there, on the built product in processes of its own: its key
+ * A machine that is put back to a copy of its data and continues from there, on the built product in processes of its own: its key
  * was in use twice. What both wrote is kept, the machine takes another key, and all nodes hold the same again.
  */
 import { cp, rm, writeFile } from 'node:fs/promises'

@@ -356,7 +356,7 @@ describe('an upload', () => {
     const other = join(here.machine.folder, 'other', 'other.zip')
     await writeFile(other, await readFile(path))
     await choose('Choose files', other)
-    // Before the browser has given it up, no longer holding it back would let it go on.
+    // Before the browser has given it up, no longer holding it back would let it continue.
     const givenUp = page.waitForEvent('requestfailed', (request) => uploads.test(request.url()))
     await button('Cancel other.zip').click()
     await page.getByText('other.zip').waitFor({ state: 'detached' })

@@ -1,5 +1,5 @@
 /**
- * Killed repeatedly while it imports, the node goes on each time where it was: in the end everything is there, once.
+ * Killed repeatedly while it imports, the node continues each time where it was: in the end everything is there, once.
  * Imports of a path and of an upload take turns; kills come while it starts, and at any moment after.
  */
 import { createReadStream } from 'node:fs'

@@ -1,5 +1,5 @@
 /**
- * The door that a phone can use: a node in a network of its own, and a browser on another machine of it. The root
+ * Access from a phone: a node in a network of its own, and a browser on another machine of it. The root
  * certificate is installed there as a person would; then the page is a secure context, with all that browsers keep for those.
  */
 import { spawnSync } from 'node:child_process'
@@ -42,7 +42,7 @@ beforeEach(async (test) => {
 
 const plain = () => `http://${addresses.node}:${port}`
 const secure = () => `https://${addresses.node}:${port}`
-/** What a program on the phone is answered without encryption. */
+/** The response that a program on the phone gets over plain HTTP. */
 function statusOf(method: string, path: string): number {
   const asks = `fetch(${JSON.stringify(plain() + path)}, { method: '${method}' }).then(({ status }) => console.log(status))`
   const [command = '', ...words] = network.at('phone', [process.execPath, '-e', asks])

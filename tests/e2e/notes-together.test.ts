@@ -86,7 +86,7 @@ describe('a note edited in two browsers', () => {
     await eventually(() => phone.field.locator('.cm-other').count(), 0)
     await eventually(stored, ['rye dark bread and butter, salted'])
 
-    // what is cancelled goes on the other side too
+    // A cancelled edit disappears on the other side too.
     await phone.page.keyboard.press('Escape')
     await phone.field.waitFor({ state: 'detached' })
     await eventually(stored, ['rye dark bread'])
@@ -178,7 +178,7 @@ describe('the user’s edit of a unit', () => {
     expect(shown.stdout).not.toContain('How do I bake?')
     expect((await machine.done(['show', conversation, '--original'])).stdout).toContain('How do I bake?')
 
-    // What is read is what is printed, by the browser's own command and by ours.
+    // The displayed text is printed, by the browser's command and by the app's.
     const paper = page.locator('[data-print="ready"]')
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await eventually(async () => (await paper.textContent())?.includes('How do I bake rye? Slowly?Edited by you'), true)

@@ -109,7 +109,7 @@ describe('notes', () => {
     const question = await asked
     expect(question.type()).toBe('beforeunload')
     await question.dismiss()
-    // What is thrown away is not asked for, nor found again.
+    // A discarded draft causes no prompt, and is not restored.
     await field(page).press('Escape')
     await field(page).waitFor({ state: 'detached' })
     await page.reload()

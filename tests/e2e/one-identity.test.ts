@@ -1,7 +1,7 @@
 /**
  * One person’s whole story, on the built product: a desktop’s node and a second one, a laptop’s browser and a phone’s. They are
  * paired, write while cut off, and come together; one is thrown out; the desktop is lost, and an empty machine becomes it again
- * by the words and a backup. Each test goes on where the one before ended.
+ * by the words and a backup. Each test continues where the one before ended.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -65,7 +65,7 @@ async function pair(context: BrowserContext, name: string, on: Page, origin: str
   await page.goto(origin)
   await page.getByRole('button', { name: 'Pair this browser' }).click()
   await page.getByLabel('Pairing code').fill(code)
-  // one that was let in before has a name already
+  // A device that was authorized before already has a name.
   const called = page.getByLabel('Device name')
   await called.or(page.getByText(`“${name}”`)).waitFor()
   if (await called.isVisible()) await called.fill(name)
@@ -80,7 +80,7 @@ async function pair(context: BrowserContext, name: string, on: Page, origin: str
   await page.close()
   return number
 }
-/** What is said of the connection at the head of a page. */
+/** The connection status in the page's header. */
 const output = (page: Page) => page.locator('header [role=status]').first().textContent()
 const read = (page: Page, origin: string) => page.goto(`${origin}/c/${conversation}`)
 const same = (one: PlainHttp, other: PlainHttp) =>

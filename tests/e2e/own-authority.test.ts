@@ -74,7 +74,7 @@ describe('a node with its own certificate authority', () => {
       return output
     }
     expect(await events(undefined)).toEqual(['authority'])
-    // it was let in before, so that nobody is asked again
+    // It was authorized before, so nobody is asked again.
     expect(await events(fingerprint)).toEqual(['done'])
     await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
     const port = new URL(secure).port

@@ -1,4 +1,4 @@
-/** `vivim serve` with somebody's own certificate and a public address: what the options say reaches the door. */
+/** `vivim serve` with the user's certificate and a public address: the options reach the HTTP server. */
 import { writeFile } from 'node:fs/promises'
 import { request } from 'node:https'
 import { join } from 'node:path'

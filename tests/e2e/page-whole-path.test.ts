@@ -18,7 +18,7 @@ import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
 
-/** What is brought in, and what is looked for in it. */
+/** The imported content, and the text that is searched for. */
 interface Brought {
   readonly chatgpt: { readonly path: string; readonly truth: Truth }
   readonly claude: { readonly path: string; readonly truth: Truth }
@@ -67,7 +67,7 @@ const watchProgress = (page: Page, name: string) =>
 /** The entry of an import that has ended, which leads to its report. */
 const past = (page: Page, path: string): Locator => link(page, new RegExp(`^${basename(path)}.*new or updated`))
 
-/** What the hands do each in its own way. */
+/** The steps that differ between input methods. */
 interface Ways {
   /** Looks for a phrase and opens the one hit. */
   find(page: Page, phrase: string): Promise<void>

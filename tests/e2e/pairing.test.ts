@@ -91,7 +91,7 @@ describe('pairing', () => {
     expect(await axeFindings(desktop)).toEqual([])
     await agree()
 
-    // It reads by its own key, and goes on after a reload: nothing else of a session is kept.
+    // It reads with its own key, also after a reload. No other session data is stored.
     await inside(phone).waitFor()
     await phone.reload()
     await inside(phone).waitFor()

@@ -101,7 +101,7 @@ describe('a phone', () => {
       await noteOnFirst(page, 'Ask the baker 🥖 – rye?')
       await expect.poll(() => status(page).textContent()).toContain('2 changes pending')
       await page.locator('#main').getByText('2 changes are unsent and may be lost').waitFor()
-      // a page that is loaded anew still shows them
+      // A reloaded page still shows them.
       await page.reload()
       await page.getByText('Ask the baker 🥖 – rye?').waitFor()
     } finally {

@@ -1,6 +1,6 @@
 /**
  * A person’s last resort, on the built product: an empty machine and the 24 words. The account is there again as a new
- * device, and everything comes by sync with another node of theirs; both go on writing.
+ * device, and everything comes by sync with another node of theirs; both keep writing.
  */
 import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -139,7 +139,7 @@ describe('an empty machine', () => {
     const [a, b] = [await signIn(there.link), await signIn(here.link)]
     const own = await b.all('conversations.list')
     expect(own).toHaveLength(2)
-    await b.json('notes.create', { target: own[0].id, text: 'written before it was let in' })
+    await b.json('notes.create', { target: own[0].id, text: 'written before it was authorized' })
     await b.json('tags.add', { target: own[1].id, tag: 'given before' })
     const before = await contentOf(b)
 

@@ -204,7 +204,7 @@ describe('settings', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('sign this browser out, and leave it no credentials', async () => {
+  it('sign this browser out, and remove its credentials', async () => {
     await open('sessions')
     // Where a conversation was left.
     await page.evaluate(() => sessionStorage.setItem('numbers reader', '{"version":1,"entries":[["one",[1,2,3]]]}'))

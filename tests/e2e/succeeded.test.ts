@@ -1,6 +1,6 @@
 /**
  * After a root key was stolen and replaced: a machine that the 24 words bring back cannot know of it, and the only other node was
- * let in without the right to let devices in. On the built product.
+ * authorized without the right to authorize devices. On the built product.
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -49,9 +49,9 @@ it('a machine recovered after a root replacement gets everything back once the o
   await fresh.done(['account', 'recover', '--phrase-file', words])
   await using here = await fresh.serve()
   const b = await signIn(here.link)
-  await b.json('notes.create', { text: 'before it was let in' })
+  await b.json('notes.create', { text: 'before it was authorized' })
 
-  // the other node says at once that it gives nothing to a device of the old root, and how it can be let in
+  // The other node refuses a device of the old root at once, and says how to authorize it.
   const { link, confirm } = await openPairing(fresh, here.origin)
   const [, refused] = await Promise.all([confirm(), second.vivim(['device', 'add-node', link])])
   expect(refused).toMatchObject({
@@ -80,6 +80,7 @@ it('a machine recovered after a root replacement gets everything back once the o
   const { conversations, notes } = await contentOf(c)
   expect(Object.keys(conversations)).toHaveLength(4)
   expect(notes).toHaveLength(3)
-  for (const text of ['after the succession', 'before it was let in', 'on the restored one']) expect(notes.join()).toContain(text)
+  for (const text of ['after the succession', 'before it was authorized', 'on the restored one'])
+    expect(notes.join()).toContain(text)
   for (const one of [a, b, c]) expect((await one.json('status.get')).warnings).toEqual([])
 }, 180_000)

@@ -1,5 +1,5 @@
 /**
- * A person’s second node, on the built product in processes of its own: let in by a pairing that is confirmed at the first
+ * A person’s second node, on the built product in processes of its own: authorized by a pairing that is confirmed at the first
  * one, and from then on both hold the same, whoever of them is written to, files and deletions included.
  */
 import { readdir, stat, writeFile } from 'node:fs/promises'
@@ -42,7 +42,7 @@ afterAll(async () => {
 
 const pairing = () => openPairing(first, there.origin)
 const nodeOf = async (): Promise<OtherNode> => (await b.json('nodes.list')).items[0]
-/** What a machine's data directory takes on the disk. */
+/** The size of a machine's data directory on disk. */
 async function bytesOf({ data }: Machine): Promise<number> {
   const entries = await readdir(data, { recursive: true, withFileTypes: true })
   const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name))
@@ -61,7 +61,7 @@ const same = () =>
   expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
 
 describe('a second node', () => {
-  it('gets nothing without a pairing, or with a made-up one', async () => {
+  it('receives no data without a pairing, or with an invented one', async () => {
     const bare = await second.vivim(['device', 'add-node', there.origin])
     expect([bare.code, bare.stderr]).toEqual([2, expect.stringContaining('vivim pair')])
     const wrong = await second.vivim(['device', 'add-node', there.origin, '--code', 'ABCD-EFGH'])
@@ -104,7 +104,7 @@ describe('a second node', () => {
     expect((await a.all('conversations.list')).map(({ id }: { id: string }) => id)).not.toContain(conversation)
   })
 
-  it('shrinks, as the first one does, when something large is deleted', async () => {
+  it('shrinks its store, like the first node, when something large is deleted', async () => {
     const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
       id: `m${n}`,
@@ -217,7 +217,7 @@ describe('a second node', () => {
   })
 
   it('asks what to do with the changes written meanwhile, before it takes a new key', async () => {
-    // it was told nothing of the revocation but that it is not let in
+    // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did
     const { link, confirm } = await pairing()

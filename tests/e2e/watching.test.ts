@@ -1,4 +1,4 @@
-/** Folders that the node imports from by itself, as people use them: the command line, and the node over restarts. */
+/** Watched folders as people use them: from the command line, and across restarts. */
 
 import { appendFile, mkdir, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

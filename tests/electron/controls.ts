@@ -1,4 +1,4 @@
-/** What a test can see of the app and do to it where there is no page: the stand-in's side of `launchApp()`. */
+/** Inspects and controls the parts of the app that have no page: the stand-in's side of `launchApp()`. */
 import { statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Menu, MenuItem, Rectangle } from 'electron'
@@ -242,7 +242,7 @@ export const controls = {
   /** An event of the system's to the app (`open-file`, `open-url`, `activate`, …); answers whether it was prevented. */
   tellApp: (event: string, ...args: unknown[]) => !allowed(appEvents, event, {}, ...args),
 }
-/** What of a dialog's options can be shown elsewhere. */
+/** The serializable part of a dialog's options. */
 const plain = (options: unknown): unknown =>
   options && typeof options === 'object' ? { ...options, signal: undefined } : options
 export type Controls = typeof controls

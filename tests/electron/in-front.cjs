@@ -1,5 +1,5 @@
 // @ts-check
-// What a test puts in front of Electron's own in its main process: dialogues, context menus, notifications and shortcuts of
+// Replacements for Electron’s own objects in its main process: dialogues, context menus, notifications and shortcuts of
 // the system, which only a hand could use there, and what leads outside. Of all of it is kept what the app asked for.
 'use strict'
 const { dialog, globalShortcut, Menu, Notification, shell, Tray } = require('electron')
@@ -95,7 +95,7 @@ replace(Notification.prototype, {
   },
 })
 
-/** What trays were given: they do not say it themselves. @type {Map<Electron.Tray, { toolTip: string, menu: Electron.Menu | null }>} */
+/** Each tray’s tooltip and menu, which Electron does not expose. @type {Map<Electron.Tray, { toolTip: string, menu: Electron.Menu | null }>} */
 const trays = new Map()
 const { setToolTip, setContextMenu } = Tray.prototype
 const known = (/** @type {Electron.Tray} */ tray) => trays.get(tray) ?? { toolTip: '', menu: null }

@@ -6,7 +6,7 @@
  * Its parts are typed against Electron's own declarations, so that a change there fails the type check. A member that
  * it lacks throws an error that names it.
  *
- * What it CANNOT show: how native menus, trays, notifications and dialogs look and where a desktop really puts them;
+ * It cannot show: how native menus, trays, notifications and dialogs look and where a desktop really puts them;
  * fuses, ASAR and signing; Electron's own sandbox, process isolation and command-line switches (the pages' Chromium is
  * another build, and the preload's world is one of DevTools); the isolation of utility processes (they are plain
  * processes of Node's, and outlive an app that is killed until they see it, where Chromium ends its own at once);

@@ -74,7 +74,7 @@ const windowOf = (/** @type {number} */ id) => {
   if (!found) throw new Error(`There is no window ${id}.`)
   return found
 }
-/** What DevTools call a window's page, which in the stand-in may still be on its way. */
+/** The DevTools target of a window's page, which in the stand-in may not exist yet. */
 const targetOf = async (/** @type {Electron.BrowserWindow} */ { webContents }) => {
   for (;;) {
     const target = webContents.getOrCreateDevToolsTargetId()

@@ -8,7 +8,7 @@
  *     await app.drive.clickMenu(['File', 'New window']) // what has no page is driven: `controls.ts` lists all of it
  *     await expect.poll(async () => (await app.windows()).length).toBe(2)
  *
- * What only the stand-in can drive: `if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')`.
+ * For actions that only the stand-in supports: `if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')`.
  * A test calls `requires(context, 'desktop')` first, a `beforeAll` asks `desktopMissing()`. It runs on `out/`: `npm run build`.
  */
 import type { ChildProcess } from 'node:child_process'
@@ -62,7 +62,7 @@ export async function launchApp(options: LaunchOptions = {}): Promise<LaunchedAp
   }
 }
 
-/** What a test does with an app that runs, however it was started; `again` starts it once more. */
+/** The test's handle on a running app, however it was started. `again` restarts it. */
 function launcherOf(running: Running, again: (args: readonly string[]) => Promise<Running>): Omit<Launcher, 'kind'> {
   const { process: main, drive } = running
   const ended = exitOf(main)

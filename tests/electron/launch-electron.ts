@@ -1,6 +1,6 @@
 /**
  * Starts the built app in the real Electron and drives it: by `inside.cjs`, which is the first module there, and its pages
- * over DevTools. Not by Playwright's `_electron`: to that a window whose process was killed is lost for good, and on
+ * over DevTools. Not by Playwright's `_electron`: to that a window whose process was killed is permanently lost, and on
  * Windows it knows only the shell that it started.
  */
 import { once } from 'node:events'
@@ -16,11 +16,11 @@ import { type Answer, type Running, remoteControls, start, until } from './remot
 const inside = join(import.meta.dirname, 'inside.cjs')
 
 const root = join(import.meta.dirname, '../..')
-/** What Electron prints once DevTools can be reached. */
+/** The line that Electron prints once DevTools can be reached. */
 const listening = /^DevTools listening on (ws:\S+)/m
 
 /**
- * What runs the app: a program, its arguments before the app's own, and its variables. Where `VIVIM_DESKTOP` is `trial` it is
+ * The launcher: a program, its arguments before the app's own, and its variables. Where `VIVIM_DESKTOP` is `trial` it is
  * the stand-in, with the same first module: so this launcher is tested where Electron is not.
  */
 async function programFor(options: Start) {
@@ -28,7 +28,7 @@ async function programFor(options: Start) {
     const { args, environment } = await standIn(options)
     const entry = join(root, 'out/main/main.js')
     const before = [...args, '--import', pathToFileURL(inside).href, entry]
-    // It has no DevTools inside, and runs the script in its pages by itself.
+    // It has no DevTools inside, and runs the script in its pages directly.
     return { path: process.execPath, args: before, environment, script: undefined, lacks: 'dropFiles' }
   }
   const path = electronBinary()
@@ -81,7 +81,7 @@ export async function startElectron(options: Start): Promise<Running> {
     ...pages,
     async crash({ id }) {
       await drive.crashRenderer(id)
-      // What is connected to a page that crashed never sees the next one of the same window.
+      // A connection to a crashed page never sees the next page of the same window.
       await pages.detach()
     },
     can: (what) => names.includes(what) && what !== program.lacks,

@@ -26,7 +26,7 @@ export interface Start {
   readonly place?: (line: readonly string[]) => string[]
 }
 
-/** What makes Node the stand-in: its arguments before the app's entry, and its variables. */
+/** The arguments and variables that turn Node into the stand-in. */
 export async function standIn({
   storage = 'unavailable',
   languages = ['en-US'],

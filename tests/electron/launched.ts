@@ -1,4 +1,4 @@
-/** What a test gets of the desktop app, whichever launcher it was launched by. */
+/** The test's interface to the desktop app, with either launcher. */
 import type { Page } from 'playwright-core'
 import type { Controls } from './controls.ts'
 import type { RemoteControls } from './remote-controls.ts'
@@ -11,7 +11,7 @@ export interface LaunchOptions {
   readonly passphrase?: string | null
   /** Further variables, as the address of a session bus. */
   readonly environment?: Readonly<Record<string, string>>
-  /** What `safeStorage` says that it stands on; on Linux alone, because elsewhere the app knows it. */
+  /** The backend that `safeStorage` reports. Linux only, because the app knows it elsewhere. */
   readonly storage?: Setup['storage']
   /** The system's languages, the preferred one first. */
   readonly languages?: readonly string[]
@@ -46,13 +46,13 @@ export interface LaunchedApp extends AsyncDisposable, Place {
   readonly kind: 'electron' | 'stand-in'
   /** Whether this launcher can drive that. */
   can(what: keyof Controls): boolean
-  /** What has no page: see `drives.ts`. */
+  /** Controls for the parts that have no page: see `controls.ts`. */
   readonly drive: RemoteControls
   /** The page of the oldest window, as soon as there is one. */
   firstWindow(): Promise<Page>
   /** The pages of the windows that are open, the oldest first, hidden ones included. */
   windows(): Promise<Page[]>
-  /** Looks at all pages anew: Playwright may wait for ever for one whose process was killed while it began to look at it. */
+  /** Reconnects to all pages. Playwright may wait forever for one whose process was killed while it attached. */
   rescan(): Promise<void>
   /** The address of a window's page as the app knows it: `app://vivim/…`. */
   urlOf(page: Page): Promise<string>
@@ -70,5 +70,5 @@ export interface LaunchedApp extends AsyncDisposable, Place {
   output(): string
 }
 
-/** What a launcher gives; `end` ends whatever still runs. */
+/** A launcher's result. `end` stops whatever still runs. */
 export type Launcher = Omit<LaunchedApp, keyof Place | typeof Symbol.asyncDispose> & { end(): Promise<void> }

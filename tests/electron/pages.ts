@@ -1,4 +1,4 @@
-/** The pages of an app's windows, over DevTools: by a connection that can be made anew, where a page's process was killed. */
+/** The pages of an app's windows, over a DevTools connection that can be reopened after a page's process was killed. */
 import { type Browser, chromium, type Page } from 'playwright-core'
 
 export interface Pages {
@@ -13,7 +13,7 @@ export interface PagesOptions {
   endpoint(): Promise<string>
   /** Everything that the app printed. */
   output(): string
-  /** A browser that takes none of what Playwright sets up by itself: Electron. */
+  /** The browser is Electron, which accepts none of Playwright's default setup. */
   readonly bare?: boolean
 }
 

@@ -39,7 +39,7 @@ beforeEach((test) => requires(test, 'desktop'))
 
 // biome-ignore lint/suspicious/noExplicitAny: the trial's own interface.
 type Trial = any
-/** What the app has noted of this kind, without its name. */
+/** The app's records of this kind, without the kind's name. */
 const received = async (what: string): Promise<unknown[]> => {
   const answer = await app.drive.forge(1, null, 'heard', [])
   if ('error' in answer) throw new Error(answer.error)
@@ -174,7 +174,7 @@ describe('a window', () => {
     await page.evaluate(() => location.assign('https://example.org/away'))
     await expect.poll(() => received('will-navigate')).toContain('https://example.org/away')
     await page.click('#out')
-    // In a process of its own: DevTools hold a new page's process, and the stand-in may close it before they let go.
+    // In a separate process: DevTools hold a new page's process, and the stand-in may close it before they release it.
     await page.evaluate(() => void window.open('https://example.org/open', '_blank', 'noopener'))
     const opened = async () => (await app.drive.records()).filter(({ what }) => what === 'shell.openExternal')
     await expect

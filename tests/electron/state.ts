@@ -1,4 +1,4 @@
-/** What the parts of the stand-in share: how it was started, its browser, and what the app did that has no page. */
+/** State shared by the stand-in's modules: its setup, its browser, and a record of the app's actions outside pages. */
 import type { ChildProcess } from 'node:child_process'
 import { z } from 'zod'
 import { type Chromium, program, startChromium } from './browser/chromium.ts'
@@ -6,7 +6,7 @@ import { type Chromium, program, startChromium } from './browser/chromium.ts'
 const variable = 'VIVIM_STAND_IN'
 const setup = z.object({
   program,
-  /** What `safeStorage` stands on. */
+  /** The backend of `safeStorage`. */
   storage: z.enum(['gnome_libsecret', 'kwallet6', 'basic_text', 'unavailable']),
   /** The system's languages, the first one preferred. */
   languages: z.array(z.string()).min(1),
@@ -45,7 +45,7 @@ export function chromiumAt(folder: () => string): Promise<Chromium> {
   return chromium
 }
 
-/** What `utilityProcess` started and still runs, by the names they were given. */
+/** The running utility processes, by name. */
 export const children = new Set<{ child: ChildProcess; name: string }>()
 export const utilities = (): { name: string; pid: number }[] =>
   [...children].flatMap(({ child, name }) => (child.pid === undefined ? [] : [{ name, pid: child.pid }]))

@@ -20,7 +20,7 @@ export interface Counts {
   unhandled: number
 }
 
-/** What the reason of such a test begins with. */
+/** The prefix of such a test's skip reason. */
 export const excuse = 'not possible here: '
 
 const root = join(import.meta.dirname, '../..')

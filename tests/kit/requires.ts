@@ -1,5 +1,5 @@
 /**
- * What some tests need from the machine. A test that needs something calls `requires(context, …)` first: where it
+ * System requirements of tests. A test that needs something calls `requires(context, …)` first: where it
  * is missing the test is left out with the reason, and where CI=true it fails, because there nothing may be left out.
  */
 import { spawnSync } from 'node:child_process'

@@ -1,4 +1,4 @@
-/** What the manifest, the lockfile and the files say of each other. */
+/** Consistency of the manifest, the lockfile and the tracked files. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -22,7 +22,7 @@ const parse = (message: string, locale: string) => parser.getMessageFormat(messa
 /** The parser's numbers for what a message is made of. */
 const kind = { argument: 1, number: 2, date: 3, time: 4, select: 5, plural: 6, tag: 8 } as const
 
-/** What code has to hand to a message: arguments with their kinds, the choices of a select, tags. */
+/** The values that a message needs: typed arguments, the choices of a select, and tags. */
 function needsOf(message: string, locale: string): string[] {
   const needs = new Set<string>()
   const visit = (elements: readonly MessageFormatElement[]) => {

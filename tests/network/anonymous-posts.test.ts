@@ -82,7 +82,7 @@ beforeAll(async () => {
 })
 afterAll(() => cleanup.disposeAsync())
 
-it('needs the owner’s permission, three possible authors, and a relay that is not the owner', async () => {
+it('allows anonymous posts only with the owner’s permission, three possible authors, and a relay that is not the owner', async () => {
   await expect(post(bob, 'Early')).rejects.toMatchObject({ code: 'forbidden' })
   await owner.call('circles.edit', { circle, anonymous: true })
   await settled(owner)
@@ -97,7 +97,7 @@ it('needs the owner’s permission, three possible authors, and a relay that is 
   expect(await textsAt(owner)).toEqual([])
 })
 
-it('reaches every member through a relay or Tor, without a signed message from the author', async () => {
+it('delivers an anonymous post to every member through a relay or Tor, without a signed message from the author', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   using send = vi.spyOn(bob.delivery, 'send')
   await post(bob, 'First')
@@ -122,7 +122,7 @@ it('refuses a proof that was moved to another post', async () => {
   expect((await textsAt(owner))[0]).toBe('Proved')
 })
 
-it('puts nothing of the author or the credential in a proof', async () => {
+it('includes nothing about the author or the credential in a proof', async () => {
   const credential = await credentialOf(bob)
   const make = async () => Buffer.from((await submissionBy(bob, credential, credential.epoch, 'Same')).proof)
   const [first, second] = [await make(), await make()]
@@ -175,7 +175,7 @@ it('limits the proofs that it checks, and does not count those of outsiders', as
   expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
 })
 
-it('is forwarded by a restricted relay only from or to one of its members', async () => {
+it('lets a restricted relay forward an anonymous post only from or to one of its members', async () => {
   await using member = await barePeer()
   await using sender = await barePeer()
   await using recipient = await barePeer()

@@ -226,7 +226,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect(await requests()).not.toContain('Share 0')
   })
 
-  it('names a clock that is two hours fast, and delivers once it is right', async () => {
+  it('reports a clock that is two hours fast, and delivers once it is corrected', async () => {
     let ahead = 0
     const clock = { ...systemClock, now: () => systemClock.now() + ahead }
     const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })

@@ -50,7 +50,7 @@ it('follows and is followed by Fedify, and exchanges posts and replies', async (
 })
 
 it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
-  'verifies Fedify’s %s signature, with no proof to help',
+  'verifies Fedify’s %s HTTP signature on an activity without an object proof',
   async (spec) => {
     const body = JSON.stringify(await create(spec).toJsonLd(loaders))
     const request = new Request(inbox, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON } })
@@ -62,7 +62,7 @@ it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
   },
 )
 
-it('makes proofs that Fedify verifies, and that cover the extension', async () => {
+it('signs object proofs that Fedify verifies, and that cover the VIVIM extension', async () => {
   const { id } = await alice.call('shares.create', { comment: 'Proved ✓', policy: { public: true } })
   const activity = await getJson(`${actorOf(alice)}/posts/${id}/activity`)
   expect(await verifyObject(Create, activity, loaders)).toBeInstanceOf(Create)

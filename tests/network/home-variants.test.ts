@@ -55,7 +55,7 @@ it.for(['cone', 'symmetric'] as const)('shares between two %s NATs, and again af
   await expectShare(bo, ada, circle, 2)
 })
 
-it('keeps three reservations, and loses nothing when the relay in use freezes', async () => {
+it('keeps three relay reservations, and loses no message when the relay in use freezes', async () => {
   await using internet = newInternet()
   await using network = await publicNetwork(internet, 3)
   await using ada = await network.connected(internet.home('symmetric').host(), 'ada')

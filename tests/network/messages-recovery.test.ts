@@ -53,7 +53,7 @@ async function exchange(from: ChatNode, to: ChatNode, text: string): Promise<voi
   for (const chat of chats) await to.seesLast(chat, text)
 }
 
-it('reads and writes on another node, which holds no ratchet state', async () => {
+it('reads and writes a chat from a second node that has no MLS state', async () => {
   await expect.poll(async () => (await bo.call('chats.list', {})).items.length, soon).toBe(2)
   await exchange(bo, server, 'to the server')
   await exchange(server, bo, 'from the server')
@@ -62,7 +62,7 @@ it('reads and writes on another node, which holds no ratchet state', async () =>
   expect([await sessions(laptop), await sessions(server)]).toEqual([3, 0])
 })
 
-it('rejoins after each change of home node', async () => {
+it('rejoins a chat after each change of home node', async () => {
   for (const [home, former] of [
     [server, laptop],
     [laptop, server],

@@ -37,7 +37,7 @@ it('announces a member’s new card on the circle’s topic', async () => {
   await eventually(() => learn.mock.calls.some(([, bytes]) => card.equals(bytes))).toBe(true)
 })
 
-it('streams a large share for a ticket, which stops working when the share is revoked', async () => {
+it('streams a large share to a ticket holder, and rejects the ticket once the share is revoked', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   const texts = Array.from({ length: 20 }, () =>
     randomBytes(30_000)

@@ -61,7 +61,7 @@ it('keeps a connection after its dial’s timeout has passed', async () => {
 })
 
 describe('calls', () => {
-  it('free their streams', async () => {
+  it('release their streams when they end', async () => {
     for (let call = 0; call < 150; call++) expect(await callRpc(client, server.target, echo, randomBytes(1))).toHaveLength(1)
   })
 

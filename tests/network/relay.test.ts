@@ -80,7 +80,7 @@ it('keeps mail across a restart without learning the accounts, and a full mailbo
   await eventually(invitations).toBe(5)
 })
 
-it('keeps a refused message without downloading it again for each new one', async () => {
+it('does not download a refused message again each time a new one arrives', async () => {
   await using relay = await loopbackRelay()
   await using bob = await peerNode('bob', { relays: [relay.address] })
   await using stranger = await barePeer()

@@ -90,7 +90,7 @@ it('in Tor-only mode passes names to the proxy, for delivery and for device sync
   await expect(joining.authorityAt(link, signal)).rejects.toMatchObject({ code: 'network-off' })
 })
 
-it('sends each anonymous request with credentials of its own, which Tor keeps on separate circuits', async () => {
+it('uses separate SOCKS credentials for each anonymous request, so Tor uses separate circuits', async () => {
   const delivery = { allowsHost: () => true, publicUrl: () => `http://${ONION}` }
   let circuits = 0
   const recipient = createTorRoute({ delivery, hasTor: () => false, isolatedClient: () => expect.unreachable() })

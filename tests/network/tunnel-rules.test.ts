@@ -70,7 +70,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('federates from a temporary address only when asked, and from a lasting one even while it is stopped', async () => {
+it('federates from a temporary address only on request, and from a permanent one even while the tunnel is stopped', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })

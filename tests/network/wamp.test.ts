@@ -26,7 +26,7 @@ afterAll(async () => {
   expect(ada.errors).toEqual([])
 })
 
-it.each(['JSONSerializer', 'MsgpackSerializer'])('serves autobahn with its %s', async (name) => {
+it.each(['JSONSerializer', 'MsgpackSerializer'])('works with the autobahn client and its %s', async (name) => {
   const serializer = new autobahn.serializer[name]()
   const connection = new autobahn.Connection({
     url,
@@ -55,28 +55,33 @@ it.each(['JSONSerializer', 'MsgpackSerializer'])('serves autobahn with its %s', 
   expect(await closed).toBe('closed')
 })
 
-it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))('serves wampy with its %s', async (_, Serializer) => {
-  const wampy = new Wampy(url, {
-    realm: 'vivim',
-    authid: 'test',
-    authmethods: ['ticket'],
-    onChallenge: () => token,
-    autoReconnect: false,
-    ws: WebSocket as never,
-    serializer: new Serializer(),
-  })
-  await wampy.connect()
-  const events: unknown[] = []
-  await wampy.call('vivim.presence.set', { status: 'available' })
-  await wampy.subscribe('vivim.presence', ({ argsList }) => void events.push(argsList?.[0]))
-  const { argsList } = await wampy.call('vivim.presence.set', { status: 'busy' })
-  // Its MessagePack decoder returns 64-bit integers as BigInt.
-  const state = argsList?.[0] as { counter: number | bigint }
-  expect({ ...state, counter: Number(state.counter) }).toEqual(await ada.call('presence.get', { did: ada.did }))
-  await expect.poll(() => events.at(-1)).toEqual(state)
-  await expect(wampy.call('vivim.presence.set', { status: 7 })).rejects.toMatchObject({ errorUri: 'wamp.error.invalid_argument' })
-  await wampy.disconnect()
-})
+it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))(
+  'works with the wampy client and its %s',
+  async (_, Serializer) => {
+    const wampy = new Wampy(url, {
+      realm: 'vivim',
+      authid: 'test',
+      authmethods: ['ticket'],
+      onChallenge: () => token,
+      autoReconnect: false,
+      ws: WebSocket as never,
+      serializer: new Serializer(),
+    })
+    await wampy.connect()
+    const events: unknown[] = []
+    await wampy.call('vivim.presence.set', { status: 'available' })
+    await wampy.subscribe('vivim.presence', ({ argsList }) => void events.push(argsList?.[0]))
+    const { argsList } = await wampy.call('vivim.presence.set', { status: 'busy' })
+    // Its MessagePack decoder returns 64-bit integers as BigInt.
+    const state = argsList?.[0] as { counter: number | bigint }
+    expect({ ...state, counter: Number(state.counter) }).toEqual(await ada.call('presence.get', { did: ada.did }))
+    await expect.poll(() => events.at(-1)).toEqual(state)
+    await expect(wampy.call('vivim.presence.set', { status: 7 })).rejects.toMatchObject({
+      errorUri: 'wamp.error.invalid_argument',
+    })
+    await wampy.disconnect()
+  },
+)
 
 async function rawClient(options: LiveOptions = {}) {
   const live = await openLive(Number(new URL(url).port), { path: '/wamp', protocol: 'wamp.2.json', ...options })

@@ -1,4 +1,4 @@
-/** What the desktop app's packages are made of, and that the check of them sees what is wrong. */
+/** The contents of the desktop packages, and the inspection that detects faults in them. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

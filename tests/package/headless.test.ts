@@ -30,7 +30,7 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 
-it('serves, and is used from the command line', async () => {
+it('starts a node from the package, and runs commands against it', async () => {
   const program = join(installed, 'vivim/resources/package/launcher.mjs')
   const own = join(root, 'out/node/vivim.js')
   // As in a container, whose user may be in no table of users: to ask for the name then throws.

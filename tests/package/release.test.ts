@@ -1,4 +1,4 @@
-/** What `npm run dist` signs is what installed apps take, and nobody else's. */
+/** Installed apps accept the releases that `npm run dist` signs, and no others. */
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,7 +19,7 @@ const put = (...names: string[]) =>
   })
 const installed = { version: '1.0.0', arch: 'x64' } as const
 
-it('offers each system and processor its own file, a stable release on both channels', () => {
+it('offers each system and processor its own file, and publishes a stable release on both channels', () => {
   const linux = put('VIVIM-2.0.0-linux-x86_64.AppImage', 'VIVIM-2.0.0-linux-arm64.AppImage', 'VIVIM-2.0.0-linux-amd64.deb')
   const windows = put('VIVIM-2.0.0-win-x64.exe', 'VIVIM-2.0.0-portable-x64.exe')
   const mac = put('VIVIM-2.0.0-mac-universal.zip', 'VIVIM-2.0.0-mac-universal.dmg')

@@ -1,4 +1,4 @@
-/** What the desktop app's page has to press where a browser's names commands. */
+/** The desktop app's buttons, in places where a browser shows terminal commands. */
 import type { Page } from 'playwright-core'
 import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene } from './scene.ts'

@@ -15,7 +15,7 @@ const pairingLink = (stage: Stage): Promise<string> =>
     const { link } = await (await stage.http()).json('pairings.create')
     return stage.node.origin + link
   })
-/** A browser that has asked to be let in, and waits. */
+/** A browser that is waiting to be authorized. */
 const claimed = (stage: Stage): Promise<void> =>
   stage.once('claimed', async () => {
     const page = await (await stage.stranger()).newPage()

@@ -1,4 +1,4 @@
-/** What a window of the desktop app shows instead of the library: locks, and what the keys wait for. */
+/** The screens that a desktop window shows instead of the library: locks and key prompts. */
 import type { Page } from 'playwright-core'
 import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import type { Scene } from './scene.ts'

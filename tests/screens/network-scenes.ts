@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core'
 import { bridgeTo } from '../kit/desktop/app-bridge.ts'
 import { at, type Scene, withoutWatching } from './scene.ts'
 
-/** What a node says that is open to a network. */
+/** The status of a node that is open to a network. */
 const open = {
   addresses: ['https://192.168.1.20:4747', 'https://desk.local:4747'],
   certificate: { page: 'http://192.168.1.20:4747', fingerprint: Array(32).fill('A7').join(':') },

@@ -1,4 +1,4 @@
-/** What is done with a conversation, played on the sample: it holds everything that a reader can show. */
+/** Actions on a conversation. The sample contains everything that the reader can show. */
 import type { Page } from 'playwright-core'
 import { type Scene, talk } from './scene.ts'
 

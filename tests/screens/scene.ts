@@ -1,4 +1,4 @@
-/** What a scene is: which node it plays on, in whose browser, and how to get there. */
+/** A scene: its node, its browser, and the steps that reach it. */
 import type { BrowserContext, Locator, Page } from 'playwright-core'
 import type { NodeName, Stage } from './nodes.ts'
 
@@ -68,7 +68,7 @@ export const talk = (
 })
 /** With what is below the edge. */
 export const whole = (scene: Scene): Scene => ({ ...scene, whole: true })
-/** What a phone without its node sees: `play` opens what is held, and the network is back afterwards. */
+/** A phone without its node. `play` opens cached content, and the network is restored afterwards. */
 export const away = (name: string, path: string, shown: (page: Page) => Locator): Scene => ({
   name,
   node: 'sample',

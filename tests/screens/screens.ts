@@ -1,8 +1,7 @@
 /**
  * Pictures of every screen and state, in three sizes, light and dark, for people to look at:
  * `npm run screens -- [--only PATTERN] [--sizes 1280x800,…] [--out FOLDER]`.
- * The smallest is worked by touch, as a phone is. What goes on below the
- * edge of a long screen is on pictures of their own, `NAME-whole-…`.
+ * The smallest size uses touch. A long screen also gets full-length pictures, `NAME-whole-…`.
  */
 import { mkdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'

@@ -1,10 +1,10 @@
-/** What a person sees when something is late, away or broken. */
+/** The screens for slow, unreachable and broken states. */
 import type { Page } from 'playwright-core'
 import { at, type Scene, screen } from './scene.ts'
 
 /** Nothing answers any more at addresses that match. */
 const silence = (page: Page, path: RegExp) => page.route(path, () => undefined)
-/** What the page loads for a screen throws when it is drawn. */
+/** Makes a screen's script throw when it renders. */
 const breakScript = (page: Page, name: string) =>
   page.route(new RegExp(`/assets/${name}-[\\w-]+\\.js$`), (route) =>
     route.fulfill({ contentType: 'text/javascript', body: 'export default () => { throw new Error("broken") }' }),
@@ -30,7 +30,7 @@ export const troubleScenes: readonly Scene[] = [
     node: 'full',
     async play(page, stage) {
       await at(page, stage, '/')
-      // What is open already is read on; what the page asks for next finds nobody.
+      // Content that is already open stays readable. The page's next request fails.
       await page.route('**/api/**', (route) => route.abort())
       await page.evaluate(() => window.dispatchEvent(new Event('online')))
       await page.locator('main a[href^="/c/"]').nth(3).click()

@@ -79,7 +79,7 @@ describe('signatures', () => {
 })
 
 describe('authority', () => {
-  it.each([mallory, neighbour])('lets $document.preferredUsername change nobody else’s post', async (actor) => {
+  it.each([mallory, neighbour])('does not let $document.preferredUsername change another actor’s post', async (actor) => {
     const edited = { ...genuine, content: 'Forged' }
     for (const nested of [bob.activity('Update', edited), bob.activity('Delete', genuine.id), forged()])
       expect(await actor.send(alice, actor.activity('Announce', nested, { to: PUBLIC }))).toBe(202)
@@ -188,7 +188,7 @@ describe('malformed activities', () => {
     await expectUnchanged()
   })
 
-  it('accepts each mutated activity or names the error', async () => {
+  it('either accepts a mutated activity or returns a specific error', async () => {
     const { id } = await alice.call('shares.create', { comment: 'Target', policy: { public: true } })
     const urls = fc.constantFrom(
       me,

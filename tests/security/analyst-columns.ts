@@ -1,5 +1,5 @@
 /**
- * What each column of each table is. A new column fails the test until it stands here.
+ * The kind of every column of every table. A new column fails the test until it is listed here.
  * `number`: a count, time, flag, size or local number. `word`: one of a few of the product's own. `public`: a DID or key
  * that is public by its nature. `random`: chance, and so may stand in several rows. `once`: stands in no two rows.
  * `sealed`: ciphertext with a nonce of its own. `envelope`: a signed envelope, which holds only the kinds above.

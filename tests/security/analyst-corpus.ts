@@ -1,4 +1,4 @@
-/** What the analyst knows: every text, name and picture, and the export that holds them. */
+/** The analyst's knowledge: every text, name and picture, and the export that holds them. */
 import { seededRandom } from '../kit/clock.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 

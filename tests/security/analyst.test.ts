@@ -244,7 +244,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('reveals the number of messages in each conversation', () => {
+  it('reveals the number of messages in each conversation (a known leak)', () => {
     // A known leak: a conversation can be identified by its message count, and a chunk by its length.
     const numbers = (tables.get('conversation') ?? []).filter((row) => row['account'] === 1).map((row) => Number(row['messages']))
     expect(frequencies(numbers.map(String))).toEqual(frequencies(corpus.map(({ texts }) => String(texts.length))))

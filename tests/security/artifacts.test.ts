@@ -15,7 +15,7 @@ let node: Serving
 let browser: Browser
 let tcp: Server
 let udp: Socket
-/** What reached the listeners, and what the person would see of it. */
+/** The requests that reached the listeners, and what the user would see. */
 let arrived: string[] = []
 let world: { http: string; host: string; stun: string; turn: string }
 

@@ -287,7 +287,7 @@ describe('the built node', () => {
           return { status: answer.status, text: await answer.text().catch(() => 'broken off') }
         }),
       )
-      // some door meets it; none shows what it could not authenticate
+      // Some route reads the damaged data, and none returns what it could not authenticate.
       expect(
         answers.some(({ status, text }) => status === 500 || text === 'broken off'),
         table,

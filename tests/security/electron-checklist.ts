@@ -162,7 +162,7 @@ export const points: readonly Point[] = [
         ),
       must(/setPermissionRequestHandler\([\s\S]{0,120}answer\(isPermissionAllowed\(/, 'requests are answered by another rule'),
       must(/setPermissionCheckHandler\([\s\S]{0,80}isPermissionAllowed\(/, 'checks are answered by another rule'),
-      must(/setDevicePermissionHandler\(\(\) => false\)/, 'devices are let in'),
+      must(/setDevicePermissionHandler\(\(\) => false\)/, 'devices are authorized'),
       must(
         /allowedPermissions(: readonly string\[\])? = \[\s*['"]clipboard-sanitized-write['"],\s*['"]fullscreen['"],\s*['"]media['"]\s*\]/,
         'the list is another',
@@ -285,11 +285,11 @@ export const points: readonly Point[] = [
     wrong: together(
       (texts) => {
         const all = nodesOf(texts, 'ipcMain', ts.isPropertyAccessExpression).filter(({ text }) => /^ipcMain\.\w+$/.test(text))
-        return all.length === 1 && all[0]?.text === 'ipcMain.handle' ? [] : [`pages are heard at ${all.length} doors`]
+        return all.length === 1 && all[0]?.text === 'ipcMain.handle' ? [] : [`pages are heard at ${all.length} places`]
       },
       must(
         /ipcMain\.handle\(shellChannels\.call, \(event, name[^)]*\) =>\s*dispatchShellCall\(handlers, event, name, input\)\)/,
-        'the door is another',
+        'the handler is a different one',
       ),
       must(/if \(!isTrustedSender\(from\)\)\s*throw new VivimError\(["']forbidden["']\)/, 'the sender is not looked at'),
       must(

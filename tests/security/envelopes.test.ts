@@ -128,7 +128,7 @@ it('answers a request once, with a reply that cannot be altered', async () => {
   expect(await post(await envelope(sender, { type: echo.type, replyKey }, Date.now() - DAY))).toBe('400 envelope-expired')
 })
 
-it('accepts or refuses arbitrary signed values, and never fails', async () => {
+it('accepts or refuses arbitrary signed values, and never has an internal error', async () => {
   const valid = await envelope()
   const fields = fc.constantFrom(...Object.keys(valid), 'urls', 'grants', 'roots', 'key', 'revocations', 'time', 'replyKey')
   const values = fc.oneof(
@@ -150,7 +150,7 @@ it('accepts or refuses arbitrary signed values, and never fails', async () => {
   )
 })
 
-it('applies filters and domain rules, and does not take a card’s word for its host', async () => {
+it('applies filters and domain rules, and verifies the host that a contact card claims', async () => {
   const refused = stranger()
   node.delivery.addFilter(({ peer }) => peer !== refused.card.account)
   expect(await post(await envelope(refused))).toBe('403 forbidden')

@@ -59,7 +59,7 @@ interface Bad {
   readonly name: string
   readonly bytes: () => Promise<Uint8Array> | Uint8Array
   readonly code: string
-  /** What the error names. */
+  /** Text that the error must contain. */
   readonly place: RegExp
 }
 const bad: Bad[] = [

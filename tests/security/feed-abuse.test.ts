@@ -46,7 +46,7 @@ it('serves no avatar that only claims to be an image', async () => {
   })
 })
 
-it('drops a stranger’s unaddressed posts, and bounds the addressed ones without touching the log', async () => {
+it('drops a stranger’s posts that are not addressed to the user, and limits the addressed ones without writing to the log', async () => {
   const before = await logLength(alice)
   const eve = actor('eve')
   await receive(alice, eve, postPublish, publicPost(eve, 'To whom it may concern'))

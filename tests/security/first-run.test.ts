@@ -26,7 +26,7 @@ async function expectRefused(session: Session, headers = {}) {
     expect(await session(`POST first-run/${route}`, body, headers), route).toMatchObject({ code: 'forbidden' })
 }
 
-it('asks for the passphrase, for each session', async () => {
+it('asks each session for the passphrase before it counts as the owner’s', async () => {
   const session = await browserSession(node)
   expect(await session('POST first-run/state', {})).toEqual({ state: 'needs-passphrase' })
   expect(await session('POST first-run/proof', { passphrase: 'wrong' })).toMatchObject({ code: 'keychain-wrong-passphrase' })

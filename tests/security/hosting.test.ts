@@ -1,4 +1,4 @@
-/** What a hosted user can and cannot do, on a node with SQLite. */
+/** The rights of a hosted user, on a node with SQLite. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readdir } from 'node:fs/promises'

@@ -171,7 +171,7 @@ const taking = Object.entries<Method>(api)
   .map(([name]) => name as keyof Api)
 
 describe('another account’s ids', () => {
-  it('are all known to this test', () => {
+  it('are covered by this test for every method that takes an id', () => {
     for (const [name, method] of Object.entries<Method>(api)) {
       if (method.callers === 'open') continue
       for (const field of Object.keys(method.input.shape))

@@ -20,7 +20,7 @@ const signal = new AbortController().signal
 
 let server: Server
 let port: number
-/** What the server answers by path, and the paths that it was asked for. */
+/** The server's responses by path, and the paths that were requested. */
 const answers = new Map<string, { status?: number; headers?: Record<string, string>; body?: string | Buffer }>()
 const asked: string[] = []
 beforeAll(async () => {
@@ -158,7 +158,7 @@ describe('a request to a third-party address', () => {
     web.close()
   })
 
-  it('gains nothing but loopback from the loopback option', async () => {
+  it('reaches only loopback, and no other private address, with the loopback option', async () => {
     const web = webOf({ 'good.example': [PUBLIC], 'rebound.example': ['127.0.0.2'] }, true)
     expect(await codeOf(web.check(`http://127.0.0.1:${port}/`))).toBeUndefined()
     expect(await codeOf(get(web, 'http://good.example/'))).toBe('bad-request')

@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 const secretOf = (link: string): string => link.slice('/#pair='.length)
-/** A device that was let in, and its session. */
+/** An authorized device and its session. */
 async function paired(name: string) {
   const device = plainDevice(owner, name)
   const { link } = await owner.json('pairings.create')

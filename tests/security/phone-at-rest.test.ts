@@ -54,7 +54,7 @@ it('no plaintext that a device caches or writes appears in its browser’s files
     await page.getByRole('searchbox').first().fill(words.search)
     await page.getByRole('searchbox').first().fill(words.prose)
     await page.locator('mark', { hasText: words.prose }).first().waitFor()
-    // What is not sealed is found: the search below looks where things are kept.
+    // Unencrypted data is found, which proves that the search below looks in the right places.
     await page.evaluate(
       (word) =>
         new Promise<void>((resolve) => {

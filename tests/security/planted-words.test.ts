@@ -19,7 +19,7 @@ import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 import { lookInto, openedStore } from '../kit/store/opened-store.ts'
 
-/** What a person says to the node itself. */
+/** Marker words that the user sends directly to the node. */
 const own = [
   'note',
   'unit-note',
@@ -70,7 +70,7 @@ const inFiles = async () => [
 ]
 
 describe('marker words at rest', () => {
-  it('are planted in every kind of content of every format, and found by their owner', async () => {
+  it('are planted in every kind of content of every format, and their owner can find them', async () => {
     const paths: Record<string, string> = {}
     for (const [name, bytes] of Object.entries({
       chatgpt: await plantedChatgpt(),
@@ -313,7 +313,7 @@ describe('marker words at rest', () => {
 /** Searches, reads, filters and looks things up, all in words that must come to rest nowhere. */
 async function usedByAPerson(page: Page, link: string): Promise<void> {
   const prose = plantsOf('claude')['prose'] ?? ''
-  // What a browser with a history would write down; the one that tests run has none.
+  // The entries that a browser would add to its history. The test browser keeps none.
   const written = async () => {
     const kept = await page.evaluate(() =>
       JSON.stringify([location.href, document.title, history.state, { ...localStorage }, { ...sessionStorage }]),

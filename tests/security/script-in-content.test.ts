@@ -89,7 +89,7 @@ async function watched(): Promise<Page> {
   return made
 }
 
-/** What stands in the page that could run, lead or load by itself. */
+/** Elements in the page that could run a script, navigate or load a resource. */
 const suspects = (): Promise<string[]> =>
   page.evaluate(() => {
     const found: string[] = []

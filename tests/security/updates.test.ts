@@ -38,7 +38,7 @@ class PlainExecutor extends ElectronHttpExecutor {
   }
 }
 
-/** What the server answers, by path. */
+/** The server's responses by path. */
 let answers: Record<string, (response: ServerResponse) => void>
 let asked: { path: string; headers: string }[]
 const server = createServer((incoming, response) => {

@@ -41,7 +41,7 @@ it('closes an account, and opens it again with its data and sessions', async () 
   expect(node.errors).toEqual([])
 })
 
-it('stops being the home of an account that is looked up while it closes', async () => {
+it('is no longer the home node of an account that is looked up while it closes', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await node.client(did).call('profile.set', { handle: 'closing' })

@@ -118,7 +118,7 @@ describe('a capture', () => {
     })
   })
 
-  it('of Grok is a conversation although the site gives it a kind', async () => {
+  it('of Grok is imported as a conversation even when the site labels it with a kind', async () => {
     const head = JSON.stringify({ conversation: { conversationId: 'with-kind', kind: 'CONVERSATION_KIND_CHAT' } })
     const { id } = await capture({ site: 'grok', replies: [head, JSON.stringify(siteReplies.grok(2))] })
     expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({ kind: null })
@@ -182,7 +182,7 @@ describe('pasting', () => {
     })
   })
 
-  it('reports a challenge after one request, and a deleted link', async () => {
+  it('reports a bot challenge after one request, and reports a deleted link', async () => {
     await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
     Object.assign(sites.state, { mode: 'challenge', requests: [] })
     await expect(paste('https://claude.ai/share/share01')).rejects.toMatchObject({ code: 'site-challenge' })
@@ -268,7 +268,7 @@ describe('an add-only token', () => {
     await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('is the only reason to accept an extension’s origin', async () => {
+  it('is required before an extension’s origin is accepted', async () => {
     const { token } = await node.call('tokens.create', { name: 'Reader' })
     expect((await send(token, '/api/v1/conversations', { origin: extension })).status).toBe(403)
     expect((await send(token, '/api/v1/extension/token', { origin: extension })).status).toBe(403)

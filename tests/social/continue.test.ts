@@ -52,7 +52,7 @@ it('does not reveal the author of a private post', async () => {
   expect(JSON.stringify(content)).not.toMatch(/\bada\b|did:/)
 })
 
-it('needs the post’s permission to save, and the caller’s', async () => {
+it('refuses to continue a post unless both its policy and the caller’s rights allow saving', async () => {
   const denied = await received({ people: [bo.did], permissions: { save: false } })
   await expect(bo.call('continuations.prepare', { id: denied })).rejects.toMatchObject({ code: 'forbidden' })
   const { token } = await bo.call('tokens.create', { name: 'Reader' })

@@ -39,7 +39,7 @@ it('holds later messages behind a temporary failure, but not behind a rejection'
   expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
 })
 
-it('lets other streams and urgent messages pass one that the recipient cannot take yet', async () => {
+it('lets other streams and urgent messages overtake one that the recipient cannot accept yet', async () => {
   const send = (body: string, options: object) =>
     alice.context
       .records(alice.did)
@@ -53,7 +53,7 @@ it('lets other streams and urgent messages pass one that the recipient cannot ta
   expect(bob.received.slice(2)).toEqual(['stuck', 'behind it'])
 })
 
-it('reports a parked message as on its way, until the recipient can open it', async () => {
+it('reports a parked message as pending until the recipient can decrypt it', async () => {
   const locked = defineMessage('test.locked', text.schema, { tracked: true })
   let hasKey = false
   bob.delivery.on(locked, ({ body }) => {
@@ -87,7 +87,7 @@ it('keeps messages across restarts while the recipient is down, except cancelled
   expect(bob.received).toEqual(['kept'])
 })
 
-it('carries requests up to the limit, and a handler’s error', async () => {
+it('carries requests up to the size limit, and returns a handler’s error', async () => {
   const ask = (body: string) => alice.delivery.request(alice.did, bob.did, echo, body)
   expect((await ask('x'.repeat(700 * 1024 - 5))).length).toBe(700 * 1024 - 5)
   await expect(ask('x'.repeat(700 * 1024))).rejects.toMatchObject({ code: 'too-large' })

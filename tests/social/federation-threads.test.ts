@@ -27,7 +27,7 @@ afterAll(async () => {
 })
 
 describe('a forwarded activity', () => {
-  it('is replaced by the origin’s version, and deletes a reply only once the origin has', async () => {
+  it('is replaced by the origin’s version, and deletes a reply only once the origin has deleted it', async () => {
     const root = author.note('Forwarding root')
     await publish(root)
     const reply = stranger.note('True words', { inReplyTo: root.id })
@@ -70,7 +70,7 @@ describe('a forwarded activity', () => {
   })
 })
 
-it('shows, edits and removes a group member’s post as its origin has it', async () => {
+it('shows, edits and removes a group member’s post according to its origin server', async () => {
   const page = stranger.note('Group post', { type: 'Page' })
   const announce = (type: string, object: Json) =>
     group.send(node, group.activity('Announce', stranger.activity(type, object), { to: PUBLIC }))
@@ -98,7 +98,7 @@ describe('a reply to an unknown post', () => {
     expect((await repliesTo('Late root')).sort()).toEqual(['First', 'Second'])
   })
 
-  it('brings its ancestors, at most eight', async () => {
+  it('causes at most eight of its ancestors to be fetched', async () => {
     const chain = [author.note('Part 0')]
     for (let n = 1; n <= 10; n++) chain.push(author.note(`Part ${n}`, { inReplyTo: chain.at(-1).id }))
     await publish(chain[10])
@@ -106,7 +106,7 @@ describe('a reply to an unknown post', () => {
     expect(home.requests.map(({ url }) => url)).not.toContain(chain[1].id)
   })
 
-  it('is counted if it stays unplaced, like an unknown type', async () => {
+  it('is counted in the metrics if its parent never arrives, like an unknown activity type', async () => {
     const counts = async () =>
       Object.fromEntries(
         (await node.call('delivery.diagnose', { host: home.host })).notShown?.map((one) => [one.reason, one.count]) ?? [],
@@ -120,7 +120,7 @@ describe('a reply to an unknown post', () => {
 })
 
 describe('a reused id', () => {
-  it('follows again when it is signed after the Undo, and a replay of the first request does not', async () => {
+  it('counts as a new Follow when signed after the Undo, but a replay of the first request does not', async () => {
     const fan = away.actor('fan')
     const activity = fan.activity('Follow', me, { id: `${away.origin}/follows/fan/reader` })
     const undo = fan.activity('Undo', activity, { id: `${activity.id}/undo` })
@@ -157,7 +157,7 @@ it('follows the actor that a profile link redirects to', async () => {
   expect((await next(away, 'Follow')).object).toBe(actor.id)
 })
 
-it('answers an unlisted post unlisted, with its warning as plain text', async () => {
+it('replies to an unlisted post as unlisted, with its content warning as plain text', async () => {
   await publish(author.note('Quiet post', { to: author.document.followers, cc: PUBLIC, summary: 'ages <12' }))
   await node.call('feed.reply', { id: (await itemWith(node, 'Quiet post')).id, text: 'Agreed' })
   expect((await next(home, 'Create')).object).toMatchObject({

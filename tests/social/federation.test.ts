@@ -67,7 +67,7 @@ describe('interoperability', () => {
 })
 
 describe('outgoing', () => {
-  it('refuses a follow that could never be answered, for want of a public URL', async () => {
+  it('refuses to follow when the node has no public URL to receive the answer', async () => {
     const actor = server.actor('unanswerable')
     await alice.call('people.lookup', { who: actor.address })
     using _ = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(undefined)
@@ -102,7 +102,7 @@ describe('outgoing', () => {
     expect((await next(server, 'Delete')).object.id).toBe(note.id)
   })
 
-  it('sends replies, likes, reshares and reports, and takes them back by id', async () => {
+  it('sends replies, likes, reshares and reports, and undoes them by id', async () => {
     const { object: note } = await send(bob, 'Create', bob.note('React to me'))
     const { id } = await itemWith(alice, 'React to me')
     for (const [type, method] of [
@@ -172,7 +172,7 @@ describe('incoming', () => {
     expect((await feedOf(alice)).map(({ id }) => id)).not.toContain(item.id)
   })
 
-  it('counts a stranger’s reply, like and boost until they are taken back', async () => {
+  it('counts a stranger’s reply, like and boost until they are undone', async () => {
     const { note, thread } = await publish('Respond to me')
     const actor = server.actor('reader')
     const reply = actor.note('First', { inReplyTo: note.id })
@@ -187,7 +187,7 @@ describe('incoming', () => {
     expect(await thread()).toMatchObject({ post: { likes: 0, reshares: 0 }, replies: [] })
   })
 
-  it('takes a boosted post from its origin, not from the booster', async () => {
+  it('fetches a boosted post from its origin, not from the booster', async () => {
     const author = server.actor('boosted')
     await send(bob, 'Announce', { ...author.note('The original'), content: 'A forgery' }, { to: PUBLIC })
     expect(await itemWith(alice, 'The original')).toMatchObject({ author: { id: author.id }, resharedBy: { id: bob.id } })
@@ -212,7 +212,7 @@ describe('incoming', () => {
     expect(await ties()).toEqual([])
   })
 
-  it('removes the posts of an account whose key is gone with it', async () => {
+  it('removes a deleted account’s posts even though its key can no longer be fetched', async () => {
     const actor = server.actor('gone')
     await follow(alice, server, actor)
     await send(actor, 'Create', actor.note('Last words'))

@@ -119,7 +119,7 @@ describe('threads', () => {
     expect(await noticesAbout(alice, id)).toEqual([])
   })
 
-  it('keeps a private thread from a mentioned outsider, until they join a circle with history', async () => {
+  it('hides a private thread from a mentioned outsider until they join a circle with history', async () => {
     const small = await circleOf(alice, 'Small', [bob], true)
     const id = await publish(alice, 'Surprise party', { circles: [small] })
     await reply(bob, id, `For @${carol.address}`)
@@ -167,7 +167,7 @@ describe('threads', () => {
     expect((await bob.call('feed.thread', { id })).replies).toMatchObject([{ text: 'aloud', verified: false }])
   })
 
-  it('keeps a private Fediverse exchange from a circle that is given the post later', async () => {
+  it('hides a private Fediverse exchange from a circle that receives the post later', async () => {
     const id = await publish(alice, 'Public at first')
     const actor = `${carol.url}/users/dan`
     const whisper = { key: `${actor}/secret`, post: { id, author: alice.did }, text: 'whispered', published: 1, public: false }
@@ -179,7 +179,7 @@ describe('threads', () => {
     expect(await bob.delivery.request(bob.did, alice.did, threadRequest, { post: id, have: [] })).toMatchObject({ replies: [] })
   })
 
-  it('brings a public thread to a person whom a reply mentions', async () => {
+  it('delivers a public thread to a person whom a reply mentions', async () => {
     const id = await publish(alice, 'Who knows Rust?')
     await reply(bob, id, `@${carol.address} does`)
     expect([await noticesAbout(carol, id), await replyTexts(carol, id)]).toEqual([['mention'], [`@${carol.address} does`]])
@@ -235,7 +235,7 @@ describe('actions', () => {
     expect((await itemAt(bob, id))?.saved).toBeNull()
   })
 
-  it('obeys the policy, on the reader’s node and again on the author’s', async () => {
+  it('enforces the sharing policy on the reader’s node and again on the author’s', async () => {
     const permissions = { react: false, comment: false, reshare: false, save: false }
     const id = await publish(alice, 'Read only', { public: true, permissions })
     for (const method of ['feed.like', 'feed.reshare', 'feed.save'] as const)
@@ -262,7 +262,7 @@ describe('actions', () => {
 })
 
 // Last, because it moves the clock.
-it('hides and then erases an expired post without word from its author', async () => {
+it('hides and then erases an expired post without a message from its author', async () => {
   const before = await rowsOf(bob)
   const post = publicPost(alice.did, 'Brief', { audience: 'direct', expires: Date.now() + 60_000 })
   await send(alice, bob, postPublish, post)

@@ -48,7 +48,7 @@ it('writes and serves nothing for an account without a profile', async () => {
   await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('keeps both keys that two nodes create apart, and redirects senders to the one home node', async () => {
+it('keeps both keys when two nodes create one independently, and redirects senders to the home node', async () => {
   const activate = ({ context, delivery, did }: MessagingNode) =>
     context.records(did).update((batch) => delivery.activate(batch, did))
   await server.stop()
@@ -67,7 +67,7 @@ it('keeps both keys that two nodes create apart, and redirects senders to the on
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
 })
 
-it('sends another node’s messages from the home node, and lets a promoted node send only the rest', async () => {
+it('sends another node’s messages from the home node, and a promoted node sends only the unsent ones', async () => {
   await laptop.resolve(await bob.invite())
   await laptop.send('history', bob.did)
   expect(await laptop.delivery.request(laptop.did, bob.did, echo, 'asked')).toBe('asked')
@@ -102,7 +102,7 @@ it('rotates the key when a device is revoked, and contacts then refuse that devi
   await laptop.start()
 })
 
-it('takes over after a restore without resending history, and shuts out the lost node by a new root key', async () => {
+it('takes over after a restore without resending history, and locks out the lost node with a new root key', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await settled(laptop)

@@ -39,7 +39,7 @@ it('announces log events and social topics on one stream', async () => {
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('carries ten note editors, and ends a group of subscriptions at once', async () => {
+it('serves ten note editors on one stream, and ends a group of subscriptions at once', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {
@@ -53,7 +53,7 @@ it('carries ten note editors, and ends a group of subscriptions at once', async 
   await expect(live.subscribe('tab.3', 'notes.follow', { note })).resolves.toEqual({})
 })
 
-it('sends a JSON result again when it differs', async () => {
+it('sends a watched JSON result again when it changes', async () => {
   using live = await open()
   await live.subscribe('tokens', 'tokens.list')
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [] } } })

@@ -1,4 +1,4 @@
-/** What index rebuilds and sweeps do to messages and received shares. */
+/** The effect of index rebuilds and sweeps on messages and received shares. */
 import { Readable } from 'node:stream'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { profileRequest } from '../../node-core/features/people/messages.ts'

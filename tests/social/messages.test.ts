@@ -37,7 +37,7 @@ async function wake(node: ChatNode, ...senders: ChatNode[]): Promise<void> {
 describe('a direct chat', () => {
   let chat: string
 
-  it('holds a stranger’s messages outside the log, within a limit, and gets the rest on acceptance', async () => {
+  it('holds a limited number of a stranger’s messages outside the log, and fetches the rest on acceptance', async () => {
     chat = (await ada.call('chats.open', { who: bo.address })).id
     const texts = Array.from({ length: 22 }, (_, n) => `hello ${n}`)
     for (const text of texts) await ada.say(chat, text)
@@ -67,7 +67,7 @@ describe('a direct chat', () => {
     await expect.poll(async () => (await ada.call('chats.get', { chat })).typing, soon).toEqual([])
   })
 
-  it('sends once for one key, and refuses empty messages and unknown files', async () => {
+  it('sends a message once per idempotency key, and refuses empty messages and unknown files', async () => {
     const send = () => ada.call('chats.send', { chat, text: 'once', key: 'retry' })
     expect((await send()).id).toBe((await send()).id)
     await expect(ada.say(chat, ' ')).rejects.toMatchObject({ code: 'bad-request' })
@@ -156,7 +156,7 @@ describe('a direct chat', () => {
     expect((await cy.call('safety-numbers.get', { person: bo.did })).number).not.toBe(number)
   })
 
-  it('forgets a declined request, and takes nothing from a blocked person', async () => {
+  it('forgets a declined request, and accepts nothing from a blocked person', async () => {
     const { id } = await cy.call('chats.open', { who: bo.address })
     await cy.say(id, 'buy this')
     await bo.sees(id, 'buy this')
@@ -172,7 +172,7 @@ describe('a direct chat', () => {
     await bo.seesLast(id, 'sorry')
   })
 
-  it('deletes one side’s history and carries on', async () => {
+  it('deletes one side’s history, and the chat keeps working', async () => {
     await bo.call('chats.delete', { chat })
     expect((await bo.call('chats.list', {})).items).toEqual([])
     await expect.poll(() => Date.now(), soon).toBeGreaterThan(Date.now() + 1)
@@ -223,7 +223,7 @@ describe('a group', () => {
     await bo.sees(chat, 'a1', 'b1', 'c1', 'b2')
   })
 
-  it('names the error for replayed, reordered, foreign and damaged commits, and carries on', async () => {
+  it('returns specific errors for replayed, reordered, foreign and damaged commits, and keeps working', async () => {
     await settled(ada, bo, cy)
     const update = required(cy.captured.updates.findLast(({ commit }) => commit))
     const at = (epochs: number) => ({ ...update.at, epoch: update.at.epoch + epochs })
@@ -238,7 +238,7 @@ describe('a group', () => {
     for (const node of [bo, cy]) await node.seesLast(chat, 'a2')
   })
 
-  it('refuses a leaf that the account did not vouch for, and a message passed off as one’s own', async () => {
+  it('refuses an MLS key that the account did not sign, and a message with a forged sender', async () => {
     await settled(ada, bo, cy)
     const forged = await mls.newKeyPackage(noAuthority(bo))
     expect(await bo.refusal(joinMessage, { chat, keyPackage: forged.keyPackage }, ada.did)).toBe('message-invalid')
@@ -277,7 +277,7 @@ describe('a group', () => {
     expect(await cy.refusal(dataMessage, data, bo.did)).toBe('not-a-member')
   })
 
-  it('passes to the next member when the owner leaves', async () => {
+  it('makes the next member its owner when the owner leaves', async () => {
     await ada.call('chats.add', { chat, who: cy.did })
     await settled(ada, bo, cy)
     await ada.call('chats.leave', { chat })

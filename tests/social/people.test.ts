@@ -85,7 +85,7 @@ it('follows, streams the unread count, passes on profile changes, and unfollows'
   expect((await alice.call('profile.get', {})).profile?.followers).toBe(0)
 })
 
-it('ignores a follow that its unfollow overtook, and an acceptance that nobody asked for', async () => {
+it('ignores a follow that arrives after its unfollow, and an unsolicited acceptance', async () => {
   const accepted = { status: 202, url: alice.url, headers: {}, body: new Uint8Array() }
   using delayed = vi.spyOn(bob.delivery.http, 'request').mockResolvedValueOnce(accepted)
   await send(bob, alice, followMessage, {})
@@ -149,7 +149,7 @@ it('needs a profile with a handle that is free on the node', async () => {
   expect(await second.call('profile.get', {})).toEqual({ profile: null })
 })
 
-it('keeps a handle with its owner when an older account takes it by sync', async () => {
+it('keeps a handle with its owner when an older account claims it through sync', async () => {
   await using host = await socialNode({ handle: 'operator' })
   const { did } = await host.call('accounts.create', {})
   await host.client(did).call('profile.set', { handle: 'victim' })

@@ -1,4 +1,4 @@
-/** What anyone can read without signing in. */
+/** The pages and documents that need no sign-in. */
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'

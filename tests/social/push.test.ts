@@ -89,7 +89,7 @@ it.each(['DELETE push', 'DELETE auth/session'])('sends nothing after %s', async 
   expect(service.received).toEqual([])
 })
 
-it('refuses an address that is not public, and a key that is not on the curve', async () => {
+it('refuses a push endpoint that is not public, and an invalid P-256 key', async () => {
   await using node = await socialNode({ settings: { allowLoopbackPeers: false } })
   const session = await browserSession(node)
   const endpoint = service.subscription.endpoint.replace('http:', 'https:')

@@ -60,7 +60,7 @@ it('reports a forwarder that withholds what its summary lists', async () => {
   expect(await problemsAfter({ items: [], more: false })).toEqual(['summary-invalid'])
 })
 
-it('takes the genuine post, and reports its repetition', async () => {
+it('accepts the genuine post from a forwarder, and reports a forwarder that sends it again', async () => {
   expect(await problemsAfter(page)).toEqual([])
   expect(await feedIds(ada)).toEqual([post])
   expect(await problemsAfter(page)).toEqual(['envelope-replayed'])
@@ -88,7 +88,7 @@ it('rejects a huge summary and overlapping branches, and still delivers', async 
   expect(await feedIds(ada)).toEqual([next])
 })
 
-it('passes on no post with an exception or a view limit, and none from before a member joined', async () => {
+it('does not forward posts with exceptions or view limits, or posts from before a member joined', async () => {
   await using late = await socialNode({ handle: 'late' })
   await joinCircle(owner, circle, late)
   await publish(owner, 'Not for the newcomer', { circles: [circle], except: [late.did] })

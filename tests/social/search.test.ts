@@ -60,7 +60,7 @@ it('hides a muted author’s public post, and drops a post that is evicted', asy
   expect(await kinds('lichen')).toEqual([])
 })
 
-it('follows a message through its edit and deletion', async () => {
+it('updates search results when a message is edited and deleted', async () => {
   const { id: message } = await ada.say(chat, 'Café at the 東京駅')
   await bo.seesLast(chat, 'Café at the 東京駅')
   expect((await bo.call('search.find', { q: 'cafe 東京', in: 'messages' })).items).toMatchObject([

@@ -45,7 +45,7 @@ beforeAll(async () => {
   items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
 })
 
-it('leaves injected text and rolled-back turns out of a stored session and its title', async () => {
+it('omits injected text and rolled-back turns when sharing a stored session, also from its title', async () => {
   const { content } = await ada.call('shares.preview', { items })
   expect(textOf(content)).toBe('Add a schedule\n\nAdd a schedule\n\nIt runs at dawn.\n\nPrint it\n\nWater daily')
 })
@@ -57,7 +57,7 @@ it('shares injected text on request, but not as the user’s words', async () =>
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('counts the selected parts, and shares injected text that was selected by itself', async () => {
+it('counts the selected parts, and shares injected text that was explicitly selected', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })
@@ -92,7 +92,7 @@ it('prints speakers, models, artifact titles and attached text in the CLI previe
     expect(printed).toContain(part)
 })
 
-it('redacts the account’s words from every share', async () => {
+it('redacts the account’s list of private words from every share', async () => {
   await ada.call('shares.set-words', { words: ['Initech'] })
   expect((await ada.call('shares.preview', { comment: 'For INITECH' })).content.comment).toBe('For [redacted]')
 })

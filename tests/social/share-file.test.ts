@@ -25,7 +25,7 @@ const save = async (options = {}) => (await ada.call('shares.file', { items, ...
 const dataBlock = /(?<=data-signature="[^"]*">)[^<]+/
 const manifestOf = (html: string) => gunzipSync(Buffer.from(dataBlock.exec(html)?.[0] ?? '', 'base64')).toString()
 
-it('holds the previewed content and nothing that was redacted, loads nothing and runs nothing', async () => {
+it('contains the previewed content and nothing redacted, loads no resources and runs no scripts', async () => {
   const { content, digest } = await ada.call('shares.preview', { items })
   const html = await save({ digest })
   expect(readShareFile(html)).toMatchObject({ content, author: undefined, signer: undefined })

@@ -82,7 +82,7 @@ it('admits members only: not visitors, followers, other accounts, or members aft
   expect([await waysIn(bo, id), await has(bo, id)]).toEqual([0, false])
 })
 
-it('leaves a removed member with keys that open nothing new', async () => {
+it('does not let a removed member’s keys decrypt new shares', async () => {
   const circle = await circleOf(ada, 'Keys', [bo, cy])
   const ciphertexts: Uint8Array[] = []
   bo.delivery.on(postGroup, ({ body }) => void (body.circle === circle && ciphertexts.push(body.sealed)))
@@ -108,7 +108,7 @@ it.each([false, true])('gives a new member earlier shares only with history on (
   expect([await has(bo, id), await waysIn(bo, id)]).toEqual([history, history ? 3 : 0])
 })
 
-it('enforces roles, and rotates a key by age', async () => {
+it('enforces roles, and rotates a circle’s key when it is too old', async () => {
   const circle = await circleOf(ada, 'Roles', [bo])
   const invite = () => bo.call('circles.invite', { circle, who: cy.address, role: 'viewer' })
   await expect(invite()).rejects.toMatchObject({ code: 'forbidden' })

@@ -51,7 +51,7 @@ it('warns before a private post is quoted more widely, and removes the quote wit
   await settled(newcomer, ada)
 })
 
-it('removes the quotes that reach further when a private post is narrowed', async () => {
+it('removes quotes with a wider audience when a private post’s audience is narrowed', async () => {
   const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
   const ids: string[] = []
   for (const policy of [{ public: true }, { people: [cy.did] }, { people: [bo.did] }])
@@ -80,7 +80,7 @@ it('removes the quote of someone else’s post when they redact the quoted text'
   await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
 })
 
-it('keeps other people’s shares out of the second half of the quota', async () => {
+it('stops storing other people’s shares once half the quota is used', async () => {
   const used = async () =>
     (await cy.context.reader.get<{ used: number }>(selectUsed, [cy.context.accountOf(cy.did).id]))?.used ?? 0
   const quota = 2 * (await used()) + 60_000

@@ -9,7 +9,9 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { processNode } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
-it('continues pasted text, shares the session, and lets an agent only draft', { timeout: 180_000 }, async (context) => {
+it('continues pasted text in an agent, shares the session, and lets the agent create only drafts', {
+  timeout: 180_000,
+}, async (context) => {
   await requires(context, 'posix')
   await using node = await processNode(await newMachine(), 'ada')
   const { folder, environment, done, vivim } = node.machine

@@ -56,7 +56,7 @@ it('sends nothing under a key that the paired node did not sign', async () => {
   await expect(createEncryptedFetch(plain, stranger)('/api/v1/devices')).rejects.toThrow('not signed by the paired node')
 })
 
-it('does not pair a device that was told of another node', async () => {
+it('refuses to pair a device that expects a different node', async () => {
   const secret = (await http.json('pairings.create')).link.split('=')[1]
   const keys = await makeDeviceKeys(crypto)
   if (!keys) throw new Error('no keys')

@@ -1,4 +1,4 @@
-/** What the operator is told when PostgreSQL cannot be reached. The real driver meets a server that only negotiates TLS. */
+/** The operator's error messages when PostgreSQL is unreachable. The real driver meets a server that only negotiates TLS. */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'

@@ -14,7 +14,7 @@ async function phraseOption(machine: Machine): Promise<string[]> {
   return ['--phrase-file', path]
 }
 
-it('keeps what a node wrote before it learned of its revocation and of a deletion', async () => {
+it('keeps what a node wrote before it learned that it was revoked and that content was deleted', async () => {
   await using home = await newMachine()
   await using laptop = await newMachine()
   const { origin } = await home.serve()

@@ -66,7 +66,7 @@ it('resumes after a restart, including subscriptions made during the outage', as
   expect(errors).toHaveLength(6)
 })
 
-it('keeps a topic that is left and joined again at once', async () => {
+it('stays subscribed to a topic that is left and immediately joined again', async () => {
   const [first, second] = [await open(), await open()]
   const leaving = new AbortController()
   const received = new Set<unknown>()

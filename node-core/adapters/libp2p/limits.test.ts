@@ -32,13 +32,13 @@ describe('the address policy', () => {
     expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
   })
 
-  it('leaves webrtc-direct to browsers, unless the user configured the address', () => {
+  it('does not dial webrtc-direct addresses, unless the user configured the address', () => {
     const address = '/ip4/192.168.1.9/udp/1/webrtc-direct/certhash/x'
     expect(internet.mayDial(address)).toBe(false)
     expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)
   })
 
-  it('keeps other people’s addresses out of the subnet on a node that hosts accounts', async () => {
+  it('refuses other people’s addresses in its own subnet when the node hosts accounts', async () => {
     const hosting = createAddressPolicy({ listen: [], internet: true, dialsSubnets: () => false }, machine)
     const addresses = ['/ip4/192.168.1.9/tcp/22', '/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1']
     expect(addresses.map(hosting.mayDial)).toEqual([false, false, true])

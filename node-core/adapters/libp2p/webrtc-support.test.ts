@@ -7,6 +7,6 @@ it.each([
   ['darwin', 'arm64', '22.6.0', false],
   ['darwin', 'arm64', '23.0.0', true],
   ['linux', 'x64', '6.1.0', true],
-])('WebRTC on %s %s with kernel %s: %s', (platform, arch, kernel, expected) => {
+])('decides whether WebRTC works on %s %s with kernel %s: %s', (platform, arch, kernel, expected) => {
   expect(supportsWebRtc(platform, arch, kernel)).toBe(expected)
 })

@@ -47,7 +47,7 @@ export function streamPeer(open: () => Promise<Duplex>): PeerAddress {
 
 /**
  * Uses one of two routes to a node, and switches after a failure. The failed request is not repeated, because some are
- * single-use; replication retries by itself.
+ * single-use; replication has its own retries.
  */
 export function withFallback(primary: PeerAddress, fallback: PeerAddress, hasFallback: () => boolean): PeerAddress {
   let useFallback = false

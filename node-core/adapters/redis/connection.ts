@@ -1,4 +1,4 @@
-/** A Redis connection that reconnects by itself and never makes a caller wait long. */
+/** A Redis connection that reconnects automatically and never makes a caller wait long. */
 
 import { createClient } from '@redis/client'
 import { backoff } from '../../contract/backoff.ts'

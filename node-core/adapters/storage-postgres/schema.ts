@@ -11,7 +11,7 @@ interface Ranges {
   /** In ascending order. The first and the last partition are open-ended. */
   readonly boundaries: readonly number[]
 }
-/** What the shared migrations cannot express. */
+/** SQL that the shared migrations cannot express. */
 export interface SchemaOptions {
   /** Tables that are partitioned by ranges of a column instead of by account. */
   readonly ranges?: Readonly<Record<string, Ranges>>

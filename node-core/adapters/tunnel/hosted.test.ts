@@ -59,10 +59,13 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
   const provider = () => cloudflaredProvider(join(home, 'tunnel'))
   const quick = { provider: 'cloudflared' } as const
 
-  it.each([quick, { ...quick, target: 'home', url: ADDRESS }])('publishes only the node, without UDP: %o', async (settings) => {
-    expect(await run(provider(), settings, cloudflared())).toBe(ADDRESS)
-    expect(await readFile(join(home, 'published'), 'utf8')).toBe('http://127.0.0.1:4000\n')
-  })
+  it.each([quick, { ...quick, target: 'home', url: ADDRESS }])(
+    'exposes only the node’s port, without UDP: %o',
+    async (settings) => {
+      expect(await run(provider(), settings, cloudflared())).toBe(ADDRESS)
+      expect(await readFile(join(home, 'published'), 'utf8')).toBe('http://127.0.0.1:4000\n')
+    },
+  )
 
   it('ends cloudflared when Cloudflare has deleted the tunnel', async () => {
     await expect(run(provider(), quick, cloudflared('', NOT_FOUND), true)).rejects.toThrow(/no longer knows.*new address/)
@@ -72,7 +75,7 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
     await expect(run(provider(), quick, cloudflared(NOT_FOUND, 'exit 1'), true)).rejects.toThrow(/cloudflared stopped/)
   })
 
-  it('runs the Tailscale app as a command', async () => {
+  it('runs the macOS Tailscale app in command-line mode', async () => {
     const script = `[ "$TAILSCALE_BE_CLI" = 1 ] || exit 0\necho https://laptop.tail0000.ts.net/\nexec sleep 600`
     expect(await run(tailscaleProvider, { provider: 'tailscale' }, script)).toBe('https://laptop.tail0000.ts.net')
   })

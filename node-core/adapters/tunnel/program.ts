@@ -31,7 +31,7 @@ const WATCHDOG = `PATH="$PATH:/usr/local/bin:/opt/homebrew/bin:/usr/sbin"
 (read -r _ <&3 || kill $$) >/dev/null 2>&1 &
 exec "$@" 3<&-`
 
-/** Resolves once the program has stopped after `signal` aborted. Rejects with a `TunnelError` if it ends by itself. */
+/** Resolves once the program has stopped after `signal` aborted. Rejects with a `TunnelError` if it exits before that. */
 export async function runProgram(program: Program, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return
   const { name, args, install, onLine, advice } = program

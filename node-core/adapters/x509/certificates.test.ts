@@ -12,7 +12,7 @@ const random = seededRandom(1)
 const now = Date.now()
 const root = makeRoot('VIVIM “shelf”, =1', now, random)
 
-/** What a client that trusts `trusted` alone says to a server with a certificate for `names`; “ok” where it connects. */
+/** The result of connecting to a server with a certificate for `names`, trusting only `trusted`: “ok” or the error. */
 async function verdict(names: string[], asked: string, trusted: Root = root, made = now): Promise<string> {
   const server = createServer(makeLeaf(root, names, made, random), (socket) => socket.end()).on('tlsClientError', () => {})
   await once(server.listen(0, '127.0.0.1'), 'listening')

@@ -3,7 +3,7 @@ import { reachableAddresses } from './reachable-addresses.ts'
 
 const own = 'http://127.0.0.1:4747'
 const root = { bytes: new Uint8Array(0), fingerprint: 'AA' }
-/** What the certificate by the node's own authority is for. */
+/** The names in the certificate from the node's own authority. */
 const names = ['localhost', 'shelf.local', '127.0.0.1', 'fd00::1', '10.0.0.5', '192.168.1.5']
 const local = { root, names }
 const at = (

@@ -22,7 +22,7 @@ export interface RecoverDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'r
 export interface Recovered {
   did: Did
   /** True if there was no store. The account is empty until it syncs or a backup is restored. */
-  anew: boolean
+  isNew: boolean
 }
 
 /**
@@ -49,8 +49,8 @@ export async function recoverStore(
     onCommit() {},
   })
   const whole = { ...parts, reader: storage, writer }
-  const anew = (await storage.get('SELECT id FROM account LIMIT 1', [])) === undefined
-  const { did } = await (anew ? createAccount(whole, phrase) : recoverAccount(whole, phrase, parts.vouch, parts.keepUnsynced))
-  if (anew) await writer.write(markRestoredQueries(0))
-  return { did, anew }
+  const isNew = (await storage.get('SELECT id FROM account LIMIT 1', [])) === undefined
+  const { did } = await (isNew ? createAccount(whole, phrase) : recoverAccount(whole, phrase, parts.vouch, parts.keepUnsynced))
+  if (isNew) await writer.write(markRestoredQueries(0))
+  return { did, isNew }
 }

@@ -3,7 +3,7 @@ import type { BucketOptions } from '../../adapters/blobs-s3/bucket.ts'
 import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import type { Reader } from '../../ports/storage.ts'
 
-/** What a worker thread needs to know about the cluster. */
+/** The cluster settings that a worker thread needs. */
 export interface SharedStore {
   readonly url: string
   /** This process's id in the lease table. */

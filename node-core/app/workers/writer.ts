@@ -76,7 +76,7 @@ const opened = (async (): Promise<Writer> => {
       notify({ news: 'rebuild', projection, position })
     },
   })
-  // PostgreSQL manages its own disk space, and vacuums by itself.
+  // PostgreSQL manages its own disk space, and vacuums automatically.
   const writer = shared ? { ...core, shrink: async () => {} } : await withDiskReserve(core, dataDirectory)
   return {
     ...writer,

@@ -18,7 +18,7 @@ export interface OpenKeychainOptions {
   /** Generate a passphrase if there is no OS keychain and no interactive terminal. */
   readonly generate?: boolean
   /** Keys are being recovered from the recovery phrase, so a missing keychain is not an error. */
-  readonly anew?: boolean
+  readonly recovering?: boolean
   /** The passphrase, if the user already entered it. */
   readonly typed?: Uint8Array
 }
@@ -78,7 +78,7 @@ export function createContext(needs: {
       const config = context.config()
       return connect(config, account, () => context.open(config, wishes))
     },
-    async keychain(config, { generate = false, anew = false, typed } = {}) {
+    async keychain(config, { generate = false, recovering = false, typed } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
       if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')
       // The system trusts the app's executable with the keys. Any program can start it as the CLI, so that gets none.
@@ -91,7 +91,7 @@ export function createContext(needs: {
       const { systemRandom: random } = await import('../../adapters/clock.ts')
       const openOs =
         desktop?.openOs ?? (async () => (await import('../../adapters/keychain-os/keychain.ts')).openOsKeychain({ random }))
-      const opened = await (anew ? openKeychainForRecovery : openKeychain)({
+      const opened = await (recovering ? openKeychainForRecovery : openKeychain)({
         directory: dataDirectory,
         configDirectory,
         credentialsDirectory,

@@ -8,7 +8,7 @@ import { type Validator, validators } from './validators.ts'
 const id = 'a'.repeat(26)
 const account = 'did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK'
 const long = 'x'.repeat(201)
-/** What each takes and does not take; a new kind of value must be listed here. */
+/** Valid and invalid values for each option. A new kind of value must be listed here. */
 const examples: Record<keyof typeof validators, { good: string[]; bad: string[] }> = {
   code: { good: ['ABCD-EFGH', 'abcdefgh', 'ab cd ef g2'], bad: ['', 'ABCD', 'ABCD-EFG9', 'ABCD-EFGHI'] },
   revokedChanges: { good: ['bring', 'leave'], bad: ['', 'yes'] },

@@ -113,7 +113,7 @@ describe('a new store', () => {
   it.each([
     ['in a terminal, at Enter', [''], false],
     ['without a terminal, where asked to', undefined, true],
-  ] as const)('makes and keeps a passphrase %s', async (_, typed, generate) => {
+  ] as const)('generates and saves a passphrase %s', async (_, typed, generate) => {
     const first = start(typed && [...typed], { generate })
     await use(first)
     const path = generatedPath(configDirectory, directory)

@@ -116,7 +116,7 @@ describe('moving the keys', () => {
     async (from, to, steps) => {
       for (const last of steps) {
         const { directory, os, open } = await store(from)
-        // What a power cut leaves: the disk as it was at that step. What comes after it is undone.
+        // Simulates a power cut: the disk keeps its state at that step, and later changes are undone.
         const cut = `${directory}-cut`
         const keptOs = new Map<string, Uint8Array>()
         let copied: Promise<unknown> = Promise.resolve()
@@ -153,7 +153,7 @@ describe('moving the keys', () => {
   })
 })
 
-/** All of it is looked at before the mover goes on. */
+/** Checks the whole state before the move continues. */
 async function snapshot(from: string, to: string, os: Keychain, kept: Map<string, Uint8Array>): Promise<void> {
   const entries = names.map(async (name) => [name, await os.get(name)] as const)
   cpSync(from, to, { recursive: true })

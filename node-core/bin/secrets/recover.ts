@@ -10,13 +10,17 @@ import { refuseLostStore } from './lost-store.ts'
 export async function recoverKeys(
   context: Context,
   phrase: string,
-  { vouch, keepUnsynced = true, ...wishes }: Omit<OpenKeychainOptions, 'anew'> & Pick<RecoverDeps, 'vouch' | 'keepUnsynced'> = {},
+  {
+    vouch,
+    keepUnsynced = true,
+    ...wishes
+  }: Omit<OpenKeychainOptions, 'recovering'> & Pick<RecoverDeps, 'vouch' | 'keepUnsynced'> = {},
 ): Promise<Recovered & { keychain: string }> {
   const { systemClock: clock, systemRandom: random } = await import('../../adapters/clock.ts')
   const config = context.config()
   // Do not silently replace a lost store with an empty one.
   await refuseLostStore(config.dataDirectory)
-  const { keychain, remember } = await context.keychain(config, { ...wishes, anew: true })
+  const { keychain, remember } = await context.keychain(config, { ...wishes, recovering: true })
   const recovered = await recoverStore(config.dataDirectory, phrase, {
     keychain,
     clock,

@@ -38,7 +38,7 @@ describe('the list of methods', () => {
     }
   })
 
-  it('types handlers by their method', () => {
+  it('gives each handler the input and output types of its method', () => {
     expectTypeOf<Input<Api['conversations.get']>>().toEqualTypeOf<{ conversation: ConversationId }>()
     expectTypeOf<Call<Api['conversations.get']>['account']>().toEqualTypeOf<Did>()
     expectTypeOf<Call<Api['accounts.list']>>().not.toHaveProperty('account')

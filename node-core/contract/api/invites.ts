@@ -111,7 +111,7 @@ export const helpOffers = defineMethods({
     ...reads,
     capability: 'admin',
     http: 'POST /api/v1/network/offers',
-    summary: 'Accepts an offer, which adds that node to the relays, or declines it for good. Only for the node’s owner.',
+    summary: 'Accepts an offer, which adds that node to the relays, or declines it permanently. Only for the node’s owner.',
     input: z.strictObject({ id: did, accept: z.boolean() }),
     output: nothing,
     errors: ['not-found', 'too-large'],

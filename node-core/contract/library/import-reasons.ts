@@ -111,18 +111,18 @@ export const importReasons = {
 export type ImportReasonCode = keyof typeof importReasons
 
 type Numbers<T> = T extends `${string}{${infer Name}, number}${infer Rest}` ? Last<Name> | Numbers<Rest> : never
-/** What stands behind the last brace: `Name` may begin in a word before. */
+/** The text after the last opening brace, since `Name` may include earlier words. */
 type Last<T> = T extends `${string}{${infer Rest}` ? Last<Rest> : T
 type Names<T> = T extends `${string}{${infer Name}}${infer Rest}` ? Head<Name> | Names<Rest> : never
 type Head<T> = T extends `${infer Name}, number` ? Name : T
 type ParamsOf<T> = { readonly [Name in Names<T>]: Name extends Numbers<T> ? number : string }
 
-/** What is wrong, with what the sentence names. `params` come from an export: data, never markup. */
+/** A fault's code and its message's parameters. `params` come from an export: data, never markup. */
 export interface ImportReason {
   readonly code: ImportReasonCode
   readonly params: Readonly<Record<string, string | number>>
 }
-/** What is wrong, and with what: `ref` is a place in an export (`takeout.zip!/conversations.json #17`), or empty. */
+/** A fault and its location: `ref` is a place in an export (`takeout.zip!/conversations.json #17`), or empty. */
 export interface ImportFault {
   readonly ref: string
   readonly reason: ImportReason

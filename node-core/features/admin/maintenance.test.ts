@@ -13,7 +13,7 @@ async function* bytes(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text)
 }
 
-/** A store with one file in use and one that nothing uses, and a way to run the upkeep's beginning to its end. */
+/** A store with one used and one unused file, and a function that runs the startup maintenance to its end. */
 async function opened() {
   const clock = fakeClock()
   const blobs = new MemoryBlobs(() => clock.now())

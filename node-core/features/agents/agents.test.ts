@@ -35,7 +35,7 @@ const say = (role: Role, ...parts: (string | Part)[]) => ({
 })
 
 describe('history', () => {
-  it('turns system text and tool calls into quotations, and disarms programs’ tags', () => {
+  it('turns system text and tool calls into quotations, and neutralizes agent programs’ tags', () => {
     const { turns, prompt } = continuationOf(
       id,
       '',
@@ -86,7 +86,7 @@ describe('sessions', () => {
     random: (length: number) => new Uint8Array(length).fill(seed),
   })
 
-  it.each(['codex', 'opencode', 'claude-code'] as const)('never replaces a session of %s', async (program) => {
+  it.each(['codex', 'opencode', 'claude-code'] as const)('never overwrites an existing session of %s', async (program) => {
     const { command } = await writeSession(program, history, deps("/it's here", 1))
     expect(command).toMatch(/^cd '\/it'\\''s here' && /)
     await expect(writeSession(program, history, deps("/it's here", 1))).rejects.toMatchObject({ code: 'EEXIST' })
@@ -111,7 +111,7 @@ describe('sessions', () => {
 })
 
 describe('setup', () => {
-  it.each(setupTargets)('adds %s once, and undoes it', async (target) => {
+  it.each(setupTargets)('adds its entry to %s only once, and removes it on undo', async (target) => {
     const { files } = await applySetup(host, target, undefined, true)
     const read = () => Promise.all(files.map(({ path }) => readFile(path, 'utf8').catch(() => '')))
     const added = await read()

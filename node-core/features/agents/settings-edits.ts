@@ -16,7 +16,7 @@ import { valueAt } from '../../contract/capture.ts'
 /** Texts are undefined for a file that does not exist. Each function throws if the file is malformed or the entry is the user's. */
 export interface Edit {
   path: string
-  /** What is added, for display. */
+  /** The added text, for display. */
   content: string
   executable?: true
   has(text: string | undefined): boolean

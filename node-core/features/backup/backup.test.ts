@@ -119,7 +119,7 @@ const handlersOf = async (node: TestStore) => {
 const partsFor = (phrase: string, keychain: Keychain = new MemoryKeychain(), dataDirectory = at('restored')) =>
   ({ dataDirectory, phrase, keychain, clock: fakeClock(), random, device: { name: 'another', kind: 'server' } }) as const
 
-/** What a reader of the node sees of {@link filled}. */
+/** The content of {@link filled}, as read from the node. */
 async function contentOf(node: TestStore, blob: BlobId) {
   const shown = await node.library.at(node.account, 1)
   const tree = shown && (await node.library.tree(shown))
@@ -208,7 +208,10 @@ describe('a backup', () => {
       account: did,
       others: [node.account.did],
     })
-    expect(await recoverStore(at('restored'), phrase, partsFor(phrase, keychain))).toEqual({ did: node.account.did, anew: false })
+    expect(await recoverStore(at('restored'), phrase, partsFor(phrase, keychain))).toEqual({
+      did: node.account.did,
+      isNew: false,
+    })
     const other = await nodeIn(at('restored'), keychain)
     expect(other.keyring.accounts.map((account) => account.did)).toEqual([node.account.did, did])
   })
@@ -272,7 +275,7 @@ describe('a backup that is downloaded', () => {
     expect(await namesIn(at('data'))).toEqual(names)
   })
 
-  it('gives a session only its own account where the node holds another', async () => {
+  it('contains only the session’s own account when the node has several', async () => {
     const { node, phrase } = await filled()
     const { did } = await createAccount(node.accountDeps, newPhrase(random))
     const accountsIn = async (caller: 'session' | 'local') => {

@@ -1,4 +1,4 @@
-/** When the node makes backups by itself. */
+/** Scheduled backups. */
 
 import { describe, expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'

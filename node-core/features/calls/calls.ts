@@ -178,7 +178,7 @@ export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<t
         const call = await requireCall(account, id)
         if (!(await finish(account, call, reason))) return {}
         if (reason === 'declined') await notifications.retract(account, noticeOf(call))
-        // If the other node is gone, its browser notices the closed connection or stops ringing by itself.
+        // If the other node is gone, its browser notices the closed connection or the ringing times out.
         await Promise.allSettled([delivery.request(account, call.peer, endRequest, { id, reason }, timeout())])
         return {}
       },

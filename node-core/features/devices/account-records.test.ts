@@ -1,4 +1,4 @@
-/** What an account says of itself to others, and what others take for it. */
+/** Publishing and verifying account records. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

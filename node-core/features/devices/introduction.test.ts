@@ -40,7 +40,7 @@ it('admits a device that presents a grant signed by the root', async () => {
   expect(given).toBe(1)
 })
 
-it('passes no other event to the writer', async () => {
+it('writes no event other than a grant signed by the root', async () => {
   const [other, stranger] = [await otherDevice(store, 1), await otherDevice(store, 2)]
   const beginning = { seq: 1, prev: null }
   const [part] = other.grantPart

@@ -213,7 +213,7 @@ describe('replacing the root key', () => {
       second.writer.append(second.account.id, [{ type: 'library.tagged', parts: [tag('too late')] }]),
     ).rejects.toMatchObject({ code: 'event-revoked' })
 
-    // with the words it is a device again, let in by the root of now
+    // The phrase makes it a device again, authorized by the current root.
     const again = await recoverAccount(second.accountDeps, phrase)
     expect((await rootKeyOf(second, again))?.did).toBe(next.root)
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')

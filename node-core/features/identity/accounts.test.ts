@@ -60,7 +60,7 @@ describe('accounts', () => {
     expect(await events()).toHaveLength(2)
   })
 
-  it('finish their creation after a crash between the first two events', async () => {
+  it('finish being created after a crash between their first two events', async () => {
     const first = parts()
     let taken = 0
     const dying: AccountDeps = {

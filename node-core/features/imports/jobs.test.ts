@@ -267,7 +267,7 @@ describe('import jobs', () => {
     expect((await after.jobs.get(store.account, first.id)).record.state).toBe('done')
   })
 
-  it('are undone: hidden at once, and shown again by another import', async () => {
+  it('can be undone, which hides their content until another import brings it again', async () => {
     const { jobs, over } = make()
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
     await over(first.id)
@@ -343,7 +343,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('stay failed after a rollback, even if nothing more could be stored', async () => {
+  it('stay marked as failed after a rollback, even if the disk accepts no more writes', async () => {
     const { jobs, over } = make()
     const write = store.writer.write
     const append = store.writer.append

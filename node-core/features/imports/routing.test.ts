@@ -236,7 +236,7 @@ it('reports a broken line and recovers the record appended to it', async () => {
   })
 })
 
-it('does not let a VS Code change reach a prototype', async () => {
+it('does not let a VS Code session’s change log pollute a prototype', async () => {
   const { report } = await imported({
     'a.jsonl': jsonl({ kind: 0, v: { requests: [] } }, { kind: 1, k: ['requests', 'constructor', 'polluted'], v: 1 }),
   })
@@ -252,7 +252,7 @@ it('infers the date order from the whole file, or warns', async () => {
   })
 })
 
-it('groups Gemini turns by chat and infers their verb, but leaves stored turns in place', async () => {
+it('groups Gemini turns by chat and infers the prompt prefix, but does not move stored turns', async () => {
   const turns = ['A', 'B', 'C'].map((prompt, at) => activity(`Kysyit asiaa ${prompt}`, at))
   const linked = {
     'a.json': turns.map((turn, at) => ({ ...turn, details: [{ url: `https://gemini.google.com/app/abcdef${at % 2}` }] })),
@@ -281,7 +281,7 @@ it('reads Q and A as speakers, but not inside a transcript that has other labels
   expect(shown).toEqual(['transcript Quiz user:Quiz assistant:Pick one\nQ: Colour?\nA: Red'])
 })
 
-it('keeps conversations apart that start alike, and still extends them', async () => {
+it('keeps conversations with the same first message separate, and extends each on re-import', async () => {
   const chat = (...texts: string[]) => ({
     messages: texts.map((content, at) => ({ role: at % 2 ? 'assistant' : 'user', content })),
   })

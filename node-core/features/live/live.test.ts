@@ -5,7 +5,7 @@ import type { Capability } from '../../contract/method.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
 import { createLive } from './live.ts'
 
-it('lets no other account, and no session with more rights than its reader, use a stream', async () => {
+it('refuses use of a stream by another account, or by a session with more rights than the one reading it', async () => {
   const stop = new AbortController()
   const callOf = (account: string, ...capabilities: Capability[]) =>
     ({ caller: 'session', account: account as Did, capabilities, signal: stop.signal }) as const

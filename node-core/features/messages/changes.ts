@@ -40,7 +40,7 @@ function fallbackOf({ change, text }: StoredMessage, target: StoredMessage | und
   return 'Deleted a message. Update VIVIM to remove deleted messages.'
 }
 
-/** What the members get. Excerpts are made here and never stored, so deleting a message leaves no quote of it behind. */
+/** The form that is sent to the members. Excerpts are made here and never stored, so deleting a message leaves no quote of it behind. */
 export async function toContent(records: RecordReader, message: StoredMessage): Promise<Content> {
   const about = message.change?.target ?? message.replyTo
   // Parsing drops the local fields.

@@ -6,7 +6,7 @@ import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../cont
 import { conversationIdFor } from '../library/ids.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
-it('lists the tags of one target, and with “within” those inside it', async () => {
+it('lists one target’s tags, and also its children’s tags when “within” is set', async () => {
   const store = await testStore()
   await store.import([
     {

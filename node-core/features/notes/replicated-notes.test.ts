@@ -21,7 +21,7 @@ afterEach(async () => {
   for (const one of opened.splice(0).reverse()) await one[Symbol.asyncDispose]()
 })
 
-/** A node with its door, its open notes, and what follows other nodes. */
+/** A node with its server, its open notes and its replication. */
 async function openNode(store: TestStore, name: string) {
   const { account, accountOf, clock, keyring, random, reader, writer } = store
   const { keysOf } = keyring

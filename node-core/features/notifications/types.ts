@@ -24,6 +24,6 @@ export interface Notifications {
   retractAll(account: Did, subject: string): Promise<void>
   /** Calls `listener` for each new notification. It must not throw. `isUnread` tells whether the user has still not seen it. */
   onNotice(listener: (account: Did, notice: Notice, isUnread: () => Promise<boolean>) => void): void
-  /** Tells open screens to reload a topic. Changes to records do this by themselves. */
+  /** Tells open screens to reload a topic. Changes to records do this automatically. */
   refresh(account: Did, topic: RefreshTopic): void
 }

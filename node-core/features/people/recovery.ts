@@ -81,7 +81,7 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
   reconcile.addTopic({
     name: 'people',
     peers: async (account) =>
-      // Followers pull by themselves, so only a restored node needs to ask them.
+      // Followers pull on their own schedule, so only a restored node needs to ask them.
       [
         ...(await records(account).all(following)),
         ...(reconcile.restoredFrom(account) === undefined ? [] : await records(account).all(followers)),

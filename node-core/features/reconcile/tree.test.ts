@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('makes two trees equal from the floor on, and copies nothing below it', async () => {
+it('makes two trees equal from the lowest shared epoch on, and copies nothing older', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -35,14 +35,14 @@ it('makes two trees equal from the floor on, and copies nothing below it', async
   }
 })
 
-it('keeps a tombstone against a copy of the same or an older version', () => {
+it('keeps a tombstone when the peer has the same or an older version of the item', () => {
   const tree = createTree()
   tree.put({ id: 'post', epoch: 0, version: 2, removed: true })
   for (const version of [1, 2]) tree.put({ id: 'post', epoch: 0, version, removed: false })
   expect(tree.get('post')?.removed).toBe(true)
 })
 
-it('lists few items to find ten among 20,000', async () => {
+it('transfers few items to find ten differences among 20,000', async () => {
   const [a, b] = [createTree(), createTree()]
   for (let n = 0; n < 20_000; n++)
     for (const tree of n < 10 ? [b] : [a, b]) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })

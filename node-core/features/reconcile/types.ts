@@ -1,7 +1,7 @@
 /** The interface of reconciliation for the features above it. */
 import type { Did } from '../../contract/ids.ts'
 
-/** What a summary says about one post or reply. The highest version wins, and in a tie the tombstone. */
+/** A summary's entry for one post or reply. The highest version wins, and in a tie the tombstone. */
 export interface Head {
   /** Unique within its scope. */
   readonly id: string
@@ -12,7 +12,7 @@ export interface Head {
 }
 export interface Item extends Head {
   readonly scope: string
-  /** What the kind needs in order to pass the item on. */
+  /** The data that the kind needs in order to pass the item on. */
   readonly proof?: Uint8Array | undefined
   /** When the row can be deleted. */
   readonly expires?: number | undefined

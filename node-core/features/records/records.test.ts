@@ -94,7 +94,7 @@ it('commits updates about different subjects together, and splits none of them a
   expect(await records.count(limits)).toBe(20)
 })
 
-it('loses no increment, whichever updates name a subject', async () => {
+it('loses no increment when updates with and without a subject run concurrently', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   await fc.assert(
@@ -123,7 +123,7 @@ it('stores the other updates of a shared commit if one of them is refused', asyn
   expect(await records.count(limits)).toBe(2)
 })
 
-it('keeps a cached result until its collection, or anything unnamed, changes', async () => {
+it('keeps a cached result until its collection changes, or a commit does not say what changed', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   let loads = 0
@@ -196,7 +196,7 @@ it('keeps and syncs a blob until its last record is deleted', async () => {
   expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])
 })
 
-it('lets a device without the share capability neither write nor erase social data', async () => {
+it('refuses writes and erasures of social data from a device without the share capability', async () => {
   await using store = await testStore()
   await set(store, 'k', 1)
   const chunks = await storedDigests(store, 'social.recorded')
@@ -216,7 +216,7 @@ it('lets a device without the share capability neither write nor erase social da
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('applies a later version’s tombstone, and accepts its unknown enum values', async () => {
+it('applies a tombstone written by a later release, and accepts that release’s unknown enum values', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)

@@ -50,7 +50,7 @@ it('ranks titles and prompts above tool output', async () => {
   expect(await find(store, 'ruby', { role: ['assistant'] })).toEqual(['ruby ruby'])
 })
 
-it('finds tags, filters by them, and pages from tags to text', async () => {
+it('finds and filters by tags, and continues from tag matches to text matches across pages', async () => {
   await using store = await testStore()
   const tagged = { ...chat('plan beds'), title: 'Spring' }
   await store.import([tagged, chat('plan garden')])

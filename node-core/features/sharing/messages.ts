@@ -17,7 +17,7 @@ export const wirePost = storedPost.omit({ id: true, author: true, circle: true }
 
 export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 
-/** What an author says about one edition of a post within one scope. Signed, it lets others pass the post on or hand it back. */
+/** An author's statement about one edition of a post within one scope. Signed, it lets others pass the post on or hand it back. */
 const claim = z.object({
   key: postKey,
   /** A circle's id means that its members may pass the post on. */

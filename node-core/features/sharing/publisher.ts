@@ -134,7 +134,7 @@ async function showUnpublished(deps: SharingDeps, account: Did): Promise<void> {
 }
 
 export function createPublisher(deps: SharingDeps): Publish {
-  /** Returns the next time at which the share's state changes by itself. */
+  /** Returns the next time at which the share's state changes without user action. */
   async function reconcile(account: Did, id: string): Promise<number> {
     const access = await deps.context.records(account).update(async (batch) => {
       const found = await loadAccess(deps, account, id)

@@ -109,6 +109,6 @@ export function hasConsent(rule: ConsentRule, answers: readonly (ConsentAnswer |
 /** `author` gives a veto and `majority` needs votes, so only `unanimous` is as strict as both. */
 export const mergeRules = (a: ConsentRule, b: ConsentRule): ConsentRule => (a === b ? a : 'unanimous')
 
-/** What remains of a share's permissions for a member with this role. */
+/** A share's permissions for a member with this role. */
 export const permissionsInRole = (permissions: Permissions, role: CircleRole): Permissions =>
   mapActions((action) => permissions[action] && rolePermissions[role].includes(circleActionOf[action]))

@@ -33,7 +33,7 @@ const storedShare = z.object({
   draft: z.boolean(),
   /** Absent once revoked. */
   snapshot: snapshot.optional(),
-  /** What the author's own list calls a revoked share. */
+  /** A revoked share's title in the author's own list. */
   revokedTitle: z.string().optional(),
   policy,
   linkKey: symmetricKey,

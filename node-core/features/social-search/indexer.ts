@@ -9,7 +9,7 @@ import { createIndexPart, type Indexed, type IndexPart } from './store.ts'
 
 /** Keeps indexing away from the commit that caused it, and batches a burst of them. */
 const COMMIT_DELAY_MS = 5000
-/** Cached values arrive without a commit. A search catches up by itself, so this only keeps its share small. */
+/** Cached values arrive without a commit. A search indexes any backlog first, so this only keeps the backlog small. */
 const INTERVAL_MS = 600_000
 const MEMORY_MS = 600_000
 const ACCOUNTS_IN_MEMORY = 8

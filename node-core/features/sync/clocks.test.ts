@@ -31,7 +31,7 @@ const conversation = (key: string, text = key) => ({
 const idOf = (key: string) => first.idOf({ source: 'chatgpt', key })
 const titleAt = async (store: TestStore, key: string) =>
   (await store.call('conversations.list', {})).items.find(({ id }) => id === idOf(key))?.title
-/** What is done while the first node's clock is a day ahead. */
+/** Changes made while the first node's clock is a day ahead. */
 async function ahead(work: () => Promise<unknown>): Promise<void> {
   first.clock.advance(DAY)
   await work()

@@ -1,4 +1,4 @@
-/** What events name and a node lacks: files, texts too large for an event, and parts that came without their bytes. */
+/** Fetching data that events refer to: files, texts too large for an event, and parts that arrived without their bytes. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
@@ -182,7 +182,7 @@ describe('files', () => {
     expect(await take(small, 0, 99, noise(99))).toBe(0)
     expect(await take(small, 1, 100, noise(99))).toBe(0)
     expect(await take(large, 0, 3_000_000, noise(2_000_000))).toBe(0)
-    // another file of the right size is let go of at its end, and the right one comes afterwards
+    // A wrong file of the right size is discarded at its end, and the right one arrives afterwards.
     expect(await take(large, 0, 2_000_000, noise(PIECE_BYTES).reverse())).toBe(1)
     expect(await take(large, PIECE_BYTES, 1_900_000, noise(1_900_000 - PIECE_BYTES))).toBe(0)
     expect(await take(large, PIECE_BYTES, 2_000_000, noise(2_000_000 - PIECE_BYTES))).toBe(0)

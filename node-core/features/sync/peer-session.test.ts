@@ -16,11 +16,11 @@ const device = didOf(key)
 const hostKey = generateKeyPairSync('ed25519').privateKey
 let transport: HttpServer
 let account: Did
-/** The device that the door is for its accounts. */
+/** The server's device in its accounts. */
 let host: { device: Did; deviceKey: KeyObject }
 beforeEach(async () => {
   host = { device: didOf(hostKey), deviceKey: hostKey }
-  // the door's own sessions answer, once there are any
+  // The server's own sessions answer, once they exist.
   const own = () => sessionHandlers({ sessions: transport.sessions, instance: transport.nodeKey.did, hostOf: () => host })
   const late = Object.keys(auth).map((name) => [
     name,

@@ -1,4 +1,4 @@
-/** What the pace holds back of following another node, and that it is caught up with. In one process, without sockets. */
+/** Replication under the work policy: pausing and catching up. In one process, without sockets. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -104,7 +104,7 @@ it('contacts no node while paused, reports the pause, and catches up on resume',
   expect(errors).toEqual([])
 })
 
-it('has synced when idle() resolves, but does not retry an unreachable node for it', async () => {
+it('finishes a sync before idle() resolves, but does not retry an unreachable node', async () => {
   const { asked, reach, titles, sync } = await follow()
   await sync()
   await first.import([conversation('one')])

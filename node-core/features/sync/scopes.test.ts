@@ -35,7 +35,7 @@ const conversation = (key: number, updated: number) => ({
 })
 const idOf = (store: TestStore, key: number): string => store.idOf({ source: 'chatgpt', key: `c${key}` })
 
-/** A door by which everything is asked with a scope, and what came through it. */
+/** A transport that adds a scope to every request, and the events that it received. */
 function scopedTransport(transport: PeerTransport, scope: SyncScope) {
   const events: SignedEvent[] = []
   const scoped: PeerTransport = {
@@ -61,7 +61,7 @@ function conversationsIn(events: readonly SignedEvent[]): Set<string> {
   }
   return found
 }
-/** What lies in a scope, as the lists of the library say it. */
+/** The conversations in a scope, according to the library's lists. */
 async function expected(store: TestStore, { recent = 0, starred = false, conversations = [] }: SyncScope): Promise<Set<string>> {
   const { items } = await store.call('conversations.list', { limit: 100 })
   const newest = items.toSorted((a, b) => (b.updated ?? 0) - (a.updated ?? 0)).slice(0, recent)
@@ -197,7 +197,7 @@ describe('a scope', () => {
     }
   })
 
-  it('is looked up only when the client lacks events', async () => {
+  it('is evaluated only when the client lacks events', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

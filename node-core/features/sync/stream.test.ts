@@ -136,7 +136,7 @@ describe('the stream of new events', () => {
     await expect(listen('17')).rejects.toThrow('bad-request')
   })
 
-  it('leaves an event that is too large for a message to an exchange', async () => {
+  it('tells the client to run an exchange for an event that is too large for a message', async () => {
     using stream = await listen()
     await stream.next()
     const other = await otherDevice(store, 1)

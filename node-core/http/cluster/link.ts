@@ -15,7 +15,7 @@ import type { HttpRequest, HttpResponse } from '../../ports/web.ts'
 import { listening } from '../listener.ts'
 import type { Logger } from '../problems.ts'
 
-/** What the first process knows about a request's client. */
+/** A request's client, as the first process saw it. */
 export interface Forwarding {
   readonly remoteAddress: string | undefined
   readonly localAddress: string | undefined

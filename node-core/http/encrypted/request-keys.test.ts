@@ -19,7 +19,7 @@ async function bodyOf(keys: Keys, parts: Uint8Array[]): Promise<string> {
   return Buffer.concat(await Readable.from(request.body).toArray()).toString()
 }
 
-it('opens a request once, even if its copies arrive together, and never after a restart', async () => {
+it('decrypts a request only once, even if copies arrive together, and never after a restart', async () => {
   const keys = createRequestKeys(fakeClock())
   const parts = await partsFor(await keys.current())
   const results = await Promise.all([1, 2, 3].map(() => bodyOf(keys, parts).catch((error) => error.code)))
@@ -50,7 +50,7 @@ it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])('refuses the target
   await expect(bodyOf(keys, await partsFor(await keys.current(), target))).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('accepts the previous key for a while', async () => {
+it('still accepts the previous key after a rotation, until it expires', async () => {
   const clock = fakeClock()
   const keys = createRequestKeys(clock)
   const old = await keys.current()
@@ -61,7 +61,7 @@ it('accepts the previous key for a while', async () => {
   await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('retires a key instead of forgetting the requests that it opened', async () => {
+it('retires a key when its list of seen requests is full, so none can be replayed', async () => {
   const keys = createRequestKeys(fakeClock(), 2)
   const key = await keys.current()
   for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))

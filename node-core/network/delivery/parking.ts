@@ -74,7 +74,7 @@ export function createParking(context: FeatureContext, { tasks, handle, finished
         )
           throw new VivimError('unavailable')
         await parked.put(account, keyOf(message), message)
-        // What the handler lacked may have arrived meanwhile.
+        // The data that the handler lacked may have arrived meanwhile.
         tasks.soon(`unpark ${account} ${message.reason}`, 500, () => retry(account, message.reason))
       }),
   }

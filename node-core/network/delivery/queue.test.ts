@@ -62,7 +62,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
 }
 const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
 
-it('probes a failing host once per wait, and lets no address starve the others', async () => {
+it('tries a failing host once per back-off period, and lets no address starve the others', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead@a', 'one@a', 'one@b')

@@ -38,7 +38,7 @@ function read(text: string) {
   return found && readShortInvite(found)
 }
 
-it('fits 250 characters, and reads back from inside a message', () =>
+it('creates a link of at most 250 characters, and parses it out of a longer message', () =>
   fc.assert(
     fc.property(invites, fc.boolean(), (invite, hasPage) => {
       const link = shortLink(invite, hasPage ? invite.urls.map((url) => `${url}/invite/ada`)[0] : undefined)
@@ -49,7 +49,7 @@ it('fits 250 characters, and reads back from inside a message', () =>
     }),
   ))
 
-it('has room for two relays and a local address', () => {
+it('fits two relays and a local address into a link', () => {
   const [invite] = fc.sample(invites, 1)
   const peers = [
     ...fc.sample(relayId, 2).map((id) => `/ip4/11.0.0.1/tcp/4001/p2p/${id}/p2p-circuit`),
@@ -59,7 +59,7 @@ it('has room for two relays and a local address', () => {
   expect(invite && read(shortLink({ ...invite, urls: [], peers, once }))?.peers).toEqual(peers)
 })
 
-it('tells a truncated link from an altered one', () =>
+it('reports different errors for a truncated link and an altered one', () =>
   fc.assert(
     fc.property(invites, fc.nat(), (invite, seed) => {
       const link = shortLink(invite)

@@ -25,7 +25,7 @@ export function createStoredAnswers(context: FeatureContext) {
     groups: ({ from }) => [from],
     limits: () => ({ items: 10_000, bytes: 256 * 1024 * 1024, age: 30 * DAY }),
   })
-  /** What is in each recipient's mailbox, as far as this node knows. */
+  /** The content of each recipient's mailbox, as far as this node knows. */
   const mailed = new LRUCache<string, number>({ max: 10_000, ttl: 7 * DAY })
   return {
     trim: answers.trim,

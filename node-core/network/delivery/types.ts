@@ -34,7 +34,7 @@ export interface Transport {
   reaches(to: Contact): boolean
   /**
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
-   * A 4xx error that is not retryable rejects the message for good. After any other error the next transport is tried.
+   * A 4xx error that is not retryable rejects the message permanently. After any other error the next transport is tried.
    */
   send(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>
 }

@@ -98,7 +98,7 @@ export function createRelayClient(
         if (!isVivimError(cause, 'mailbox-full')) cause = error
       }
     }
-    // Only the recipient may reject a message for good, so no other code from a relay is passed on.
+    // Only the recipient may reject a message permanently, so no other code from a relay is passed on.
     throw isVivimError(cause, 'mailbox-full') ? cause : new VivimError('peer-unreachable', undefined, { cause })
   }
 

@@ -44,6 +44,6 @@ it('keeps the provider through short outages', async () => {
   expect(await startsAfter(['reachable', ...failures(4), 'reachable', ...failures(4)])).toEqual([0])
 })
 
-it('keeps a provider whose address has never answered from here', async () => {
+it('does not restart a provider whose address was never reachable from this machine', async () => {
   expect(await startsAfter(failures(20))).toEqual([0])
 })

@@ -49,7 +49,7 @@ it('pairs parallel results by id, and others in order', () => {
   expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])
 })
 
-it('counts each file once, and no failed edit', () => {
+it('counts each changed file once, and ignores failed edits', () => {
   const edit = (path: string, id: string) => call('Edit', { path, old_string: before, new_string: after }, id)
   const shell = ['cd app && npm test', 'cat pytest.ini'].map((command) => call('Bash', { command }))
   const units = [edit('a', '1'), edit('a', '2'), edit('b', '3'), result('No match', '3', true), ...shell]

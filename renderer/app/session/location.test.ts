@@ -21,7 +21,7 @@ it('removes the secret from the URL immediately, whatever its form', () => {
   }
 })
 
-it('leaves other addresses alone', () => {
+it('leaves a URL without a secret unchanged', () => {
   const { bar, history, location } = addressBar('http://127.0.0.1:4747/#chapter')
   expect(takeSecret(location, history)).toBeUndefined()
   expect(bar.url.hash).toBe('#chapter')

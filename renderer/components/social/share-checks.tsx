@@ -1,4 +1,4 @@
-/** What to check before sharing: finds that may be secrets, and a quote that would reach new people. */
+/** Checks before sharing: possible secrets, and a quote that would reach new people. */
 import { type PolicyInput, type SharePreview, type ShareSource, widensQuote } from '../../../node-core/contract/api/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'

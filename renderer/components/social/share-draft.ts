@@ -18,7 +18,7 @@ export function placeOf({ items = [], quote, leaf }: ShareSource, share: Share |
   return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
 }
 
-/** What the user has entered in the share dialog. Undefined while it loads. Writing undefined discards it. */
+/** The user's input in the share dialog. Undefined while it loads. Writing undefined discards it. */
 export function useShareDraft(place: string) {
   const [text, write] = useSavedDraft(place)
   // Only stored text is validated, so a half-typed value cannot discard the rest.

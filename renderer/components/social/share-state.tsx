@@ -4,7 +4,7 @@ import { type Text, useText } from '../../app/language/language.tsx'
 import { PersonRow } from './person.tsx'
 import css from './social.module.css'
 
-/** What has really happened to a share. Queued is not delivered. */
+/** A share's delivery state. Queued is not delivered. */
 export function stateOf({ state, delivery, policy }: Share, text: Text): readonly [words: string, icon: LucideIcon] {
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {

@@ -14,7 +14,7 @@ import css from './bubble.module.css'
 
 const quickReactions = ['❤️', '👍', '👎', '😂', '😮', '😢']
 
-/** What the composer is doing besides writing a new message. */
+/** The composer's mode, when it is not writing a new message. */
 export interface Composing {
   mode: 'reply' | 'edit'
   message: ChatMessage

@@ -28,7 +28,7 @@ function Settings({ connection }: { connection: Connection }) {
     setUnsupported(refused)
     if (refused) return
     await connection.change({ encrypted })
-    // The proxy has seen this session's tokens, and its open streams are not encrypted. The device signs in again by itself.
+    // The proxy has seen this session's tokens, and its open streams are not encrypted. The device signs in again automatically.
     if (encrypted) await call(auth['auth.end'], {})
   }
   return (

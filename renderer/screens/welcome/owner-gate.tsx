@@ -11,7 +11,7 @@ import { PassphraseForm } from '../locked/passphrase-form.tsx'
 
 const queryKey = ['first-run']
 
-/** What this session may do about the recovery phrase and the backup folder. Hosted users count as being elsewhere. */
+/** This session's access to the recovery phrase and the backup folder. Hosted users count as being elsewhere. */
 export function useOwnerState() {
   const { call } = useClient()
   const isAdmin = useCapability('admin')

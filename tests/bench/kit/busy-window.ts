@@ -1,4 +1,4 @@
-/** A person who goes on using a window while the node works, and the tasks that held its main thread meanwhile. */
+/** Uses a window while the node works, and records the long tasks on its main thread. */
 import { setTimeout } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 
@@ -12,7 +12,7 @@ const row = 'main a[href^="/c/"]'
 /** Words that generated exports have. */
 const queries = ['what about', 'they would', 'more than', 'which one']
 
-/** What is done, in turn; each fails where the window does not come to show what it should. */
+/** The actions, in order. Each fails if the window does not show the expected result. */
 const doings: Readonly<Record<string, (page: Page, round: number) => Promise<void>>> = {
   async 'following the import'(page) {
     await click(page, 'nav a[href="/import"]')

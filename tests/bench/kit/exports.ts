@@ -49,7 +49,7 @@ export async function generatedExport(size: number | { conversations: number }, 
   return { path, ...(await readCounts(path)) }
 }
 
-/** What the file beside an export says that it holds. */
+/** The counts in the file beside an export. */
 export const readCounts = async (path: string): Promise<z.output<typeof truth>> =>
   truth.parse(JSON.parse(await readFile(`${path}.truth.json`, 'utf8')))
 

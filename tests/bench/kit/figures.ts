@@ -1,4 +1,4 @@
-/** What a benchmark prints, and how it puts measurements together. */
+/** Aggregates and prints a benchmark's measurements. */
 import { cpus, totalmem } from 'node:os'
 
 export interface Figures {

@@ -1,4 +1,4 @@
-/** What gives and takes parts and files, for a store whose events name none. */
+/** A backfiller for a store whose events refer to no parts or files. */
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { awaitedFiles } from '../../../node-core/features/library/files/awaited-files.ts'

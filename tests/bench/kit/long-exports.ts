@@ -11,7 +11,7 @@ const together = 5
 /** Conversations held in memory at once. */
 const block = 2000
 
-/** What is read of a conversation in ChatGPT's form. The file is the generator's own. */
+/** The fields that are read from a ChatGPT conversation. The generator wrote the file. */
 interface Exported {
   mapping: Record<string, { parent: string | null; children: string[] }>
   current_node: string

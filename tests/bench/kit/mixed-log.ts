@@ -1,4 +1,4 @@
-/** What a person's log is made of as nodes sync it: tags, notes and messages, one event each. */
+/** A typical log for sync: tags, notes and messages, one event each. */
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { conversationIdFor } from '../../../node-core/features/library/ids.ts'
 import { rewrite } from '../../../node-core/features/library/store/notes.ts'

@@ -1,4 +1,4 @@
-/** What the log and its notes take in a store, and whether a note has been compacted. */
+/** The size of the log and its notes in a store, and whether a note has been compacted. */
 import { lookInto } from '../../kit/store/opened-store.ts'
 
 export interface NoteSize {

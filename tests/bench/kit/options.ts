@@ -1,10 +1,10 @@
-/** What a benchmark is asked on the command line. */
+/** A benchmark's command-line options. */
 import { parseArgs } from 'node:util'
 
 export interface Options {
   /** How much: messages, requests or appends, by the benchmark. */
   size: number
-  /** What chance is drawn from: the same seed measures the same thing. */
+  /** The random seed. The same seed measures the same work. */
   seed: number
   /** How often ours and the limit's are measured, in turn. */
   rounds: number

@@ -1,4 +1,4 @@
-/** What is measured in the page itself. Times are milliseconds. */
+/** Measurements taken inside the page, in milliseconds. */
 
 import type { BrowserContext, CDPSession, Page } from 'playwright-core'
 import { z } from 'zod'
@@ -61,7 +61,7 @@ export async function loads(
 }
 
 const missing = 'wxqzv'
-/** What is typed: one and two words that generated exports have, a phrase, and one that is in no message. */
+/** The queries: one and two words from the generated exports, a phrase, and a word that is in no message. */
 const queries = ['the world', 'school number', 'what to', '"of the"', 'house', missing]
 
 /** From each keystroke in the search field until what it found is on the screen. */
@@ -215,7 +215,7 @@ export async function usedMemory(
   times: number,
 ): Promise<{ samples: number[]; elements: number[]; level: boolean }> {
   const page = await context.newPage()
-  // The hour is the page's: what it keeps for some minutes is let go as it would be.
+  // The page's clock advances an hour, so its short-lived caches expire as they would in use.
   await page.clock.install()
   await page.goto(origin)
   await page.locator(row).first().waitFor()

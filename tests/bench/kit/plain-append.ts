@@ -2,7 +2,7 @@
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto'
 import Database from 'better-sqlite3'
 
-/** What an event's envelope and its one small part weigh. */
+/** The size of an event's envelope and one small part. */
 const bytes = { envelope: 430, part: 200 } as const
 
 /** A table at `path`; answers what adds one row to it. */

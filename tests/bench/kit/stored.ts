@@ -10,7 +10,7 @@ import { importInto } from './importing.ts'
 import { type Served, serve } from './served.ts'
 
 export interface StoredNode extends GeneratedExport {
-  /** What {@link serve} takes. */
+  /** The options for {@link serve}. */
   folder: string
 }
 

@@ -1,5 +1,5 @@
 /**
- * A node that is synced with: fills a store with a mixed log, and answers at a door of its own, in a process of its own.
+ * A node that is synced with: fills a store with a mixed log, and serves it over HTTP, in a process of its own.
  * Asked to, it lets a device in, makes a tag and says when it began, or says when it has so many events of a device, in
  * nanoseconds of the machine's own clock.
  */

@@ -1,4 +1,4 @@
-/** A node that takes part in a source's account: a store and a writer of its own, and a device that the account let in. */
+/** A node of a source's account, with its own store, writer and authorized device. */
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { httpPeerTransport } from '../../../node-core/adapters/peer-http/transport.ts'
 import type { WriterNotification } from '../../../node-core/app/workers/writer.ts'

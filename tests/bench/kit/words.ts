@@ -1,4 +1,4 @@
-/** What people type into a search box, drawn from the text that is searched. */
+/** Search queries, drawn from the searched text. */
 import type Database from 'better-sqlite3'
 import { seededChoices } from './chance.ts'
 

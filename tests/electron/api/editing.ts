@@ -1,4 +1,4 @@
-/** What menus do to the field that has the caret. */
+/** Editing commands for the focused field. */
 
 import type { Page } from '../browser/page.ts'
 import { record } from '../state.ts'

@@ -1,4 +1,4 @@
-/** What the stand-in has of Electron's objects, in the shape of the whole: what it has not says so by its name. */
+/** Types a partial Electron object as the whole. Using a missing member throws an error with its name. */
 import type { EventEmitter } from 'node:events'
 
 /** Some of an object's members, with the types that Electron gives them; listening is Node's own. */

@@ -1,4 +1,4 @@
-/** What menu items with a role are called and do. */
+/** Labels and actions of menu items with a role. */
 import type { MenuItemConstructorOptions } from 'electron'
 import { record } from '../state.ts'
 import { app } from './app.ts'

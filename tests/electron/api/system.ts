@@ -65,7 +65,7 @@ export const shell = whole<Shell>('shell', {
   beep: () => record('shell.beep'),
 })
 
-/** What the test sets of power and rest; seconds. Electron knows the battery nowhere on Linux. */
+/** The power state and idle seconds that a test sets. Electron never reports the battery on Linux. */
 export const power = { idle: 0, battery: false, locked: false }
 const onBattery = (): boolean => process.platform !== 'linux' && power.battery
 export const powerEvents = new EventEmitter()

@@ -197,7 +197,7 @@ export class StandInContents extends EventEmitter {
   reload(): void {
     // One that ended on its way is led there again.
     const address = this.#url || this.#asked
-    // A page that has crashed is opened anew: who drives the old one has lost it.
+    // A crashed page is opened again, so a driver of the old page has lost it.
     if (this.#crashed) void this.loadURL(address)
     else void this.#reloaded().catch(() => undefined)
   }

@@ -23,7 +23,7 @@ export interface Chromium {
   readonly took: number
 }
 
-/** Nothing that a person did opens a second window by itself, and the stand-in's own certificate is known. */
+/** No user action opens a second window automatically, and the stand-in's certificate is trusted. */
 const own = (profile: string, key: string) => [
   `--user-data-dir=${profile}`,
   `--ignore-certificate-errors-spki-list=${key}`,
@@ -43,7 +43,7 @@ const own = (profile: string, key: string) => [
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1',
 ]
 
-/** Starts it; `folder` is the app's own. Without its pipe it ends by itself, also where the app was killed. */
+/** Starts Chromium in the app's `folder`. It exits when its pipe closes, also if the app was killed. */
 export async function startChromium({ path, args, screen }: Program, folder: string): Promise<Chromium> {
   const from = performance.now()
   // One of its own: a browser with windows hands what it is asked over to another that still is on its profile.

@@ -5,7 +5,7 @@ import type { Session } from './cdp.ts'
 import type { Chromium } from './chromium.ts'
 import { binding, worldName } from './preload-source.ts'
 
-/** What a page tells its window. */
+/** Events from a page to its window. */
 export interface PageListener {
   /** A page wants to go elsewhere; answers whether it may. */
   navigates(url: string, kind: 'navigate' | 'redirect' | 'frame'): boolean
@@ -18,7 +18,7 @@ export interface PageListener {
   gone(crash?: { status: string; errorCode: number }): void
 }
 
-/** What a preload's world says through its binding. */
+/** A message from the preload's world through its binding. */
 const messageSchema = z.looseObject({ type: z.string(), channel: z.string().default(''), args: z.string().default('') })
 export type PageMessage = z.output<typeof messageSchema>
 
@@ -52,7 +52,7 @@ export async function openPage(
   const leave = (crash?: { status: string; errorCode: number }) => {
     if (gone) return
     gone = true
-    // What is left of a page that crashed answers nobody, and whoever looks for the window's page would wait for it.
+    // The remains of a crashed page never respond, and a search for the window's page would wait for them.
     if (crash) browser.send('Target.closeTarget', { targetId: target }).catch(() => undefined)
     listener.gone(crash)
   }

@@ -91,7 +91,7 @@ export function preloadWorld({ binding, argv, platform, versions }: World, given
     new MutationObserver(look).observe(document.head, { childList: true, characterData: true, subtree: true })
   })
   addEventListener('contextmenu', (event) => {
-    // What the page does about it comes first; the browser's own menu is no part of Electron.
+    // The page's own handler runs first. Electron has no built-in context menu.
     if (event.defaultPrevented || !(event.target instanceof Element)) return
     event.preventDefault()
     const { target } = event

@@ -31,7 +31,7 @@ export function schemeServer(scheme: string): SchemeServer {
   return server
 }
 
-/** What the app knows as the address of `real`: the scheme's own where one of the servers here has it. */
+/** The URL that the app sees for `real`: under its own scheme if one of these servers serves it. */
 export function shownUrl(real: string): string {
   if (!URL.canParse(real)) return real
   const url = new URL(real)

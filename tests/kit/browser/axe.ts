@@ -1,4 +1,4 @@
-/** What axe has against a page, in the words that a person needs to mend it. */
+/** A page's axe violations, with the details needed to fix them. */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { AxeResults } from 'axe-core'

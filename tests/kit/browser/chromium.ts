@@ -26,7 +26,7 @@ const quiet = [
   '--no-pings',
 ]
 
-/** What has not come by then does not come, in milliseconds; half of it is too little for a busy machine. */
+/** The timeout for page actions, in milliseconds. Half of it is too little for a busy machine. */
 const timeoutMs = 60_000
 
 /** Animations are drawn in software here, so ordinary test runs turn them off. Soak runs and benchmarks keep them. */
@@ -113,7 +113,7 @@ async function launchOptions(): Promise<LaunchOptions> {
 async function packaged(): Promise<LaunchOptions | string> {
   const main = createRequire(import.meta.url).resolve('@sparticuz/chromium')
   const archive = join(dirname(dirname(main)), 'bin/chromium.br')
-  // The folder is made anew with every install, so the copy is of the version that is installed.
+  // Every install recreates the folder, so the copy matches the installed version.
   const path = join(cache, 'chromium')
   if (!existsSync(path)) {
     await mkdir(cache, { recursive: true })

@@ -3,7 +3,7 @@ import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 
 export interface InputMethod {
   readonly name: string
-  /** What a browser of somebody who works so looks like. */
+  /** Browser options for this input method. */
   readonly context: BrowserContextOptions
   /** Presses a button, follows a link. */
   press(target: Locator): Promise<void>

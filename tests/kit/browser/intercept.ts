@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 
-/** Holds back what the page asks of addresses until the function that is answered lets it go on. */
+/** Delays the page's requests to matching URLs until the returned function is called. */
 export async function delayRequests(page: Page, address: RegExp): Promise<() => Promise<void>> {
   let release = () => {}
   const held = new Promise<void>((resolve) => {

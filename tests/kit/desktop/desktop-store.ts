@@ -1,4 +1,4 @@
-/** What is in the desktop app's store before it starts, and whether somebody still holds the store. */
+/** Fills the desktop app's store before it starts, and checks whether a process still holds the store. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'

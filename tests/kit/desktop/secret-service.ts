@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline'
 import { vi } from 'vitest'
 
 const SECRETS = 'org.freedesktop.secrets'
-/** A bus that starts no service by itself: what is there is what the test started. */
+/** A bus without service activation, so only the services that the test starts exist. */
 const config = (socket: string): string => `<!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-BUS Bus Configuration 1.0//EN"
   "http://www.freedesktop.org/standards/dbus/1.0/busconfig.dtd">
 <busconfig><type>session</type><listen>unix:path=${socket}</listen><auth>EXTERNAL</auth>

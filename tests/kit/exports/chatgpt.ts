@@ -42,7 +42,7 @@ export const conversation = (messages: Raw[], fields: Raw = {}): Raw => {
     ...fields,
   }
 }
-/** What the format reads of an export of these conversations. */
+/** Parses an export of these conversations. */
 export const read = (...conversations: unknown[]) => readAll(chatgpt, sourceOf({ 'conversations.json': conversations }))
 /** The message that it reads of one. */
 export const one = async (message: Raw): Promise<Message> => {

@@ -13,7 +13,7 @@ import { memoryFile } from '../../../node-core/features/imports/reading/export-f
 import { looksZipped, openZip } from '../../../node-core/features/imports/reading/zip.ts'
 import { countConversation } from '../../../node-core/features/imports/rules.ts'
 
-/** What the generator says that a lossless import counts. */
+/** The counts that the generator expects from a lossless import. */
 export interface Truth {
   format: string
   conversations?: number
@@ -56,7 +56,7 @@ export async function makeExport(
   }
 }
 
-/** What stands at a path, as files: archives are opened, those inside archives too. */
+/** The files at a path. Archives are opened, including nested ones. */
 export async function openPath(path: string, name: string): Promise<ExportFile[]> {
   if (!statSync(path).isDirectory()) return await openFile(name || 'export', readFileSync(path))
   const inside: ExportFile[] = []

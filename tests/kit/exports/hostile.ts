@@ -5,7 +5,7 @@ import { openPath } from './exports.ts'
 import { type ExportFormat, exportFormats, writeExport } from './written-exports.ts'
 import { zipOf } from './zip.ts'
 
-/** What every attempt calls; no page has a reason to. */
+/** The function that every attack calls, and no legitimate page does. */
 const call = 'alert(27)'
 
 /** One line, for titles, names, labels and tags. */
@@ -56,7 +56,7 @@ $$
 
 /** Fields that hold one line. */
 const lines = new Set(['title', 'name', 'file_name', 'filename', 'display_name', 'language', 'author', 'model', 'label'])
-/** What formats are known by; changed, nothing would be read. */
+/** Fields that identify a format. If they were changed, nothing would be imported. */
 const kept = /^(?:artifacts|user|assistant|human|system|tool|model|text|function)$/
 
 function poisoned(value: unknown, world: string, key = ''): unknown {

@@ -1,4 +1,4 @@
-/** The HTTP door on real sockets, with sessions in memory and handlers of the test's choice. */
+/** The HTTP server on real sockets, with sessions in memory and handlers of the test's choice. */
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { request as httpRequest, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
@@ -155,7 +155,7 @@ export async function startHttpServer({
     ...(live ? { live } : {}),
   })
   const { port } = await http.listen()
-  const directory = await mkdtemp(join(tmpdir(), 'vivim-door-'))
+  const directory = await mkdtemp(join(tmpdir(), 'vivim-server-'))
   const socketPath = await publishLocalAddress(
     { dataDirectory: directory, shortDirectory: tmpdir(), platform: process.platform },
     systemRandom,
@@ -191,7 +191,7 @@ export async function startHttpServer({
     state,
     socketPath,
     nodeKey,
-    /** What devices may do at this moment; one that is not here has no grant. */
+    /** Each device's current capabilities. A device that is not listed has no grant. */
     grants,
     /** A session of a device, by the key of its grant. */
     async signInDevice(account: Did, granted: readonly Capability[], key = generateKeyPairSync('ed25519').privateKey) {

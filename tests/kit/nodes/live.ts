@@ -47,7 +47,7 @@ export async function openLive(port: number, options: LiveOptions = {}) {
   socket.on('error', () => {})
   return {
     socket,
-    /** What the node said and nobody took yet. */
+    /** Received messages that the test has not read yet. */
     received,
     closed,
     send: (type: string, payload: unknown, id?: number) =>

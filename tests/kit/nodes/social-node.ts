@@ -129,7 +129,7 @@ export async function settled(...nodes: SocialNode[]): Promise<void> {
       nodes.flatMap((one) => one.node.accounts.map((did) => one.client(did).call('delivery.status', {}))),
     )
     quiet = all.every(({ pending }) => pending === 0) ? quiet + 1 : 0
-    // What is left waits for a retry.
+    // The remaining messages are waiting for a retry.
     if (quiet === 0) await setTimeout(20)
     if (performance.now() > deadline)
       throw new Error(`Still undelivered: ${JSON.stringify(all.flatMap(({ items }) => items))}`, {

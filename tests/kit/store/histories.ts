@@ -98,7 +98,7 @@ export const vocabulary = [
   ...Array.from({ length: 3 }, (_, n) => `state${n}`),
 ]
 
-/** What message `n` says as of a time: a later export may say more of it, none goes back. */
+/** The text of message `n` at a given time. A later export may extend it, but never reverts it. */
 export const textOf = (n: number, updated: number): string => `message${n} state${Math.floor(updated / 2)}`
 
 const base = Date.UTC(2026, 0, 1)
@@ -147,7 +147,7 @@ export function conversationOf(version: Version, picture: string): Conversation 
   }
 }
 
-/** What is left of a conversation: later exports over earlier ones, field by field and message by message. */
+/** The expected conversation: later exports override earlier ones, field by field and message by message. */
 export interface Expected {
   title: string | null
   archived: boolean

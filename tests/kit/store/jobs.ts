@@ -14,7 +14,7 @@ import type { TestStore } from './store.ts'
 export interface TestJobsOptions {
   /** Where staged files are. */
   directory: string
-  /** What paths stand for, by the first of them. */
+  /** The source for a list of paths, keyed by the first path. */
   sources?: Record<string, ExportSource>
   /** Waited for before a run begins. */
   gate?(run: StartImport): Promise<void>

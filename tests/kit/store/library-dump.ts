@@ -13,7 +13,7 @@ import type { TestStore } from './store.ts'
 const hex = (bytes: Uint8Array | null | undefined): string | null => (bytes ? Buffer.from(bytes).toString('hex') : null)
 const sorted = <T>(items: T[]): T[] => items.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
 
-/** What the contract's methods answer. */
+/** The library, as the API's methods return it. */
 export async function dumpShown(store: TestStore) {
   const shown = []
   const documents = await store.reader.all<{ name: Uint8Array }>(
@@ -65,7 +65,7 @@ export async function dumpShown(store: TestStore) {
 const list = (store: TestStore, cursor: Cursor | undefined) =>
   store.call('conversations.list', { limit: 3, ...(cursor ? { cursor } : {}) })
 
-/** What searching for each of some words finds. */
+/** The search results for each of the words. */
 export async function dumpFound(store: TestStore, words: readonly string[]) {
   const found: Record<string, unknown[]> = {}
   for (const q of words) {
@@ -129,7 +129,7 @@ export async function dumpRows(store: TestStore) {
       continue
     }
     if (row.state === states.hidden || row.state === states.awaited) {
-      // what is hidden is derived anew before it is shown
+      // Hidden conversations are derived again before they are shown.
       conversations.push({ name: hex(name), state: row.state, incarnation: row.incarnation, edits: opened?.edits })
       continue
     }

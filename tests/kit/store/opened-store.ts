@@ -74,7 +74,7 @@ export async function openedStore(data: string, passphraseFile: string): Promise
   }
 }
 
-/** What the bytes hold if they are sealed with one of the keys; decompressed where they are compressed. */
+/** Decrypts the bytes with any of the keys, and decompresses them if needed. */
 function decrypt(sealed: Uint8Array, keys: ReadonlyMap<number, KeyObject>): Uint8Array | undefined {
   if (sealed.length < 4 + 12 + 16) return undefined
   const key = keys.get(Buffer.from(sealed).readUInt32BE(0))

@@ -1,4 +1,4 @@
-/** A store behind a door on a real socket, with its live channel. */
+/** A store behind an HTTP server on a real socket, with its live channel. */
 import type { Capability } from '../../../node-core/contract/method.ts'
 import { syncChannel } from '../../../node-core/features/sync/live.ts'
 import { streamHandlers } from '../../../node-core/features/sync/stream.ts'

@@ -16,7 +16,7 @@ export const callOf = (store: TestStore, signal: AbortSignal) => ({
   account: store.account.did,
   signal,
 })
-/** What is under way comes to its end: every step of it is a promise of this process. */
+/** Lets pending work finish. Every step of it is a promise in this process. */
 export const settled = async (): Promise<void> => {
   for (let n = 0; n < 50; n++) await new Promise((resolve) => setImmediate(resolve))
 }

@@ -13,7 +13,7 @@ export interface NoteStore {
   context: BrowserContext
   page: Page
   field: Locator
-  /** What the field shows, without the names of others. */
+  /** The field's text, without the other editors' names. */
   words(): Promise<string>
   open(): Promise<void>
   edit(): Promise<void>

@@ -30,7 +30,7 @@ export interface RemoteDevice {
   signIn(http: PlainHttp): Promise<string>
 }
 
-/** A device that nobody has let in yet; or, by its key and its newest event, one more of a device that was. */
+/** A new, unauthorized device, or a copy of an authorized one, given its key and its newest event. */
 export function remoteDevice(owner: Did, key: KeyObject = privateKeyOf(systemRandom(32)), after?: SignedEnvelope): RemoteDevice {
   const did = didOf(key)
   let head = after
@@ -92,7 +92,7 @@ export function remoteDevice(owner: Did, key: KeyObject = privateKeyOf(systemRan
   }
 }
 
-/** One more of a device that was copied: it goes on behind the newest event that the node holds of it, by the same key. */
+/** A copy of a device: it continues after the node's newest event from it, with the same key. */
 export async function copyOf(http: PlainHttp, key: KeyObject): Promise<RemoteDevice> {
   const { events } = await http.json('sync.exchange', {})
   const all = events.map(({ envelope }: { envelope: string }) => parseEnvelope(Buffer.from(envelope, 'base64url')))

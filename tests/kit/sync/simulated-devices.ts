@@ -24,7 +24,7 @@ export interface Device {
   clock: FakeClock
   blobs: MemoryBlobs
   imports: Uint8Array[]
-  /** What it holds at this moment; answers how to put it back to that. */
+  /** Takes a snapshot, and returns a function that restores it. */
   copy(): Promise<() => Promise<void>>
 }
 
@@ -57,7 +57,7 @@ export async function simulatedDevices(size: number) {
       }
       return devices
     },
-    /** The same store, opened anew: whatever a process remembered is gone. */
+    /** Reopens the same store, dropping everything held in memory. */
     restarted: ({ store: { storage, keychain, random }, blobs, clock }: Device): Promise<TestStore> =>
       testStore({ storage, keychain, blobs, clock, random }),
     async [Symbol.asyncDispose]() {

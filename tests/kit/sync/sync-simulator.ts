@@ -1,8 +1,8 @@
 /**
  * Devices of one account on a bad network, by a seed: each writes, now and then two of them sync, and on the way
  * requests and answers are lost, cut, repeated and put in another order, nodes stop in the middle and start again, clocks
- * are wrong, some by hours for a while, notes are compacted, imports are undone and erased, a device is revoked and goes on,
- * and another is put back to what it held before and goes on from there. Afterwards the network heals, and clocks are right.
+ * are wrong, some by hours for a while, notes are compacted, imports are undone and erased, a device is revoked and continues,
+ * and another is put back to what it held before and continues from there. Afterwards the network heals, and clocks are right.
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../../node-core/contract/errors.ts'
@@ -189,7 +189,7 @@ async function heal([hub, ...others]: Device[], family: SimulatedDevices): Promi
   return reports
 }
 
-/** What is void by now has no effect any more. */
+/** Void events no longer have any effect. */
 async function settle(store: TestStore): Promise<void> {
   for (const _ of await store.writer.outdated(store.account.id)) await store.rebuild()
 }
@@ -226,7 +226,7 @@ async function revoke(store: TestStore, device: string): Promise<void> {
   await store.writer.append(store.account.id, [{ type: 'device.revoked', parts: [part] }], root)
 }
 
-/** A door that loses, cuts, repeats and reorders. */
+/** A transport that loses, truncates, repeats and reorders messages. */
 function faultyTransport(transport: PeerTransport, chance: SeededChoices): PeerTransport {
   return {
     async ask(path, body, signal) {

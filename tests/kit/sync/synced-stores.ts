@@ -1,4 +1,4 @@
-/** Stores of one account that sync with each other, in this process or over a door of the test's making. */
+/** Stores of one account that sync with each other, in this process or over a transport that the test supplies. */
 
 import { decode, encode } from '@ipld/dag-cbor'
 import { sync } from '../../../node-core/contract/api/sync.ts'
@@ -35,7 +35,7 @@ export const handlersOf = (store: TestStore, acknowledged?: Acknowledged, scopes
   })
 
 const clocks = new WeakMap<TestStore['writer'], Clocks>()
-/** What a store makes of the clocks of others. */
+/** A store's record of other nodes' clocks. */
 export function clocksOf(store: TestStore): Clocks {
   const { reader, clock, writer, account, keyring } = store
   const known = clocks.get(writer)
@@ -58,11 +58,11 @@ export function clocksOf(store: TestStore): Clocks {
   return made
 }
 
-/** What lies in a scope of a store’s conversations. */
+/** Resolves scopes for a store's conversations. */
 export const scopesOf = ({ reader, keyring }: TestStore) => createScopes({ reader, keysOf: keyring.keysOf })
 
 const fillers = new WeakMap<TestStore['writer'], Backfiller>()
-/** What a store fetches and gives of parts and files. */
+/** Fetches and serves a store's missing parts and files. */
 export function backfillerOf(store: TestStore): Backfiller {
   const { reader, keyring, blobs, random, writer } = store
   const known = fillers.get(writer)
@@ -71,14 +71,14 @@ export function backfillerOf(store: TestStore): Backfiller {
   fillers.set(writer, backfiller)
   return backfiller
 }
-/** What a store needs to fill itself and the one behind a door. */
+/** The dependencies for exchanging missing parts and files with a peer. */
 export const fillOf = (store: TestStore, transport: PeerTransport): FillPeerDeps => ({
   account: { id: store.account.id, did: store.account.did },
   backfiller: backfillerOf(store),
   peer: syncPeer(transport),
 })
 
-/** A store's sync methods as its HTTP door would answer, without the sockets. */
+/** A transport to a store's sync methods, without sockets. */
 export function transportOf(
   store: TestStore,
   granted: readonly (typeof capabilities)[number][] = capabilities,
@@ -116,7 +116,7 @@ export function transportOf(
 const bytesAsText = (_: string, value: unknown) =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64url') : value
 
-/** What a store needs to sync with the one behind a door. */
+/** The dependencies for syncing a store with a peer. */
 export const outboundOf = (store: TestStore, transport: PeerTransport): OutboundDeps => ({
   reader: store.reader,
   account: { id: store.account.id, sealer: store.keys.sealer },

@@ -125,12 +125,12 @@ const recover = command({
       throw new VivimError('store-locked', 'A node is running and has its keys. Stop it before recovering.')
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../../secrets/recover.ts')
-    const { did, anew, keychain } = await recoverKeys(context, text, {
+    const { did, isNew, keychain } = await recoverKeys(context, text, {
       keepUnsynced: values.changes !== 'leave',
       vouch: async (changes) => (await askAboutRevokedChanges(terminal, changes, values.changes, signal)) === 'bring',
     })
-    if (terminal.json) terminal.printJson({ did, keychain, anew })
-    else if (anew)
+    if (terminal.json) terminal.printJson({ did, keychain, anew: isNew })
+    else if (isNew)
       terminal.say(
         `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup into an empty data directory: vivim restore FILE --data DIR\nWith networking on, contacts who reach this node return your profile, follows, circles and their posts. They cannot return your library, blocks, link shares or own chat messages.`,
       )

@@ -24,7 +24,7 @@ export const restoreCommand = command({
     if (await runningNode(config))
       throw new VivimError('store-locked', 'A node is running on that data directory; restore into an empty one (--data DIR).')
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
-    const { keychain, remember } = await context.keychain(config, { anew: true })
+    const { keychain, remember } = await context.keychain(config, { recovering: true })
     const { restoreBackup } = await import('../../../app/restore/restore.ts')
     const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
     const progress = terminal.progress()

@@ -30,7 +30,7 @@ export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): P
 const reconcile = command({
   name: 'delivery reconcile',
   summary: 'compares with your contacts now, and fetches what is missing',
-  examples: [['delivery reconcile', 'a running node also does this by itself']],
+  examples: [['delivery reconcile', 'a running node also does this automatically']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('reconcile.run', {}, signal)

@@ -100,14 +100,14 @@ describe('Codex', () => {
     expect(thread?.messages).toHaveLength(8)
   })
 
-  it('takes back several turns at the end, not counting injected messages', async () => {
+  it('hides several rolled-back turns at the end, not counting injected messages', async () => {
     const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
     const aborted = message(7, 'user', '<turn_aborted>x</turn_aborted>')
     const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
     expect(shownTurns(thread)).toEqual(turns('one'))
   })
 
-  it('folds unlisted injected text, but not a wrapper that the person typed', async () => {
+  it('collapses unknown injected text, but not a wrapper that the person typed', async () => {
     const own = '<my_data>1</my_data>'
     const echo = { type: 'event_msg', payload: { type: 'user_message', message: own } }
     const added = [message(1, 'user', '<new_notice>x</new_notice>'), message(1, 'user', 'Warning: low disk')]
@@ -167,7 +167,7 @@ describe('Claude Code', () => {
     expect(session?.messages).toHaveLength(2)
   })
 
-  it('keeps only the prompt in a message that also has context and an unlisted wrapper', async () => {
+  it('keeps only the prompt of a message that also has context and an unknown wrapper', async () => {
     const blocks = ['<ide_selection>a</ide_selection>', '<new_notice>b</new_notice>', 'Fix it'].map((text) => ({
       type: 'text',
       text,

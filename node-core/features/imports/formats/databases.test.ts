@@ -43,7 +43,7 @@ const addPrompt = (n: number, session = 'ses_bca23028') =>
   program?.exec(`INSERT INTO message VALUES ('m${n}', '${session}', 1788858920000 + ${n}, 0, '{"role":"user"}');
     INSERT INTO part VALUES ('p${n}', 'm${n}', '${session}', 0, 0, '{"type":"text","text":"more"}')`)
 
-it('reads committed changes from the log of a running program, and no others', async () => {
+it('reads only committed changes from a running program’s write-ahead log', async () => {
   const database = runOpencode()
   addPrompt(1)
   database.exec('BEGIN')
@@ -59,7 +59,7 @@ it.each(['wal', 'delete'])('keeps one snapshot without blocking the program in %
   expect(snapshot.all('SELECT id FROM message')).toHaveLength(2)
 })
 
-it('applies the log of an uploaded database, and warns if it is missing', async () => {
+it('applies an uploaded database’s write-ahead log, and warns if it is missing', async () => {
   runOpencode()
   addPrompt(1)
   const alone = await importInto(store, sourceOf({ 'opencode.db': readFileSync(path) }))
@@ -87,7 +87,7 @@ it.each([
   })
 })
 
-it('does not run a view that stands in for a table', async () => {
+it('does not execute an SQL view that has the name of an expected table', async () => {
   runOpencode('delete').exec(`DROP TABLE session; CREATE VIEW session AS SELECT 'ses_bca23028' AS id`)
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'import-unknown-format' })
 })
@@ -140,7 +140,7 @@ it('imports both versions of Zed’s threads', async () => {
   expect(report.conversations.unreadable).toMatchObject([{ ref: 'threads.db broken' }])
 })
 
-it('suggests a database’s folder, and imports it again when only its log changes', async () => {
+it('suggests a database’s folder for watching, and imports it again when only its write-ahead log changes', async () => {
   runOpencode()
   const missing = Object.fromEntries(watchedPrograms.map((name) => [name, [join(folder.path, name)]])) as unknown as KnownFolders
   const suggested = await suggestFolders({ ...missing, opencode: [join(folder.path, 'other'), data] }, new Set())

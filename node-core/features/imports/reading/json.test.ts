@@ -110,7 +110,7 @@ describe('jsonElements', () => {
     expect(JSON.stringify(found)).not.toContain('tru')
   })
 
-  it('skips an element above the limit while it streams by', async () => {
+  it('skips an oversized element without buffering it', async () => {
     const big = Buffer.from(`[{"a":1},"${'x'.repeat(100_000)}",{"b":2}]`)
     const found = await read(chunked(big, [1000]), { limit: 50_000 })
     expect(found).toEqual([

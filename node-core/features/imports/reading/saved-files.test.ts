@@ -40,7 +40,7 @@ it.each([
   ['a.md', Buffer.from('\ufeffcafé €5', 'utf16le')],
   ['a.md', Buffer.from('café €5', 'utf16le').swap16()],
   ['a.md', Buffer.from('café \x805', 'latin1')],
-])('reads %s (%#)', async (name, bytes) => expect(await read(name, bytes)).toEqual(['a.md: café €5']))
+])('unpacks and reads %s (%#)', async (name, bytes) => expect(await read(name, bytes)).toEqual(['a.md: café €5']))
 
 it.each([
   ['a path that leaves the archive', 'unsafe-name', await tar({ name: '../a' }), {}],

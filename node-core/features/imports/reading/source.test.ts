@@ -43,7 +43,7 @@ describe('openSource of files', () => {
     expect(bare.name).toBe('conversations.json')
   })
 
-  it('puts several inputs under their own names', async () => {
+  it('lists several inputs under their own names', async () => {
     const source = await open([file('a.zip', chatgpt), file('a.zip', chatgpt), file('C:\\x\\chat.json', '{}')])
     expect(pathsOf(source)).toEqual([
       'a.zip!/conversations.json',
@@ -233,7 +233,7 @@ describe('openSource of a folder', () => {
     expect(await textOf(source, 'b.jsonl')).toBe('{"a":1}\n')
   })
 
-  it('bounds the count of files', async () => {
+  it('rejects a folder with too many files', async () => {
     await put('a.json', '1')
     await put('b.json', '1')
     await expect(openFolder({ entries: 1 })).rejects.toMatchObject({ code: 'import-bomb' })
@@ -248,7 +248,7 @@ describe('openSource of a folder', () => {
     await expect(open([{ kind: 'folder', path: join(folder, 'a.json') }])).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it.skipIf(process.platform === 'win32')('does not wait on a pipe', async () => {
+  it.skipIf(process.platform === 'win32')('does not block on a named pipe', async () => {
     execFileSync('mkfifo', [join(folder, 'pipe')])
     await expect(fileAccess(join(folder, 'pipe'))).rejects.toMatchObject({ code: 'bad-request' })
     await expect(openFolder()).rejects.toMatchObject({ code: 'import-empty' })

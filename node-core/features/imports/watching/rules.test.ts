@@ -69,7 +69,7 @@ describe('the rules for watched folders', () => {
     expect(isSettled({ ...file, size: 0 }, 10 * SETTLE_MS, 2_000_000)).toBe(false)
   })
 
-  it('keeps a session together with what its subagents and tools wrote', () => {
+  it('groups a session file with its subagents’ files and tool output', () => {
     const all = [
       'p/agent-1.jsonl',
       'p/agent-2.jsonl',

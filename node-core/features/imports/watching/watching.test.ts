@@ -127,7 +127,7 @@ describe('watched folders', () => {
     await second.watching.close()
   })
 
-  it('for downloads import new exports with any name, and no other files', async () => {
+  it('import new exports of any name from a downloads folder, and no other files', async () => {
     writeFileSync(join(downloads, 'before.json'), chatgpt('Before'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: downloads, kind: 'exports' }, false)
@@ -151,7 +151,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('for downloads import an automatically unpacked export as one import', async () => {
+  it('import an export that the browser unpacked in a downloads folder as one import', async () => {
     const put = (path: string, text: string) => {
       const file = join(downloads, path)
       mkdirSync(dirname(file), { recursive: true })
@@ -183,7 +183,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('leave a file alone while it is written', async () => {
+  it('do not import a file while it is being written', async () => {
     const { watching, idle, imports, run } = kit()
     await watching.add(store.account, { path: downloads, kind: 'exports' }, false)
     watching.begin()

@@ -122,7 +122,7 @@ describe('deleted content', () => {
     const before = await rows<{ name: string; bytes: number }>(pages)
     for (const key of keys) await store.call('conversations.delete', { conversation: at(key) })
     const after = new Map((await rows<{ name: string; bytes: number }>(pages)).map(({ name, bytes }) => [name, bytes]))
-    // What stays are names, numbers and the tombstones.
+    // Only names, numbers and the tombstones remain.
     for (const { name, bytes } of before)
       expect([name, (after.get(name) ?? 0) / bytes]).toEqual([name, expect.toSatisfy((part: number) => part < 0.3)])
   })

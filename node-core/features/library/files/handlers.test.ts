@@ -1,4 +1,4 @@
-/** What is said of a file that something uses and that is not here: whether it is still to come. */
+/** Whether a referenced file that is missing is reported as pending. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'

@@ -76,7 +76,7 @@ async function shown({ storage, account, keys }: TestStore) {
           .sort(),
       ).sort(),
     })),
-    /** What was left of conversations that are no more. */
+    /** Rows left over from deleted conversations. */
     stray: cells.filter(({ conversation, own }) => own && !rows.some(({ id }) => id === conversation)).length,
   }
 }

@@ -139,7 +139,7 @@ describe('the outline', () => {
     expect(await headings(nodes[1]?.id)).toEqual(['Why?', 'One'])
   })
 
-  it('misses no heading that the units have (property)', () => {
+  it('includes every heading of the units (property)', () => {
     const line = fc.constantFrom(
       '#',
       '# a',
@@ -177,7 +177,7 @@ describe('the outline', () => {
     ['#', 1, ''],
     ['one\ntwo\n===\n\n', 1, 'one two'],
     ['\n  #### `x` \\* ####  \n', 4, 'x *'],
-  ])('reads %j', (unit, level, text) => {
+  ])('finds the headings in %j', (unit, level, text) => {
     expect(headingOf(unit)).toEqual({ level, text })
   })
 })

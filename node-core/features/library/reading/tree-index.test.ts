@@ -43,7 +43,7 @@ const trees = fc
   )
   .map((all) => all.map((fields, n) => entryOf(n, fields)))
 
-it('follows the tree rules of the contract', () => {
+it('gives the same paths and branches as the contract’s tree functions', () => {
   fc.assert(
     fc.property(trees, fc.option(fc.nat(12).map(idOf), { nil: undefined, freq: 2 }), (stored, current) => {
       const index = indexOf(stored, current)
@@ -69,7 +69,7 @@ it('follows the tree rules of the contract', () => {
   )
 })
 
-it('moves by units, past messages that have none', () => {
+it('seeks by unit count, skipping messages that have no units', () => {
   const path = indexOf([2, 0, 3, 0].map((units, n) => entryOf(n, { units, parent: idOf(n - 1) }))).path()
   const moved = (at: number, unit: number, by: number) => Object.values(move(path, { at, unit }, by))
   expect([moved(0, 0, 2), moved(0, 1, 3), moved(0, 0, 5), moved(0, 9, 1)]).toEqual([

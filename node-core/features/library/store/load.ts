@@ -3,25 +3,14 @@ import { hexOf } from '../../../log/chain.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { ConversationState, Stamp } from '../rules.ts'
-import { type Head, openHead, openTree, stateOf } from './rows.ts'
+import { type ConversationRow, type Head, openHead, openTree, stateOf } from './rows.ts'
 
 /** A row of the `conversation` table. */
-export interface StoredRow {
+export interface StoredRow extends Omit<ConversationRow, 'head' | 'tree'> {
   id: number
-  name: Uint8Array
   incarnation: number
   version: number
   state: number
-  source: number
-  document: number
-  created: number
-  updated: number
-  messages: number
-  branches: number
-  hidden: number
-  archived: number
-  starred: number
-  inferred: number
   contributions: number
   fingerprint: Uint8Array | null
   head: Uint8Array | null

@@ -17,7 +17,7 @@ const meet = (one: TestStore, other: TestStore) => syncOnce(outboundOf(one, tran
 const together = (updates: readonly Uint8Array[]): Uint8Array => updates.reduce((a, b) => mergeUpdates(a, b))
 
 describe('a note written once', () => {
-  it('reads as it was written', () => {
+  it('returns exactly the text that was written', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.nat(0xffff_ffff), (text, client) => {
         const [update] = rewrite(undefined, text, client)
@@ -29,7 +29,7 @@ describe('a note written once', () => {
 })
 
 describe('a note edited concurrently by two writers', () => {
-  /** What one of them makes of a word: another one, and more beside it. */
+  /** One writer's edit: replaces a word, and adds text beside it. */
   const edit = { becomes: fc.boolean(), before: fc.boolean(), behind: fc.boolean() }
   const edits = fc.array(fc.record({ who: fc.constantFrom('ann', 'ben'), ...edit }), { minLength: 1, maxLength: 12 })
 
@@ -199,7 +199,7 @@ describe('a revision', () => {
   })
 })
 
-it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])('gives an unedited note the revision that Yjs would (%#)', (text) => {
+it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])('gives an unedited note the same revision as Yjs would (%#)', (text) => {
   const update = initialTextUpdate(0xfedcba98, text)
   const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])
   expect(textAndRevision(update)).toEqual({ text, revision })

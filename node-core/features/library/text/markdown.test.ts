@@ -80,7 +80,7 @@ describe('blocksOf', () => {
       expect(code('```js\na\n\nb')).toEqual([['js', 'a\n\nb']])
       expect(code('```js')).toEqual([['js', '']])
     })
-    it('needs a real fence', () => {
+    it('is not started by text that only resembles a fence', () => {
       expect(kinds('``` not ` code\nmore')).toEqual(['prose'])
       expect(kinds('``x``\n``')).toEqual(['prose'])
       expect(kinds('```\na\n    ```\n``` x\nb\n```\nc')).toEqual(['code', 'prose'])
@@ -92,7 +92,7 @@ describe('blocksOf', () => {
   })
 
   describe('lists', () => {
-    it('are one block with what is nested, loose or lazy', () => {
+    it('form one block together with nested items, loose items and lazy continuation lines', () => {
       expect(kinds('- a\nlazy\n\n  inside\n  1. b\n\n- c\n\nafter')).toEqual(['list', 'prose'])
       expect(kinds('1. a\n- b\n2. c')).toEqual(['list'])
     })
@@ -142,7 +142,7 @@ describe('blocksOf', () => {
     expect(kinds('<script>\n\na\n</SCRIPT>\n\nb')).toEqual(['html', 'prose'])
   })
 
-  it('keeps a quote together with its lazy lines and its code', () => {
+  it('keeps a block quote together with its lazy continuation lines and its code', () => {
     expect(kinds('> a\nlazy\n> ```\n> x\n> ```\n\n> b\n# c')).toEqual(['quote', 'quote', 'heading'])
   })
 

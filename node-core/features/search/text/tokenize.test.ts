@@ -55,7 +55,7 @@ describe('tokenizing', () => {
     expect(terms(text)).toEqual(expected)
   })
 
-  it('pairs the characters of scripts without spaces', () => {
+  it('indexes scripts without spaces as pairs of characters', () => {
     expect(terms('東京都')).toEqual(['東京', '京都', '都'])
     expect(terms('東京都', true)).toEqual(['東京', '京都'])
     expect(terms('猫')).toEqual(['猫'])

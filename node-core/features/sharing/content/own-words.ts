@@ -18,7 +18,7 @@ function included(unit: Unit, { kind }: Injected, text: string, include: Include
   return output ? [{ ...plain, role: 'tool', kind: 'tool-result', text: output }] : []
 }
 
-/** What to share in place of each unit of one message part. The part is scanned whole, because a block can span units. */
+/** The text to share in place of each unit of one message part. The part is scanned whole, because a block can span units. */
 export function separate(units: readonly Unit[], include: Include): Unit[][] {
   const [head] = units
   const isResult = head?.kind === 'tool-result'

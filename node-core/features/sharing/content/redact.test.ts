@@ -100,13 +100,13 @@ it('keeps tool input valid JSON, and keeps the line after a password', async () 
   })
 })
 
-it('reads the last row of a table in tool input', async () => {
+it('redacts a secret in the last row of a table in tool input', async () => {
   const input = (password: string) =>
     JSON.stringify({ content: `| User | Password |\n|---|---|\n| admin | ${password} |`, path: 'a.md' }, null, 2)
   expect((await redact([{ text: input('Plum-Tart62') }], {})).texts).toEqual([input('[redacted secret]')])
 })
 
-it('gives each person and address one stand-in', async () => {
+it('replaces each person and address with one consistent placeholder', async () => {
   expect(await redacted('/home/mirela/shop /Users/tomas/a mirela@box 81.2.69.142 81.2.69.160 81.2.69.142')).toBe(
     '~/shop ~user2/a user@box [redacted ip 1] [redacted ip 2] [redacted ip 1]',
   )
@@ -123,7 +123,7 @@ it('redacts the user’s words, short ones only as whole words', async () => {
   expect(await redacted('AcmeCorp pays Al always', { words: ['acme', 'al'] })).toBe('[redacted]Corp pays [redacted] always')
 })
 
-it('undoes and adds redactions', async () => {
+it('lets the user undo a redaction and add one', async () => {
   const text = 'Ask Dr. Who at a@example.org'
   const keep = (await redact([{ text }], {})).redactions.map(({ id }) => id)
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')

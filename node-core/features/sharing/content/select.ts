@@ -73,7 +73,7 @@ async function stepsOf(
   return steps
 }
 
-/** What to share in place of each unit, once the text that programs added is separated. */
+/** The text to share in place of each unit, once the text that programs added is separated. */
 function separated(units: readonly Unit[], include: NonNullable<ShareSource['include']>): Map<Unit, Unit[]> {
   const replaced = new Map<Unit, Unit[]>()
   for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
@@ -85,7 +85,7 @@ interface Selection {
   units: Unit[]
   /** The units that `omit` names. */
   removed: Unit[]
-  /** What is shared for each of `units`: nothing, if a program wrote it or the user took it back. */
+  /** The shared text for each of `units`: nothing, if a program wrote it or the user took it back. */
   shared: Unit[][]
   /** For each of `units`: the steps of the sub-agent that it started. */
   steps: Unit[][]
@@ -163,7 +163,7 @@ export async function selectUnits(
   const replaced = separated(all, include)
   const shared = units.map((one) => {
     const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
-    // A unit that the user picked by itself is shared, whoever wrote it.
+    // A unit that the user picked individually is shared, whoever wrote it.
     return own.length === 0 && named.has(one.id) ? [one] : own
   })
   const calls = shared.flat().filter(({ id, kind }) => kind === 'tool-call' && !named.has(id))

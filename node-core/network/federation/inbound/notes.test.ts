@@ -59,14 +59,14 @@ it.each<[string, object]>([
   expect(read(fields).content.attachments.map(({ kind }) => kind)).toEqual(['image'])
 })
 
-it('finds Public after 100 other recipients, and tells unlisted from listed', () => {
+it('finds the Public address after 100 other recipients, and distinguishes unlisted from public posts', () => {
   const others = Array.from({ length: 150 }, (_, n) => `${host}/users/${n}`)
   expect(read({ to: [...others, 'as:Public'] })).not.toHaveProperty('unlisted')
   expect(read({ to: others, cc: [...others, PUBLIC] })).toMatchObject({ audience: 'public', unlisted: true })
   expect(read({ to: others }).audience).toBe('direct')
 })
 
-it('takes a video’s author rather than its channel', () => {
+it('attributes a video to its author rather than its channel', () => {
   const attributedTo = [
     { type: 'Group', id: `${host}/channel` },
     { type: 'Person', id: author },
@@ -85,7 +85,7 @@ describe('replying to a remote post', () => {
     ['followers may, and the viewer does not follow', only(`${author}/followers`), [me], false],
     ['anyone may after approval', only(PUBLIC, 'manualApproval'), [me], true],
     ['comments are off', { commentsEnabled: false }, [me], false],
-  ])('is decided when %s', (_name, fields, viewer, allowed) => {
+  ])('is allowed or refused correctly when %s', (_name, fields, viewer, allowed) => {
     expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
   })
 })

@@ -46,7 +46,7 @@ describe('remote HTML', () => {
     )
   })
 
-  it('keeps text as text', () => {
+  it('escapes text that looks like markup', () => {
     fc.assert(
       fc.property(soup, (text) => {
         expect(textOf(fromMarkdown(remoteHtmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
@@ -66,7 +66,7 @@ describe('remote HTML', () => {
 })
 
 describe('rendered Markdown', () => {
-  it('has nothing that runs or loads', () => {
+  it('contains nothing that runs scripts or loads resources', () => {
     const parser = new Parser({
       onopentag(name, { href = 'https:', ...attributes }) {
         expect(['script', 'img']).not.toContain(name)

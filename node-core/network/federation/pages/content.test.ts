@@ -32,7 +32,7 @@ it('sends the comment, the title, the link and an excerpt that ends at a paragra
   expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(800)
 })
 
-it('puts its link before those of a short answer and of the comment', () => {
+it('places the post’s link before any links in a short answer or in the comment', () => {
   const units = [answer('See https://b.example')]
   for (const comment of ['', 'From https://c.example'])
     expect(firstLink(portableHtml({ ...post, comment, units }))).toBe(post.url)

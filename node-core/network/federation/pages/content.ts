@@ -66,7 +66,7 @@ function markdownOf({ kind, text, code, language = '' }: PostUnit): string {
   return `${fence}${language.replace(/\W/g, '')}\n${(code ?? text).trimEnd()}\n${fence}`
 }
 
-/** What was asked and answered, without tool calls, reasoning and system prompts. */
+/** The questions and answers, without tool calls, reasoning and system prompts. */
 const spoken = ({ units }: PostView): PostUnit[] =>
   units.filter(
     ({ role, kind }) =>

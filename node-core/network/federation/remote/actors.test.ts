@@ -41,7 +41,7 @@ it.each([
   expect(state.fetches).toBe(evicted + 1)
 })
 
-it('lets no user name pose as an address', async () =>
+it('strips the @ from a user name that imitates an address', async () =>
   expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
 
 it('refuses a short RSA key', () => {

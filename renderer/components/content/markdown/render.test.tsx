@@ -11,7 +11,7 @@ import { renderTree } from '../../../../node-core/view/markdown/render.ts'
 import english from '../../../messages/en/index.ts'
 import { appKit } from '../kit.ts'
 
-// What was unfolded is remembered by the entry of the history.
+// The history entry remembers which sections were expanded.
 vi.stubGlobal('window', {})
 vi.stubGlobal('location', { pathname: '/' })
 
@@ -25,7 +25,7 @@ function shown(text: string, definitions?: string): string {
   const tree = parseMarkdown(text, definitions)
   return tree ? html(renderTree(tree, { source: text, id: 'u' })) : text
 }
-/** What a person reads of it. */
+/** The visible text. */
 const words = (markup: string): string =>
   markup
     .replace(/<br\/?>/g, '\n')

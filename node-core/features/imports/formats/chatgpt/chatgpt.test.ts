@@ -55,7 +55,7 @@ describe('messages', () => {
 
 describe('conversations', () => {
   const hello = raw('m', { content_type: 'text', parts: ['x'] })
-  it('reads title, times, project, state and the rest', async () => {
+  it('reads the title, times, project, flags and remaining fields', async () => {
     const { conversations } = await read(
       conversation([hello], {
         title: null,
@@ -118,7 +118,7 @@ describe('conversations', () => {
     expect(await chatgpt.detect(source)).toBe(1)
     expect((await readAll(chatgpt, source)).conversations).toHaveLength(1)
   })
-  it('reads ratings, links, group chats and documents beside them', async () => {
+  it('reads ratings, shared links, group chats and documents from the export’s other files', async () => {
     const { conversations, documents, unreadable } = await readAll(
       chatgpt,
       sourceOf({
@@ -221,6 +221,6 @@ describe('assets', () => {
       { type: 'attachment', kind: 'image', name: 'file_1', mime: 'application/octet-stream', pointer: 'sediment://file_1' },
     ])
   })
-  it('reads the id of a pointer', () =>
+  it('extracts the file id from an asset pointer', () =>
     expect(['sediment://file_1', 'file-service://file-Ab9', 'custom://x'].map(idOfPointer)).toEqual(['file_1', 'file-Ab9', 'x']))
 })

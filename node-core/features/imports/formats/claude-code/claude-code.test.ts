@@ -198,7 +198,7 @@ describe('claude code', () => {
     expect(read.unreadable).toEqual([])
   })
 
-  it('hangs subagents under the calls that started them, folded and off the main path', async () => {
+  it('attaches subagents below the calls that started them, collapsed and off the main path', async () => {
     const agentLine = (uuid: string, parent: string | null, type: 'user' | 'assistant', text: string, agentId: string) =>
       type === 'user'
         ? user(uuid, parent, text, { isSidechain: true, agentId })
@@ -247,7 +247,7 @@ describe('claude code', () => {
     ])
   })
 
-  it('reads a subagent’s file without its session as a conversation, and inline sidechains in theirs', async () => {
+  it('imports a subagent’s file as a conversation when its session is missing, and keeps inline sidechains in their session', async () => {
     const orphan = await readAll(
       claudeCode,
       sourceOf({
@@ -290,7 +290,7 @@ describe('claude code', () => {
     expect(conversation.messages[1]?.parent).toBe('u1')
   })
 
-  it('notes where session fields change, and names Windows folders', async () => {
+  it('records where session fields change, and derives the project name from a Windows folder', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'a', { cwd: 'C:\\work\\app', gitBranch: 'main' }),
       user('u2', 'u1', 'b', { cwd: 'C:\\work\\app', gitBranch: 'fix' }),
@@ -303,7 +303,7 @@ describe('claude code', () => {
     ])
   })
 
-  it('ignores lines that are written twice, and keeps others of the same id apart', async () => {
+  it('drops duplicated lines, but keeps different lines that share an id', async () => {
     const first = user('u1', null, 'Go')
     const { conversation } = await readOne(first, first, user('u1', null, 'Something else'))
     expect(conversation.messages.map(({ id }) => id)).toEqual(['u1', 'u1#2'])

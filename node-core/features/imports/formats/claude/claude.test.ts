@@ -121,7 +121,7 @@ describe('messages', () => {
       micros: { time: 901 },
     })
   })
-  it('follows an artifact through its changes', async () => {
+  it('applies each update to an artifact, and keeps every version', async () => {
     const call = (input: Raw) => ({ type: 'tool_use', id: 't', name: 'artifacts', input: { id: 'art', ...input } })
     const found = (
       await read(

@@ -57,7 +57,7 @@ function responseIds(content: Json | undefined): string[] {
   return ids.length === arr(content)?.length ? ids : []
 }
 
-/** What a record says, without the thoughts and other fields that change when history is written again. */
+/** A record's content, without the thoughts and other fields that change when history is written again. */
 function gistOf({ type, content, toolCalls }: JsonObject): string {
   const parts = objects(content).filter((part) => !part['thought'])
   const calls = [...objects(toolCalls), ...objects(parts.map((part) => part['functionCall'] ?? null))]

@@ -62,7 +62,7 @@ describe('threads', () => {
     const byKey = (found: typeof sorted) => [...found.conversations].sort((a, b) => a.key.localeCompare(b.key))
     expect(byKey(shuffled)).toEqual(byKey(sorted))
   })
-  it('partition any records into runs without a gap, whatever their order', () => {
+  it('split any records only at time gaps, whatever their order', () => {
     const seed = 20261105
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 40 * 60_000 * 6 }), { maxLength: 60 }), (times) => {

@@ -108,7 +108,7 @@ describe('open webui', () => {
     expect(unreadable.map(({ ref }) => ref)).toEqual(['chats.json #1 “T”', 'chats.json #2 “Empty”'])
   })
 
-  it('prefers output to the content that repeats it', async () => {
+  it('reads the output field instead of the content field that repeats it', async () => {
     const { conversation } = await readOne(
       chat([
         node('u', null, 'user', 'Hi'),

@@ -86,7 +86,7 @@ describe('a VIVIM export', () => {
     ])
   })
 
-  it('continues past modified files, and attaches no truncated file', async () => {
+  it('continues past modified files, and does not attach a truncated file', async () => {
     const found = await foundIn({
       'vivim-export.json': manifest({ incomplete: [{ path: `blobs/${blob}.txt`, what: 'the file is damaged' }] }),
       'conversations/a.json': '{"source":',

@@ -2,7 +2,7 @@
 import { anyOf, before, matchAt, type Span } from './spans.ts'
 import { base64Text, isCode, isLocation, isPasswordLike, isPlaceholder, isRandom, isUuid } from './values.ts'
 
-/** What a value needs to count: a `password` may be a word, a `token` has digits or symbols, and a `key` looks random. */
+/** The kind of value expected: a `password` may be a word, a `token` has digits or symbols, and a `key` looks random. */
 type Label = 'password' | 'token' | 'key' | 'pin'
 
 const passwordWords = anyOf(`
@@ -92,7 +92,7 @@ const quotedValue =
 const bareValue = /(?:\*\*(?!\*))?([^\s\0"'`\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]{1,200})/dy
 /** A value is judged by its start, which bounds the work for each name in a long line. This is the rest of it. */
 const valueRest = /[^\s\0"'`<&;,]*/y
-/** What follows an unquoted value: markup, the next parameter or punctuation. */
+/** The end of an unquoted value: markup, the next parameter or punctuation. */
 const afterValue =
   /<\/.*|\]\]>.*|[&;,][\w ]{2,30}=(?!=|$).*|;(?:User|Initial|Data|Integrated|Persist)$|(?:\*\*)?[.,;:)}|\\]{0,4}$/
 
