@@ -28,6 +28,21 @@ const inlineStyles = {
   load: (id) => (id.endsWith('/node-core/render/styles.ts') ? `export const styles = ${JSON.stringify(styles)}` : undefined),
 }
 
+/**
+ * Importing a built-in module as ESM evaluates all its getters. For these two, that loads a second HTTP client and the root
+ * certificates, which take 2 MB. As CommonJS they load on use.
+ * @type {import('vite').Plugin}
+ */
+const lazyGetters = {
+  name: 'lazy-getters',
+  enforce: 'pre',
+  resolveId: (id) => (/^node:(http|tls)$/.test(id) ? `\0builtin-${id.slice(5)}.cjs` : undefined),
+  load(id) {
+    const name = /^\0builtin-(\w+)\.cjs$/.exec(id)?.[1]
+    return name && `module.exports = process.getBuiltinModule('${name}')`
+  },
+}
+
 await buildApp({ root, logLevel: 'warn', build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))
 // After the service worker, which need not cache the extension.
@@ -36,7 +51,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineStyles],
+  plugins: [inlineStyles, lazyGetters],
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
   build: {
@@ -49,7 +64,14 @@ await build({
       // React libraries mark their modules "use client", which means nothing here.
       onwarn: (warning, warn) => (warning.code === 'MODULE_LEVEL_DIRECTIVE' ? undefined : warn(warning)),
       // Keep the output flat, because workers are resolved relative to the chunk that starts them.
-      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
+      output: {
+        format: 'es',
+        entryFileNames: '[name].js',
+        chunkFileNames: '[name]-[hash].js',
+        // V8 keeps each file's text in memory, at two bytes a character unless it is all ASCII.
+        charset: 'ascii',
+        comments: false,
+      },
     },
   },
 })

@@ -42,8 +42,9 @@ export function openWriter(path: string, directory: string): Connection {
       db.pragma('fullfsync = ON')
       db.pragma('secure_delete = ON')
       db.pragma('foreign_keys = ON')
-      // Large batches touch pages across the whole database. The cache is released when idle.
-      db.pragma('cache_size = -32000')
+      // A large batch touches pages across the whole database, and keeps them until its commit. Only a small cache outlasts it.
+      db.pragma('cache_size = -4000')
+      db.pragma('cache_spill = -32000')
       db.pragma(`wal_autocheckpoint = ${fullPages}`)
       db.pragma(`journal_size_limit = ${2 * fullPages * pageSize}`)
       for (const pragma of common) db.pragma(pragma)

@@ -9,6 +9,7 @@ import type { HostedAccount } from '../../contract/api/hosting.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLock } from '../../util/lock.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import type { FeatureContext } from '../feature.ts'
 
 export interface AccountState {
@@ -31,7 +32,7 @@ export function createStates(
   { reader, writer, host, clock, after, scheduler, failed }: FeatureContext,
   { clustered, signOut }: StateDeps,
 ) {
-  const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>({ max: 10_000 })
+  const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>(atMost(10_000))
   const exclusive = createLock()
   const tasks = scheduler.scope('looking for suspended accounts')
 

@@ -5,6 +5,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import { withAllowance } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import { MAX_SUMMARY_ENTRIES, summaryRequest } from './messages.ts'
@@ -41,7 +42,7 @@ const digestOf = (entries: readonly Entry[]): string =>
   )
 
 export function createExchange({ clock, records }: FeatureContext, { delivery, topics, differs, stopping }: ExchangeDeps) {
-  const pairs = new LRUCache<`${Did} ${Did}`, Pair>({ max: PAIRS })
+  const pairs = new LRUCache<`${Did} ${Did}`, Pair>(atMost(PAIRS))
   const exclusive = createLocks()
   function pairOf(account: Did, peer: Did): Pair {
     const pair = pairs.get(`${account} ${peer}`) ?? {}

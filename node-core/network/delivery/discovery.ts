@@ -8,6 +8,7 @@ import { findInvite } from '../../contract/social/invite-text.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import { type Card, cardInInvite, MAX_CARD_BYTES, verifyCard } from './card.ts'
 import type { Contacts } from './contacts.ts'
 import { fromText, HOUR, MINUTE, parseObject } from './encoding.ts'
@@ -68,7 +69,7 @@ export type Discovery = ReturnType<typeof createDiscovery>
 
 export function createDiscovery({ clock, config }: FeatureContext, deps: DiscoveryDeps) {
   const { http, contacts, stopping } = deps
-  const confirmations = new LRUCache<string, Promise<boolean>>({ max: 5000, ttl: MINUTE })
+  const confirmations = new LRUCache<string, Promise<boolean>>({ ...atMost(5000), ttl: MINUTE })
 
   function checked(who: Did, bytes: Uint8Array | undefined): Card {
     const card = bytes && verifyCard(bytes, clock.now())

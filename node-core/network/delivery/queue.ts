@@ -10,6 +10,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import { DAY, fromCbor, MINUTE, toCbor, toText } from './encoding.ts'
 import { isFinal, retryDelay } from './failures.ts'
 import { type ActorId, isDid } from './message.ts'
@@ -77,12 +78,12 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
   const { reader, writer, clock, keysOf, accountOf } = context
   const lanes = new Set<string>()
   /** Hosts that were tried. `failures` is 0 for one that answers. */
-  const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>({ max: 10_000 })
+  const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>(atMost(10_000))
   /** Recipients that could not be reached, so that a new stream waits with the others. */
-  const offline = new LRUCache<string, { until: number; error: string }>({ max: 50_000 })
-  const refusals = new LRUCache<string, number>({ max: 10_000 })
+  const offline = new LRUCache<string, { until: number; error: string }>(atMost(50_000))
+  const refusals = new LRUCache<string, number>(atMost(10_000))
   /** Recipients who were recently offered the messages that await their receipt. */
-  const reminded = new LRUCache<string, true>({ max: 10_000, ttl: MINUTE })
+  const reminded = new LRUCache<string, true>({ ...atMost(10_000), ttl: MINUTE })
   /** In a cluster, the queue also has the rows of accounts that other processes hold. */
   const isCluster = context.config.databaseUrl !== undefined
   const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''

@@ -1,5 +1,6 @@
 /** Replies that go to a mailbox ahead of their requests, so that a file can be opened while its sender is offline. */
 import { LRUCache } from 'lru-cache'
+import { atMost } from '../../util/lru-limit.ts'
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../../features/cache/index.ts'
@@ -26,7 +27,7 @@ export function createStoredAnswers(context: FeatureContext) {
     limits: () => ({ items: 10_000, bytes: 256 * 1024 * 1024, age: 30 * DAY }),
   })
   /** The content of each recipient's mailbox, as far as this node knows. */
-  const mailed = new LRUCache<string, number>({ max: 10_000, ttl: 7 * DAY })
+  const mailed = new LRUCache<string, number>({ ...atMost(10_000), ttl: 7 * DAY })
   return {
     trim: answers.trim,
     get: async (account: Did, from: string, request: string) => (await answers.get(account, `${from} ${request}`))?.reply,

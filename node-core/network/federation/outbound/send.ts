@@ -1,6 +1,7 @@
 /** Delivers a queued message to one Fediverse actor. Delivery's queue does the retrying. */
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../../contract/errors.ts'
+import { atMost } from '../../../util/lru-limit.ts'
 import type { Bridge } from '../../delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { findAuthor, found } from '../local.ts'
@@ -12,7 +13,7 @@ import { proved } from './objects.ts'
 export function createSender(deps: BridgeDeps): Bridge['deliver'] {
   const built = new LRUCache<string, Promise<{ body: Uint8Array; open: boolean } | undefined>>({ max: 64 })
   // A public activity goes to each shared inbox once. After a restart it may go again, and the receiver deduplicates.
-  const posted = new LRUCache<string, Promise<void>>({ max: 10_000 })
+  const posted = new LRUCache<string, Promise<void>>(atMost(10_000))
 
   return async (message, to, signal) => {
     const translation = translations.get(message.type)

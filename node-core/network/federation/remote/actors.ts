@@ -6,6 +6,7 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { RemoteProfile } from '../../../features/people/index.ts'
 import type { Clock } from '../../../ports/clock.ts'
+import { atMost } from '../../../util/lru-limit.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isDocument, listOf, sameOrigin, textOf } from '../vocabulary.ts'
 import { Busy, type Client } from './client.ts'
@@ -43,7 +44,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
     sizeCalculation: (actor) => JSON.stringify([actor, ...actor.keys.keys()]).length,
   })
   // Kept apart, so that made-up actors cannot evict real ones.
-  const failures = new LRUCache<string, { time: number; error: unknown }>({ max: MAX_FAILURES })
+  const failures = new LRUCache<string, { time: number; error: unknown }>(atMost(MAX_FAILURES))
   const pending = new Map<string, Promise<RemoteActor>>()
 
   async function keysOf(account: Did, id: string, document: Document): Promise<Map<string, KeyObject>> {

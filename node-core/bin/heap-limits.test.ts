@@ -1,0 +1,29 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { expect, it } from 'vitest'
+
+/** Keeps many new objects alive, and prints the young generation's size in MiB, for both halves. */
+const program = `
+  import { setImmediate } from 'node:timers/promises'
+  import { getHeapSpaceStatistics } from 'node:v8'
+  import { withSmallHeap } from ${JSON.stringify(new URL('./heap-limits.ts', import.meta.url).href)}
+  await withSmallHeap(async () => {})
+  const kept = []
+  for (let n = 0; n < 1_000_000; n++) {
+    kept[n % 50_000] = { n, list: [n] }
+    if (n % 5000 === 0) await setImmediate()
+  }
+  console.log(getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size / 2 ** 20)`
+
+async function youngMebibytes(...flags: string[]): Promise<number> {
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--input-type=module', '--eval', program], {
+    env: {},
+  })
+  return Number(stdout)
+}
+
+it('stops the young generation from growing past 8 MiB, unless the user sets its size', async () => {
+  const [limited, chosen] = await Promise.all([youngMebibytes(), youngMebibytes('--max-semi-space-size=16')])
+  expect(limited).toBe(8)
+  expect(chosen).toBeGreaterThan(8)
+})
