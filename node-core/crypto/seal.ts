@@ -75,6 +75,10 @@ export class AesSealer implements Sealer {
   }
 }
 
+/** A ciphertext ends in its authentication tag, which differs for every write. It can key a cache of decrypted values. */
+export const tagOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString('latin1', length - TAG)
+
 /** HMAC-SHA256 over `kind 0x00 text`, first 16 bytes. Kinds are constants of the code and hold no zero. 2 µs. */
 export const keyedHash =
   (key: KeyObject): KeyedHash =>

@@ -3,6 +3,7 @@
 import { deserialize, serialize } from 'node:v8'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
+import { tagOf } from '../../crypto/seal.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -101,7 +102,12 @@ export function createCache<T>(
     )
     const rows = found
       .slice(0, limit)
-      .map((row) => ({ sort: row.sort, cursor: `${row.sort}_${hex(row.name)}`, open: () => open(account, row)[0] }))
+      .map((row) => ({
+        sort: row.sort,
+        cursor: `${row.sort}_${hex(row.name)}`,
+        version: tagOf(row.sealed),
+        open: () => open(account, row)[0],
+      }))
     return { rows, more: found.length > limit }
   }
 

@@ -10,7 +10,7 @@ it('pages through merged lists in order, with nothing lost or repeated at equal 
     (items: Item[]): PageSource<Item> =>
     async (cursor, limit) => {
       const start = Number(cursor ?? 0)
-      const rows = items.map((item, n) => ({ sort: item.at, cursor: String(n + 1), open: () => item }))
+      const rows = items.map((item, n) => ({ sort: item.at, cursor: String(n + 1), version: item.id, open: () => item }))
       return { rows: rows.slice(start, start + limit), more: start + limit < items.length }
     }
   const times = fc.array(fc.nat(5))
@@ -25,7 +25,7 @@ it('pages through merged lists in order, with nothing lost or repeated at equal 
         let cursor: string | undefined
         do {
           const rows = (await mergePages(lists.map(sourceOf), cursor, limit)).slice(0, used)
-          seen.push(...rows.map(({ value }) => value))
+          seen.push(...rows.map(({ row }) => row.open()))
           cursor = rows.at(-1)?.next ?? undefined
         } while (cursor)
         expect(seen).toEqual(newestFirst(lists.flat()))

@@ -20,14 +20,14 @@ export type PageSource<T> = (cursor: string | undefined, limit: number) => Promi
 const END = 'end'
 
 /**
- * Merges lists that are ordered newest first, and decrypts only the rows that it takes. Each comes with the cursor that
- * continues after it, which holds one position for each list. It is null after the last row of all.
+ * Merges lists that are ordered newest first. Each row comes with the cursor that continues after it,
+ * which holds one position for each list. It is null after the last row of all.
  */
 export async function mergePages<T>(
   sources: readonly PageSource<T>[],
   cursor: string | undefined,
   limit: number,
-): Promise<{ value: T | undefined; next: Cursor | null }[]> {
+): Promise<{ row: Listed<T>; next: Cursor | null }[]> {
   const positions = cursor?.split('-') ?? sources.map(() => '')
   if (positions.length !== sources.length) throw new VivimError('bad-request', 'The cursor is not valid.')
   const pages = await Promise.all(
@@ -43,6 +43,6 @@ export async function mergePages<T>(
     .slice(0, limit)
     .map(({ list, row, position }) => {
       positions[list] = position
-      return { value: row.open(), next: positions.every((one) => one === END) ? null : (positions.join('-') as Cursor) }
+      return { row, next: positions.every((one) => one === END) ? null : (positions.join('-') as Cursor) }
     })
 }

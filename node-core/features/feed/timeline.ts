@@ -10,6 +10,7 @@ import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type Entry, type RecordBatch } from '../records/index.ts'
+import { createDecrypted } from './decrypted.ts'
 import { isExpired, mergePages, type PageSource, tagsOf } from './rules.ts'
 
 const entry = z.object({
@@ -55,10 +56,14 @@ export const listsOf = (post: StoredPost): string[] => [
 export const belongsInLog = (account: Did, { author, audience }: StoredPost): boolean =>
   author === account || (audience !== 'public' && isDid(author))
 
+/** A cached post, a logged one, or a listing that names a logged one. */
+type Scanned = TimelineEntry | Entry<TimelineEntry | { id: string }>
+
 export type Timeline = ReturnType<typeof createTimeline>
 
 export function createTimeline(context: FeatureContext, keepProfile: People['keep']) {
   const { records } = context
+  const decrypted = createDecrypted<Scanned>(context)
   const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention
   const cache = createCache<TimelineEntry>(context, {
     name: 'feed.post',
@@ -87,6 +92,7 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
   async function remove(account: Did, post: StoredPost): Promise<void> {
     if (belongsInLog(account, post)) await removeLogged(account, post.id)
     if (post.author !== account) await cache.delete(account, post.id)
+    decrypted.forget(account)
   }
 
   /** The next `size` posts of the whole timeline or of one list. `entry` is undefined for one that cannot be read. */
@@ -96,7 +102,7 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
     from: string | undefined,
     size: number,
   ): Promise<{ entry: TimelineEntry | undefined; next: Cursor | null }[]> {
-    const sources: PageSource<TimelineEntry | Entry<TimelineEntry | { id: string }>>[] = [
+    const sources: PageSource<Scanned>[] = [
       (cursor, limit) =>
         records(account).scan<TimelineEntry | { id: string }>(group === undefined ? loggedPosts : listings, {
           group,
@@ -106,7 +112,11 @@ export function createTimeline(context: FeatureContext, keepProfile: People['kee
       (cursor, limit) => cache.scan(account, { group, cursor, limit }),
     ]
     const rows = await mergePages(sources, from, size)
-    const found = rows.map(({ value }) => (value && 'key' in value ? value.value : value))
+    const opened = await decrypted.open(
+      account,
+      rows.map(({ row }) => row),
+    )
+    const found = opened.map((value) => (value && 'key' in value ? value.value : value))
     const ids = found.flatMap((one) => (one && 'id' in one ? one.id : []))
     const listed = await records(account).getMany(loggedPosts, ids)
     return rows.map(({ next }, n) => {

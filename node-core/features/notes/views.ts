@@ -2,6 +2,7 @@
 import { LRUCache } from 'lru-cache'
 import { type Cursor, type NoteId, toBase32 } from '../../contract/ids.ts'
 import { Encoded } from '../../contract/method.ts'
+import { tagOf } from '../../crypto/seal.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import { openNote, textAndRevision } from '../library/index.ts'
 import { idOf } from './targets.ts'
@@ -30,8 +31,6 @@ export function noteView(account: number, keys: AccountKeys, { name, created, up
 const CACHE = { maxSize: 2 * 1024 * 1024, maxEntrySize: 512 * 1024 }
 /** Estimated bytes per cache entry, besides its JSON. */
 const OVERHEAD = 300
-/** A ciphertext ends in its authentication tag, which differs for every write. */
-const TAG_BYTES = 16
 const comma = Buffer.from(',')
 
 /** Caches pages until the next commit, and each note's JSON until that note changes. */
@@ -41,8 +40,7 @@ export function createNoteLists(keysOf: KeysOf, generation: () => number) {
   const encoder = new TextEncoder()
 
   function jsonOf(account: number, row: NoteRow): Uint8Array {
-    const { buffer, byteOffset, length } = row.sealed
-    const key = `${account}/${Buffer.from(buffer, byteOffset + length - TAG_BYTES, TAG_BYTES).toString('latin1')}`
+    const key = `${account}/${tagOf(row.sealed)}`
     let json = notes.get(key)
     if (!json) {
       json = encoder.encode(JSON.stringify(noteView(account, keysOf(account), row)))

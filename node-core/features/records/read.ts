@@ -1,6 +1,7 @@
 /** Reads one account's records. */
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
+import { tagOf } from '../../crypto/seal.ts'
 import { decodeChunk, openChunk } from '../../log/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
@@ -25,6 +26,8 @@ export interface Listed<T> {
   sort: number
   /** Continues the list after this item. */
   cursor: string
+  /** Differs for every stored value, so what `open` returns can be kept under it. */
+  version: string
   /** Undefined if the item cannot be read. */
   open(): T | undefined
 }
@@ -126,6 +129,7 @@ export function recordReader(source: RecordSource): RecordReader {
     const rows = [...records].slice(0, limit).map(([position, own]) => ({
       sort: own[0]?.sort ?? 0,
       cursor: position,
+      version: own.map(({ sealed }) => (sealed ? tagOf(sealed) : '')).join(),
       open: () => mergeVersions(source, collection, own),
     }))
     return { rows, more: records.size > limit }
