@@ -100,14 +100,12 @@ export function createCache<T>(
        ) p CROSS JOIN cached c WHERE c.account = p.account AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
       [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
     )
-    const rows = found
-      .slice(0, limit)
-      .map((row) => ({
-        sort: row.sort,
-        cursor: `${row.sort}_${hex(row.name)}`,
-        version: tagOf(row.sealed),
-        open: () => open(account, row)[0],
-      }))
+    const rows = found.slice(0, limit).map((row) => ({
+      sort: row.sort,
+      cursor: `${row.sort}_${hex(row.name)}`,
+      version: tagOf(row.sealed),
+      open: () => open(account, row)[0],
+    }))
     return { rows, more: found.length > limit }
   }
 

@@ -1,10 +1,10 @@
 /** Replies that go to a mailbox ahead of their requests, so that a file can be opened while its sender is offline. */
 import { LRUCache } from 'lru-cache'
-import { atMost } from '../../util/lru-limit.ts'
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../../features/cache/index.ts'
 import type { FeatureContext } from '../../features/feature.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import { anyBytes, DAY, sha256, toCbor, toText } from './encoding.ts'
 import { defineMessage, type Incoming } from './message.ts'
 
