@@ -12,6 +12,9 @@ const leads = new RegExp(
     String.raw`\bsshpass -p ?`,
     // Any program that takes a user and then a password. Ports, paths and names are not passwords.
     String.raw` (?:-[uU]|--user(?:name)?) [A-Za-z][\w.@-]{0,60} -[pP] (?=["']?[^\s/:]{0,40}(?:[A-Za-z]\d|[!#@]))(?=\S{8})(?!\S{0,60}[:/])`,
+    // A plain word counts too, except for programs whose -p is known to be something else.
+    String.raw` -u [A-Za-z][\w.@-]{0,60} -p (?<!\b(?:mysql\w{0,9}|mariadb[\w-]{0,9}|journalctl|docker|podman|ps|top|sudo|systemd-run) [^\n]{0,200})(?=["']?[a-z]{8,40}(?![\w./:-]))`,
+    String.raw`\blftp -u ["']?[\w.@-]{1,60},`,
     String.raw`\b(?:mc alias set \S{1,50} \S{1,200} \S{1,50}|operator unseal) `,
     String.raw`\b(?:hashpw|checkpw|bcrypt\.(?:hash|compare)\w{0,4}|password_hash|make_password|generate_password_hash)\((?=b?["'])`,
     String.raw`(?:pass(?:word|wd)?|pwd)\`? ?= ?(?:MD5|md5|SHA[12]?|sha[12]?|crypt)\((?=["'])`,
@@ -32,9 +35,10 @@ const leads = new RegExp(
     String.raw`\bmysqladmin [^\n]{0,100}?password `,
     String.raw`\bConvertTo-SecureString (?:-String )?(?=["'])`,
     String.raw`\becho (?:-n )?(?=\S{1,200} ?\| ?(?:sudo -S|[^\n]{0,100}--(?:password-stdin|with-token|stdin)))`,
-    String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["'A-Z]|\S*\d)(?:PASSWORD )?`,
+    String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["'A-Z]|\S*\d|\w{1,40};)(?:PASSWORD )?`,
     String.raw`\bSET PASSWORD FOR \S{1,100} ?= ?(?:PASSWORD\()?`,
-    String.raw`(?:\bauth ?= ?|Auth|Credentials?|\.login|\.authenticate|\.basic)\((?:["'][^"'\n]{1,100}["']|\w{1,30}), ?(?=["'])`,
+    String.raw`\bnmcli [^\n]{0,100}? password `,
+    String.raw`(?:auth ?= ?|(?<!use)Auth|basic_auth|Credentials?|\.login|(?<!passport)\.authenticate|\.basic|_pw_set)\((?:["'][^"'\n]{1,100}["']|\w{1,30}), ?(?=["'])`,
     String.raw`\b(?:mysqli?(?:_connect)?|PDO|getConnection|FTP(?:_TLS)?|ftp_login)\((?:(?:"[^"\n]{0,200}"|'[^'\n]{0,200}'|\$?\w{1,30}), ?){2}(?=["'])`,
     String.raw`\b(?:jwt\.(?:sign|verify|encode|decode)\((?:\{[^}\n]{0,200}\}|\w{1,30})|createHmac\(["']\w{1,10}["']), ?(?=["'])`,
   ].join('|'),
@@ -50,6 +54,8 @@ const places = [
   /\n[ \t]{0,20}(?:-u|--user) ["']?[\w.@-]{1,100}:(?![$\d]\S{0,5}\s)([^\s\0"'`]{4,200})/dg,
   /\bsmbclient [^\n]{0,200}?-U ["']?[^\s%]{1,100}%([^\s\0"']{3,200})/dg,
   /\becho ["']?\w{1,40}:([^\s"']{3,200})["']? ?\| ?(?:sudo )?(?:chpasswd|base64)/dg,
+  // A user and a password in one string.
+  /(?:[A-Z]_(?:AUTH|CREDS|CREDENTIALS|LOGIN)["']?(?:=|: )["']?|USERPWD, ?["']|\b(?:auth|credentials)["']? ?[:=] ?["']|\b(?:btoa|b64encode|base64_encode|Buffer\.from)\(b?["'])[\w.@-]{1,60}:(?!\/\/)([^\s\0"'`]{6,200})/dg,
   // .pgpass, Oracle and Go connection strings, cookie jars and password hashes.
   /:(?:5432|6432|\*):[\w*-]{1,60}:[\w*.-]{1,60}:([^\s\0"]{3,200})/dg,
   /\bsqlplus \w{1,40}\/([^\s@]{3,100})/dg,
@@ -59,11 +65,12 @@ const places = [
   /\b(?:Authorization["']?\]? ?[:=,] ?["'`]?(?:Basic|Token|Bot|ApiKey|Key|Bearer)|Basic(?= [\w+/]{10,200}=)) ([\w.~+/=|:-]{8,8000})/dgi,
   /\/api\/webhooks\/\d{10,25}\/([\w-]{30,200})/dg,
   /hooks\.(?:slack\.com\/\w{1,20}|zapier\.com\/hooks\/catch)\/([\w/]{14,200})/dg,
+  /https:\/\/[\w./-]{0,80}?(?:hooks?|-ping|\/push|\/trigger)\b[\w./-]{0,40}?\/((?=[\w-]{0,12}\d)[\w-]{24,200})/dg,
   /\/\/([\da-f]{32})@/dg,
   /\.(?:infura\.io\/v3|alchemy\.com\/v2)\/([\w-]{20,64})/dg,
   // Secrets that are shown in groups: one-time password seeds and app passwords.
   /\b(?:[Ss]ecret|[Kk]ey|[Ss]eed|SECRET|KEY)\b[^\n\0]{0,20}?[ "'`=]((?=[A-Z ]{0,40}[2-7])(?:[A-Z2-7]{4} ){3,15}[A-Z2-7]{4})\b/dg,
-  /\bapp[ _-]?password\W{0,3}(?:is|[:=])\W{0,3}((?:[a-z]{4} ){3}[a-z]{4})\b/dgi,
+  /app[ _-]?password\W{0,3}(?:is|[:=])\W{0,3}((?:[a-z]{4} ){3}[a-z]{4})\b/dgi,
   /\b(?:backup|recovery) codes?(?: are| is)?:?\s{1,4}((?:(?=[a-z -]{0,10}\d)[a-z\d]{4,6}[ -]?[a-z\d]{4,6}\b[\s,]{1,4}){0,20}(?=[a-z -]{0,10}\d)[a-z\d]{4,6}[ -]?[a-z\d]{4,6})\b/dgi,
   /\b(?:cf_clearance|__cf_bm|li_at|__(?:Secure|Host)-[\w.-]{1,60})=([^\s;"'`\0]{16,4000})/dg,
   // The token after a Twilio account id, and Kubernetes bootstrap tokens.

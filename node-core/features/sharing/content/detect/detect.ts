@@ -5,6 +5,7 @@ import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
 import { decodeEscapes, decodeJson, type Range } from './decode.ts'
 import { findLabelled } from './labelled.ts'
+import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
 import { literal, matchSpans, occurrences, type Span } from './spans.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
@@ -47,7 +48,7 @@ export async function detect(source: string, json: readonly Range[], options: De
     ...phrases.flatMap((pattern) => matchSpans(form, pattern, 'custom')),
   ]
 
-  const labelled = [...findLabelled(text), ...findCredentials(text), ...findRandomStrings(text)]
+  const labelled = [...findLabelled(text), ...findCredentials(text), ...findPasswords(text), ...findRandomStrings(text)]
   const secrets = [...(await lintSecrets(text)), ...findVendorTokens(text), ...labelled]
   let covered = 0
   const whole = secrets

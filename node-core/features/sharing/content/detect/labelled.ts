@@ -2,29 +2,29 @@
 import { anyOf, before, matchAt, type Span } from './spans.ts'
 import { base64Text, isCode, isLocation, isPasswordLike, isPlaceholder, isRandom, isUuid } from './values.ts'
 
-/** The kind of value expected: a `password` may be a word, a `token` has digits or symbols, and a `key` looks random. */
-type Label = 'password' | 'token' | 'key' | 'pin'
+/** The kind of value expected: a `password` or `salt` may be a word, a `token` has digits or symbols, and a `key` looks random. */
+type Label = 'password' | 'salt' | 'token' | 'key' | 'pin'
 
-const passwordWords = anyOf(`
+export const passwordWords = anyOf(`
   pass(?:word|wd|phrase|code|wort) kennwort mot.de.passe mdp contrase[ñn]a clave senha palavra.passe parola(?:.d.ordine)?
   wachtwoord has[łl]o heslo l[öo]senord(?:et)? adgangskoden? passord(?:et)? salasana(?:ni)? jelsz[óo] [şs]ifre(?:m|si)? lozinka geslo kata.sandi mật.khẩu
   парол[ья] κωδικός(?:.πρόσβασης)? パスワード 暗証番号 密码 密碼 口令 비밀번호 암호 كلمة.(?:المرور|السر) رمز.عبور סיסמה पासवर्ड รหัสผ่าน`)
 const keyWords = anyOf('key schl[üu]ssel cl[ée]f? chave chiave ключ токен 密钥 令牌 キー トークン')
 const keyword = new RegExp(
-  `${passwordWords}|${keyWords}|pass|pwd?|psk|secret|token|credential|auth|salt|pepper|cookie|sess|sid|pin|pat|cv[vc]|seed|signature`,
+  `${passwordWords}|${keyWords}|pass|pwd?|psk|secret|token|credential|auth|salt|pepper|cookie|sess|sid|pin|pat|cv[vc]|seed|signature|app_?id`,
   'gi',
 )
 /** Words after the keyword that still name the secret itself, unlike `file`, `length` or `id`. */
 const neutralEnd = new RegExp(
   `(?:_?\\d+|_${anyOf(`
-    base data value string str hex b64 base64 hash plain text raw prod production dev staging test live old new current
+    base data material value string str hex b64 base64 hash plain text raw prod production dev staging test live old new current
     primary secondary confirm confirmation local admin root db ro rw v`)}){1,3}$`,
 )
 const labels: readonly [Label, RegExp][] = [
   [
     'password',
     new RegExp(
-      `${passwordWords}$|._(?:pass|pwd?)$|^pwd?$|(?:require|store|key|ssh|db|root|bind)(?:pass|pwd?)$|psk$|^masterauth$`,
+      `${passwordWords}$|._(?:pass|pwd?)$|^pwd?$|(?:require|store|key|ssh|db|root|bind|admin|user|master|redis|sql|pg|mongo|smtp|mail|ftp|ldap|vnc|wifi|proxy)(?:pass|pwd?)$|psk$|^masterauth$`,
       'i',
     ),
   ],
@@ -33,8 +33,9 @@ const labels: readonly [Label, RegExp][] = [
     'token',
     /(?:secret|credentials?|^pass|_pat|(?:api|access|secret|private|account|app|master|encryption|signing|license|auth|shared)_?key)$/,
   ],
-  ['token', /(?<!(?:page|next|continuation|sync|cancel|cancellation|eos|bos|pad|mask)_?)token$/],
-  ['key', /(?:^|_)(?:auth|salt|pepper|cookie|session|sid|seed|secrets|keys)$|sess(?:ion)?id$/],
+  ['token', /(?<!(?:page|next|continuation|sync|cancel|cancellation|eos|bos|pad|mask|public_key)_?)token$/],
+  ['salt', /(?:^|_)(?:salt|pepper)$/],
+  ['key', /(?:^|_)(?:auth|cookie|session|sid|seed|secrets|keys|app_?id)$|sess(?:ion)?id$/],
   [
     'key',
     new RegExp(
@@ -59,10 +60,18 @@ const closing = String.raw`["'\`*\]]{0,3}`
 /** How a name is joined to its value. After a `loose` joint, ordinary words are as likely as a value. */
 const joints: readonly { pattern: RegExp; form: 'assigned' | 'quoted' | 'loose' }[] = [
   { form: 'quoted', pattern: new RegExp(String.raw`\??:?${gap}[&\w[\]<>|' ]{1,30}?${gap}=${gap}(?=["'])`, 'y') },
-  { form: 'assigned', pattern: new RegExp(String.raw`["']?(?:,| \{)?\s{1,40}["']?(?:value|default)["']?${gap}[:=]${gap}`, 'yi') },
+  // The name and the value are separate fields, perhaps with a few others between them.
   {
     form: 'assigned',
-    pattern: /(?:"?(?: [^<>\n]{0,80})?>|<\/key>\s{0,40}<string>)(?:<!\[CDATA\[)?(?=[^<>\n]{1,500}(?:<\/|\]\]>))/y,
+    pattern: new RegExp(
+      String.raw`["']?(?:,| \{|:)?(?:\s{1,40}"?(?:type|description|sensitive|required)"?${gap}[:=][^\n]{1,120}){0,4}\s{0,40}["'-]{0,2}(?:[\w:]{0,9}value|default|secret-string|body)["']?(?:${gap}[:=]${gap}| (?=["'])|(?<=--\S+) )`,
+      'yi',
+    ),
+  },
+  { form: 'assigned', pattern: /(?:<\/(?:[\w-]{0,10}name|key)|"?(?: [^<>\n]{0,80})?)>\s{0,40}<(?:[\w-]{0,10}value|string)>/iy },
+  {
+    form: 'assigned',
+    pattern: /"?(?: [^<>\n]{0,80})?>(?:<!\[CDATA\[)?(?=[^<>\n]{1,500}(?:<\/|\]\]>))/y,
   },
   {
     form: 'quoted',
@@ -120,19 +129,26 @@ const isSentence = (value: string): boolean => /^\p{Lu}[\p{L}'’]*(?: [\p{L}\d'
 /** `isLiteral`: the syntax leaves no doubt that a bare word is a value, and not a variable or prose. */
 function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): boolean {
   if (label === 'pin') return /^\d{3,8}$/.test(text) && text.length > 3
-  if (text.length < 4 || isPlaceholder(text) || isLocation(text) || (!quoted && isCode(text))) return false
+  if (text.length < 4 || /^pk_(?:test|live)_/.test(text) || isPlaceholder(text) || isLocation(text) || (!quoted && isCode(text)))
+    return false
   // Generated salts contain any printable character, including a few spaces.
   if (quoted && text.length >= 40 && text.split(' ').length < text.length / 10 && /[ |<>]/.test(text) && isRandom(text))
     return true
   if (label === 'key')
-    return (text.length >= 16 && !/\s/.test(text) && isRandom(text) && !isUuid(text)) || /^\S+:\S+$/.test(base64Text(text) ?? '')
+    return (
+      (text.length >= 16 && !/\s/.test(text) && isRandom(text) && !isUuid(text)) ||
+      /^\d{16,}$/.test(text) ||
+      /^\S+:\S+$/.test(base64Text(text) ?? '')
+    )
   if (isSentence(text)) return false
+  if (label === 'salt') return text.length >= 6 && !isName(text) && (isLiteral || isRandom(text) || /^(?=.*\d)(?=.*[A-Z])[\w+/=]+$/.test(text))
   if (label === 'token' && !/\s/.test(text) && text.length >= 8 && isPasswordLike(text)) return true
   if (label === 'password' && !/\s/.test(text) && isPasswordLike(text)) return true
   if (!isLiteral || isName(text)) return false
   return label === 'password' ? /^[!-~\p{sc=Latin}\p{sc=Cyrillic} ]+$/u.test(text) : text.length >= 10 && !/\s/.test(text)
 }
 
+const keyPurpose = /(?:\bjwt|signing|encryption)\w*\W*[{:][^}]*$|\bpragma $/i
 const nameEnd = /[\w-]{0,40}/y
 const lineEnd = /[ \t]{0,20}(?:[\r\n\0"'`<]|#|$)/y
 
@@ -147,18 +163,22 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
       /^--?\w/.test(name) && /^[ =]$/.test(joint) && !value.text.startsWith('-') && /\d|[a-z]-[a-z]|^[a-z]{8,}$/.test(value.text)
     const isSetting =
       (joint === '=' && !/[a-z]/.test(name)) ||
-      (joint === '=' && /[;?&]$/.test(lead)) ||
+      (joint === '=' && /[;?&]$|^[^(]*=[^\s(,]+[, ]$/.test(lead)) ||
       (label === 'password' &&
-        /(?:^|[\n\0"`>]|[\w"]\.|<)[\s*+-]*$/.test(lead) &&
+        /(?:(?:^|[\n\0])(?:\p{Lu}\p{Ll}+ )?|["`>]|[\w"]\.|<|\d[:→\t-])[\s*+-]*$/u.test(lead) &&
         !/(?:this|self)\.$/.test(lead) &&
         !!matchAt(lineEnd, text, value.start + value.text.length) &&
         !/^[a-z]+[A-Z_]|^[A-Z][a-z]+[A-Z]|[.,;]$/.test(value.text))
     const isDirective = /^(?:requirepass|masterauth)$/.test(name) || /\blogin \S+\s+$|\bENV $/.test(lead)
+    const isCell =
+      label === 'password' &&
+      /\| *$/.test(joint) &&
+      /^[a-z]{8,}(?<!ed|ing|able) *\|/.test(text.slice(value.start, value.start + 60))
     const isLiteral =
       form === 'loose'
-        ? isFlag || isDirective || (value.quoted && label === 'password' && text[value.start - 1] !== '`')
+        ? isFlag || isDirective || isCell || (value.quoted && label === 'password' && text[value.start - 1] !== '`')
         : (value.quoted &&
-            !(joint.includes(',') && !/[A-Z]/.test(name)) &&
+            !(joint.includes(',') && !/[A-Z]|^(?:--|x-)/.test(name) && !/\w\.\w+\.$/.test(lead)) &&
             !(joint[0] === '(' && !/^(?:set|with)|^PASSWORD$/.test(name))) ||
           (!value.quoted && (isSetting || isFlag || joint.endsWith('>') || /value/i.test(joint)))
     // Prose about keys and tokens is full of versions and counts.
@@ -240,7 +260,10 @@ export function findLabelled(text: string): Span[] {
     const qualifier = /^key$/i.test(word) ? (/[a-z]+ $/i.exec(before(text, start, 12))?.[0] ?? '') : ''
     const name = qualifier + text.slice(start, end)
     if (!known.has(name)) known.set(name, labelOf(name))
-    const label = known.get(name)
+    const named = known.get(name)
+    // What a bare "key" is for is said before it.
+    const label =
+      named === 'key' && /^key$/i.test(text.slice(start, end)) && keyPurpose.test(before(text, start, 60)) ? 'token' : named
     const value = label && !(text[start - 1] === '/' && name === 'passwd') ? valueAfter(text, start, end, label) : undefined
     if (value) spans.push(spanOf(value))
     done = value ? value.start + value.text.length : end

@@ -57,12 +57,15 @@ const authors = [
   String.raw`(?:\b(?:Author|Commit|Committer|Tagger|From|[A-Z][A-Za-z-]{2,20}-[Bb]y):[ \t]{1,9}|\b(?:author|committer) (?=[^\n<]{1,80}<\S{1,100}> \d)|--author[= ]["']|"author": "|\bauthors = \[")(${fullName}) <`,
   String.raw`(?:\bgit config (?:--\w{1,10} )?user\.name |\bGIT_(?:AUTHOR|COMMITTER)_NAME=|\buser\.name=|--author=)["']?(${fullName})`,
   String.raw`(?:\bGit user: |\nAuthor: {1,9})(${fullName})(?=[\r\n\0"]|$)`,
+  String.raw`<(?<=(\p{Lu}[\p{L}\p{M}'’.-]{1,40}(?: (?:(?:van|von|der?|da|di) )?\p{Lu}[\p{L}\p{M}'’.-]{0,40}){1,2}) <)[\w.+-]{1,64}@`,
+  String.raw`\bname["']?(?::| =) ?["'](\p{Lu}[^"\n]{1,60})["'],\s{0,20}["']?email\b`,
+  String.raw`\b[\da-f]{7,40}(?: - | \| |[|\t])(${fullName})(?:,| \|)? ?[|\t(]?\d{1,2} (?:second|minute|hour|day|week|month|year)s? ago`,
   String.raw`\[user\](?:\s{1,20}\w{1,20} ?= ?\S{1,100}){0,3}?\s{1,20}name ?= ?"?(${fullName})`,
   String.raw`\b[\da-f]{7,40} (?:\S{1,200} +)?\((${fullName}) {1,40}\d{4}-\d\d-\d\d `,
 ].map((source) => new RegExp(source, 'dgu'))
 
 export function findAuthors(text: string): Span[] {
-  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name)\b|bot$/i.test(name)
+  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|me$)\b|bot$/i.test(name)
   const spans = authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
   const names = spans.map(({ start, end }) => text.slice(start, end)).filter((name) => name.includes(' '))
   return [...spans, ...occurrences(text, new Set(names), 'name').filter((span) => isWordAt(text, span))]
@@ -111,12 +114,14 @@ const idNumber = new RegExp(
 )
 
 const ipv4 = /(?<![\w.])\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}(?!\w|\.\d|-[a-z])/g
+/** Providers name a machine after its address. */
+const ipInHost = /\b(?:ec2|ip|host|static|vps|cpe|pool|c)-(\d{1,3}(?:-\d{1,3}){3})\.[a-z]/dg
 const ipv6 = /(?<![\w:])[23][\da-f]{3}(?::[\da-f]{0,4}){2,7}(?![\w:])/gi
 /** Private, shared, loopback, link-local and multicast ranges, network addresses, and public resolvers. */
 const notPublic =
   /^(?:0|10|127|169\.254|192\.168|172\.(?:1[6-9]|2\d|3[01])|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])|22[4-9]|2[3-5]\d)\.|\.0$|^\d\.\d\.\d\.\d$|^208\.67\.22/
 const versionLead =
-  /(?:\b(?!ip4\/)[A-Z][A-Za-z]+\/|(?:version|release|build|firmware|kernel|chrome|edge|firefox|section|oid|\bv|rv)\W{0,4}(?:is |to )?|[=~<>]=|[a-z]-)$|[Vv]ersion\W{0,4}$/
+  /(?:\b(?!ip4\/)[A-Z][A-Za-z]+\/|(?:version|release|build|firmware|kernel|chrome|edge|firefox|section|oid|\bv|rv)\W{0,4}(?:is |to )?|[=~<>]=|[a-z]-|[a-z]:[a-z][\w-]+:)$|[Vv]ersion\W{0,4}$/
 const isPublicIpv4 = (text: string, found: string, start: number): boolean => {
   if (notPublic.test(found) || found.split('.').some((part) => Number(part) > 255 || /^0\d/.test(part))) return false
   const lead = before(text, start, 20)
@@ -138,6 +143,7 @@ export const findNumbers = (text: string): Span[] => [
   ...findIbans(text),
   ...matchSpans(text, card, 'card', isCard).map((span) => ({ ...span, identity: compact(text.slice(span.start, span.end)) })),
   ...matchSpans(text, ipv4, 'ip', (found, start) => isPublicIpv4(text, found, start)),
+  ...matchSpans(text, ipInHost, 'ip', (found) => isPublicIpv4('', found.replaceAll('-', '.'), 0)),
   ...matchSpans(text, ipv6, 'ip', (found) => isIPv6(found) && !/^2001:db8:|::$/i.test(found)),
   ...matchSpans(text, privateModel, 'model'),
 ]

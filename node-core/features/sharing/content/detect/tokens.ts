@@ -45,7 +45,7 @@ const prefixes = anyOf(String.raw`
   gsk_ vivim_ ya29\. 1//0 whsec_ pypi-Ag do[opr]_v1_ GOCSPX- AGE-SECRET-KEY-1 npm_ hf_ AIza r8_ nvapi- tvly- csk- fc- fw_ pcsk_ lsv2_
   sbp_ sb_secret_ sntry[su]_ shp(?:at|ca|pa|ss)_ dapi dp\.(?:pt|st|sa|ct)\. pscale_ PMAK- pul- rubygems_ xkeysib- SG\. sq0(?:atp|csp)-
   hv[sb]\. ATATT ATBB AKCp NRAK- HRKU- dckr_pat_ tskey- fo1_ fm2_ nfp_ rnd_ re_ ntn_ secret_ lin_api_ figd_ ops_ey phx_ napi_ key-
-  EAA[A-Z] ABSK sgp_ e2b_ sha256~ nsec1 [xz]prv`)
+  EAA[A-Z] ABSK AQ\.A LTAI AKID sgp_ e2b_ sha256~ nsec1 [xz]prv`)
 const prefixed = new RegExp(
   String.raw`(?<![A-Za-z\d_])(?<![A-Za-z\d]-)${prefixes}[\w-]{4,4000}(?:[.+/][\w+/-]{8,4000}){0,3}={0,2}`,
   'g',
@@ -68,19 +68,30 @@ const isToken = (found: string): boolean =>
 
 const longRun = /(?<![\w+/-])[\w+/-]{16,}={0,2}/g
 const keyNearby =
-  /(?:\b|_)(?:keys?|tokens?|secrets?|credentials?|passwords?)\b|apikey|schlüssel|clé|clave|chave|ключ|токен|密钥|キー|トークン/gi
+  /(?:\b|_)(?:keys?|tokens?|secrets?|credentials?|passwords?|login(?=[ =]$))\b|apikey|schlüssel|clé|clave|chave|ключ|токен|密钥|キー|トークン/gi
 const publicNearby =
   /\b(?:commit|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
 /** Identifiers and public keys that have the shape of a vendor's token. */
 const publicPrefix =
-  /^(?:sha\d+|pk|phc|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]/
+  /^(?:sha\d+|pk|phc|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
 
 /** A call or setting whose first long argument is a key. */
 const cipherLead =
-  /\b(?:Fernet|AES\w{0,4}(?:\.new)?|hmac\.new|SecretKeySpec|SecretBox|create(?:C|Dec)ipheriv|encrypt(?:ion)?)(?:\((?:["'][\w-]{1,20}["'], ?)?| ?[:=] ?)b?["'`]?$/
+  /\b(?:Fernet|AES\w{0,4}(?:\.new)?|hmac\.new|SecretKeySpec|SecretBox|create(?:C|Dec)ipheriv|encrypt(?:ion)?|Wallet|accounts|privateKeyToAccount|from_key)(?:\((?:["'][\w-]{1,20}["'], ?)?| ?[:=] ?\[?)b?["'`]?$/
+/** The start of a string argument. Functions that look up, compare or decode are given identifiers and data. */
+const argument = /([\w\]]+)\((?:(?:"[^"]*"|'[^']*'|[\w.$]+), ?)*b?["']$/
+const takesData =
+  /^(?:get|find|fetch|load|read|delete|remove|update|retrieve|open|doc|to[A-Z]|assert|expect|is|eq|print|log|has|includes|test|it$)|id$|hash|sha|md5|decode|atob|from|^parse|equal/i
+/** An environment variable. Few hold anything random but secrets, and those few say so in their names. */
+const variable = /(?:^|\W)([A-Z][A-Z\d]*(?:_[A-Z\d]+)+)(?:=|"?: )["']?$/
+const publicVariable =
+  /(?:^|_)(?:(?:UU|GU|S|C)?IDS?|SHA\d*|MD5|HASH|DIGEST|(?:CHECK)?SUM|COMMIT|REV(?:ISION)?|REF|VERSION|TAG|PUB(?:LIC|LISHABLE|KEY)?|SITE|ADDR(?:ESS)?|CONTRACT|FINGERPRINT|THUMBPRINT|GPG|TENANT|ACCOUNT|ZONE|PROJECT|NAME(?:SPACE)?|BUCKET|CONTAINER|SESSION|TRACE|CHARS|ALPHABET)(?:_|$)/
+/** A command that prints a secret, or a file that holds one, shortly before the output. */
+const printsSecret =
+  /(?:\b(?:cat|type|echo|printenv|file_path|path)\b(?! \.git\/)[^\n\0]{0,80}(?:key|token|secret|passw(?:or)?d)(?:\.txt)?|openssl rand [^\n\0]{1,20}|\b(?:token_hex|token_urlsafe|randomBytes)\([^\n\0]{1,50}|\bgenkey|auth (?:print-access-)?token)["'\s}\0]{0,12}[\n\0](?: {0,6}1[\t→])?$/i
 /** A sentence that announces a key, right before the token. */
 const announcement =
-  /\b(?:my|our|your|new|api) (?:\w+ ){0,2}(?:key|token|secret)\b(?: is| below| here|[,.!?])(?:[^\n.!?]{0,60}[.!?])?\s{1,4}(?:`{1,3}\n?)?$/i
+  /\b(?:my|our|your|new|api) (?:\w+ ){0,2}(?:key|token|secret)\b(?: is| below| here|[,.!?])(?:[^\n.!?]{0,60}[.!?])?\s{1,4}(?:(?:it['’]s|(?:here )?it is:?) )?(?:`{1,3}\n?)?$/i
 
 /** Whether the sentence around a token calls it a key, a hash or identifier, or neither. */
 function calledA(text: string, start: number, end: number): 'key' | 'public' | undefined {
@@ -91,10 +102,25 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
       .at(-1) ?? ''
   const key = Array.from(lead.matchAll(keyNearby)).at(-1)
   if (/\bcookies?\b\W{1,5}\{/i.test(lead) || cipherLead.test(lead)) return 'key'
-  if (/^[\s`]*$/.test(lead) && announcement.test(before(text, start, 120))) return 'key'
+  if (/^(?:it['’]s|(?:here )?it is:?)?[\s`]*$/i.test(lead) && announcement.test(before(text, start, 120))) return 'key'
+  if (/^(?: *1[\t→])?$/.test(lead) && printsSecret.test(before(text, start, 160))) return 'key'
+  const name = variable.exec(lead)?.[1]
+  if (name && !publicVariable.test(name) && !isUuid(text.slice(start, end))) return 'key'
   if (publicNearby.test(lead.slice(key ? Math.max(0, key.index - 14) : -40))) return 'public'
+  const callee = argument.exec(lead)?.[1]
+  if (callee && !takesData.test(callee) && (end - start === 32 || /[g-z].*[G-Z]|[G-Z].*[g-z]/.test(text.slice(start, end))))
+    return 'key'
+  if (/^["']? ?\| ?[\w -]{1,40}\b(?:secrets?|login)\b/.test(text.slice(end, end + 60))) return 'key'
   // In code, `findLabelled` decides what belongs to a name.
-  if (key) return /[={]|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
+  if (/ -[kKp] ["']?$|login=$/.test(lead) && end - start >= 24) return 'key'
+  // A key that is converted or quoted again on its way to its name.
+  if (
+    key &&
+    /^\w+(?:["'], ?["'\\]{2,3}| ?= ?[\w.:]{1,40}\(b?["'])$/.test(lead.slice(key.index)) &&
+    !/get|find|load|hash/i.test(lead.slice(key.index))
+  )
+    return 'key'
+  if (key) return /=(?!%s)|\{|["'][,:] /.test(lead.slice(key.index)) ? undefined : 'key'
   return /^["'`]? (?:is|as|was|for|an?|the) (?:\w+ ){1,4}?(?<!public |primary |cache )(?:key|token|secret|password)\b/i.test(
     text.slice(end, end + 60),
   )
@@ -115,8 +141,11 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
   const called = calledA(text, start, end)
   if (called) return called === 'key' ? 'secret' : undefined
-  const [, prefix = '', body = ''] = /^((?:[a-z][a-z\d]{1,11}[_-]){1,3})([A-Za-z\d]{20,}|[\w-]{40,})$/.exec(found) ?? []
-  if (/(?:^|[_-])(?:sk|key|pat|tok|token|secret|api|live)[_-]/.test(prefix) || (body.length >= 32 && /[A-Z]/.test(body)))
+  const [, prefix = '', body = ''] = /^((?:[a-z][a-z\d]{1,11}[_-]){1,3})([A-Za-z\d]{20,}|[\w-]{32,})$/.exec(found) ?? []
+  if (
+    /(?:^|[_-])(?:key|[op]at|tok|token|secret|api|live|prod|dev)[_-]|(?:^|[\d_-])sk[_-]/.test(prefix) ||
+    (body.length >= 32 && /[A-Z]/.test(body))
+  )
     return 'secret'
   // Hexadecimal strings and UUIDs are nearly always hashes and identifiers.
   return found.length >= 24 && found.length <= 200 && !isHex(body || found) && !isUuid(found.slice(-36)) ? 'uncertain' : undefined

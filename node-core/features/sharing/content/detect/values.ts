@@ -19,7 +19,7 @@ export const isPlaceholder = (value: string): boolean =>
 export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)
 export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
 export const isLocation = (value: string): boolean =>
-  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md)$/.test(
+  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):/.test(
     value,
   ) && !/^\/.*[A-Z].*\d/.test(value)
 
@@ -37,6 +37,8 @@ export function isRandom(whole: string): boolean {
   const value = whole.slice(0, 200)
   if (value.length < 10 || !/[a-z]/i.test(value)) return false
   if (isHex(value) || isUuid(value)) return /\d/.test(value) && entropy(value) > 2.2
+  if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value)) return false
+  if (/^[A-Z][a-z]*\d+(?:[A-Z][a-z]{2,}){2,}$/.test(value)) return false
   // Dated names, such as those of models.
   if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_.-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
