@@ -104,6 +104,21 @@ it('gives MCP clients hidden messages only on request', async () => {
   expect([(await read()).includes('hernia'), (await read(true)).includes('hernia')]).toEqual([false, true])
 })
 
+it('redacts a share further after its conversation has changed, and after it is deleted', async () => {
+  const { id } = await ada.call('library.capture', { text: 'Initech pays Globex', title: 'Deal' })
+  const share = await publish(ada, 'Note', { link: true }, { items: [id] })
+  const [unit] = (await ada.call('conversations.units', { conversation: id })).items
+  await ada.call('units.edit', { unit: unit?.id ?? expect.unreachable(), text: 'Never shared' })
+  async function redact(...words: string[]): Promise<string> {
+    const { digest } = await ada.call('shares.preview', { share, redact: words })
+    await ada.call('shares.edit', { share, redact: words, digest })
+    return textOf((await ada.call('shares.get', { share })).content ?? expect.unreachable())
+  }
+  expect(await redact('Globex')).toBe('Deal\n\nNote\n\n[redacted] pays [redacted]')
+  await ada.call('conversations.delete', { conversation: id })
+  expect(await redact('Globex', 'pays')).toBe('Deal\n\nNote\n\n[redacted] [redacted] [redacted]')
+})
+
 it('lists the live shares of a conversation, also after it is deleted', async () => {
   const [live, revoked] = [await publish(ada, 'A', { link: true }, { items }), await publish(ada, 'B', { link: true }, { items })]
   await publish(ada, 'Unrelated', { link: true })

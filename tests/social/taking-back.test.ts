@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { fromBufferPromise } from 'yauzl'
 import { widensQuote } from '../../node-core/contract/api/shares.ts'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
+import { createReaders } from '../../node-core/features/sharing/readers.ts'
 import { selectUsed } from '../../node-core/log/quota.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
@@ -32,6 +33,21 @@ it('sends a redaction and a narrower policy to people who got the post through a
   await expect(cy.call('feed.save', { id })).rejects.toMatchObject({ code: 'forbidden' })
   await edit(id, { policy: { public: false, people: [bo.did] } })
   expect([(await feedIds(bo)).includes(id), (await feedIds(cy)).includes(id)]).toEqual([true, false])
+})
+
+it('fetches a reshared post again before it is opened or saved, in case its author does not know the reader', async () => {
+  const [opened, saved] = [await publish(ada, 'Our client is Globex'), await publish(ada, 'Keep this')]
+  for (const id of [opened, saved]) await bo.call('feed.reshare', { id })
+  await settled(...all)
+  for (const id of [opened, saved]) await createReaders(ada.context).forget(ada.did, id)
+  await edit(opened, { redact: ['Globex'] })
+  await edit(saved, { policy: { permissions: { save: false } } })
+  expect((await itemOf(cy, opened))?.content.comment).toBe('Our client is Globex')
+  await cy.call('feed.thread', { id: opened })
+  await expect.poll(async () => (await itemOf(cy, opened))?.content.comment).toBe('Our client is [redacted]')
+  // Saving waits only a second for the author, so on a slow machine it may succeed.
+  await cy.call('feed.save', { id: saved }).catch(() => {})
+  await expect.poll(async () => (await itemOf(cy, saved))?.permissions.save).toBe(false)
 })
 
 it('warns before a private post is quoted more widely, and removes the quote with its source', async () => {
@@ -64,13 +80,17 @@ it('removes quotes with a wider audience when a private post’s audience is nar
   expect((await itemOf(bo, ids[0] ?? ''))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
 })
 
-it('keeps control characters out of a shared file', async () => {
+it('keeps control characters out of a shared file and a public page', async () => {
   const text = 'red\u001b[31m bell\u0007 csi\u009b entity&#27;'
   const { id } = await ada.call('library.capture', { text: `${text}\n\n\`\`\`\n${text}\n\`\`\`` })
   const { html } = await ada.call('shares.file', { items: [id], title: text, comment: text })
   expect(html).toContain('bell csi')
   expect(html).not.toMatch(/[^\P{Cc}\n\t]/u)
   expect(readShareFile(html)).toBeDefined()
+  const post = await publish(ada, text, { public: true }, { items: [id], title: text })
+  const page = await (await fetch(`${ada.url}/acu/${post}`, { headers: { accept: 'text/html' } })).text()
+  expect(page).toContain('bell csi')
+  expect(page).not.toMatch(/[^\P{Cc}\n\t]/u)
 })
 
 it('removes the quote of someone else’s post when they redact the quoted text', async () => {

@@ -58,12 +58,19 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
   }
   const scheduleSweep = (): void => tasks.later('sweep', SWEEP_INTERVAL_MS, sweep)
 
+  /** An author sends edits only to the latest readers that it knows of, so a post that came by a reshare may be out of date. */
+  async function refreshReshared(account: Did, post: StoredPost): Promise<void> {
+    if (post.audience !== 'public' || (await people.isSubscribed(account, post.author))) return
+    const current = await posts.obtain(account, refOf(post), undefined)
+    if (current && current.revision > post.revision) await posts.put(account, current)
+  }
+
   async function refreshThread(account: Did, post: StoredPost): Promise<void> {
     if (post.author === account || !isDid(post.author) || !(await delivery.isHome(account))) return
     const key = `${account} ${post.id}`
     if (pulls.has(key) || pulls.size >= MAX_PULLS) return
-    const pulled = threads
-      .pull(account, post, tasks.signal)
+    const pulled = refreshReshared(account, post)
+      .then(() => threads.pull(account, post, tasks.signal))
       .catch(unreachable)
       .catch(context.failed('refreshing a thread'))
       .finally(() => pulls.delete(key))
@@ -159,9 +166,11 @@ export function createFeed(context: FeatureContext, services: FeedServices): Fee
       'feed.reshare': toggle('reshare', true),
       'feed.unreshare': toggle('reshare', false),
       'feed.save': ({ id }, { account }) =>
-        exclusive(`save ${account} ${id}`, async () => ({
-          id: await savePost(deps, account, (await posts.require(account, id, 'save')).post),
-        })),
+        exclusive(`save ${account} ${id}`, async () => {
+          const { post, via } = await posts.require(account, id, 'save')
+          if (via?.length) await refreshThread(account, post)
+          return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
+        }),
       'retention.get': (_, { account }) => timeline.retention(account),
       async 'retention.set'(change, { account }) {
         await people.requireProfile(account)

@@ -11,7 +11,7 @@ import type { Query } from '../../ports/storage.ts'
 import type { RecordBatch } from '../records/index.ts'
 import type { Access } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
-import { type Composed, compose } from './content/compose.ts'
+import { type Composed, compose, recompose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
 import { ownTitle } from './content/own-words.ts'
@@ -105,6 +105,33 @@ export async function prepare(
   }
 }
 
+/** The fields of an edit that need no conversation. */
+const textFields = new Set(['redact', 'accept', 'keep', 'region', 'title', 'comment', 'warning', 'stakeholders'])
+
+/** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
+async function prepareEdit(
+  deps: SharingDeps,
+  open: OpenPackage,
+  call: AccountCall,
+  given: ShareSource,
+  share: StoredShare | undefined,
+): ReturnType<typeof prepare> {
+  const old = share?.snapshot
+  try {
+    return await prepare(deps, call, given, old)
+  } catch (error) {
+    const isTextEdit = Object.entries(definedFields(given)).every(
+      ([name, value]) => textFields.has(name) || isDeepStrictEqual(value, old?.source[name as keyof ShareSource]),
+    )
+    if (!old || !isTextEdit || !isVivimError(error, 'conflict', 'not-found')) throw error
+    const source = { ...old.source, ...definedFields(given) }
+    const stored = await open(call.account, { id: share.id, author: call.account }, old.package)
+    const composed = await recompose(stored, { quote: stored.content.quote, words: await wordsOf(deps, call.account) }, source)
+    const count = composed.content.units.length
+    return { ...composed, source, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
+  }
+}
+
 /** Without content changes, an edit keeps the stored snapshot, even if its conversation has changed or is gone. */
 export async function previewOf(
   deps: SharingDeps,
@@ -114,7 +141,7 @@ export async function previewOf(
   share: StoredShare | undefined,
 ): Promise<Omit<SharePreview, 'stakeholders'> & { source: ShareSource }> {
   const old = share?.snapshot
-  if (!old || Object.keys(definedFields(given)).length > 0) return prepare(deps, call, given, old)
+  if (!old || Object.keys(definedFields(given)).length > 0) return prepareEdit(deps, open, call, given, share)
   // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
   const rebuilt = await prepare(deps, call, given, old).catch((error: unknown) => {
     if (!isVivimError(error, 'not-found', 'conflict', 'too-large')) throw error
@@ -128,12 +155,14 @@ export async function previewOf(
 /** `queries` must be committed with the snapshot. */
 async function takeSnapshot(
   deps: SharingDeps,
+  open: OpenPackage,
   call: AccountCall,
-  { id, created, snapshot: old }: StoredShare,
+  share: StoredShare,
   given: ShareSource,
 ): Promise<{ snapshot: Snapshot; queries?: Query[] }> {
+  const { id, created, snapshot: old } = share
   if (old && Object.keys(definedFields(given)).length === 0) return { snapshot: old }
-  const { content, bodies, digest, source, selection } = await prepare(deps, call, given, old)
+  const { content, bodies, digest, source, selection } = await prepareEdit(deps, open, call, given, share)
   if (content.units.length + content.attachments.length === 0 && !content.comment)
     throw new VivimError('bad-request', 'There is nothing to share.')
   if (old?.digest === digest) return { snapshot: { ...old, source, selection } }
@@ -214,7 +243,7 @@ export async function saveShare(
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
   if (old.draft && !draft) await checkSendable(deps, account, policy)
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
-  const { snapshot, queries = [] } = await takeSnapshot(deps, call, old, source)
+  const { snapshot, queries = [] } = await takeSnapshot(deps, open, call, old, source)
   if (digest && digest !== snapshot.digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)

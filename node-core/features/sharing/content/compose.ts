@@ -120,7 +120,29 @@ export const digestOf = (json: string, bodies: readonly Uint8Array[]): string =>
 
 /** Error: `too-large`. */
 export async function compose(material: Material, source: ShareSource): Promise<Composed> {
-  const { units, files, attached } = await collect(material, source)
+  return await assemble(await collect(material, source), material, source)
+}
+
+/** Like `compose`, from a share's own package. What was redacted there stays so. */
+export async function recompose(
+  { content, files }: { content: PostContent; files: readonly Uint8Array[] },
+  { quote, words }: Pick<Material, 'quote' | 'words'>,
+  source: ShareSource,
+): Promise<Composed> {
+  const { title, units, attachments } = structuredClone(content)
+  const attached = attachments.map((attachment, index) => {
+    const bytes = Buffer.from(files[index] ?? [])
+    const file = prepareFile(bytes, attachment.mime, '')
+    return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
+  })
+  return await assemble({ units, files: [], attached }, { title, quote, words }, source)
+}
+
+async function assemble(
+  { units, files, attached }: Awaited<ReturnType<typeof collect>>,
+  material: Pick<Material, 'title' | 'quote' | 'words'>,
+  source: ShareSource,
+): Promise<Composed> {
   const draft: PostContent = {
     title: (source.title ?? material.title)?.trim() || undefined,
     comment: source.comment?.trim() || undefined,
