@@ -1,5 +1,10 @@
+import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
+import { requires } from '../kit/requires.ts'
 
 it('shares with a circle on another node from the command line', async () => {
   await using cleanup = new AsyncDisposableStack()
@@ -32,4 +37,37 @@ it('shares with a circle on another node from the command line', async () => {
     .toMatchObject([{ text: 'Flour\n\n[redacted] [redacted] from [redacted email]' }])
   await ada.run('share', 'revoke', id)
   await expect.poll(async () => (await bo.run('feed')).items).toEqual([])
+})
+
+it('redacts chosen words and accepted finds, and offers to revoke the shares of a deleted conversation', async (test) => {
+  await requires(test, 'terminal')
+  await using machine = await newMachine()
+  await using _node = await machine.serve([])
+  const { call } = socketClient(socketOf(machine), undefined)
+  const run = async (...args: string[]) => (await machine.done([...args, '--json'])).json()
+  await call('profile.set', { handle: 'ada' })
+  const unlabelled = Buffer.from(createHash('sha256').digest()).toString('base64').replaceAll(/\W/g, '')
+  const snippet = await call('library.capture', { text: `Acme and Globex sent ${unlabelled}` })
+
+  await run('share', 'words', '--add', 'Acme', '--add', 'Globex')
+  expect(await run('share', 'words', '--remove', 'Globex')).toEqual({ words: ['Acme'] })
+  const { stdout, stderr } = await machine.done(['share', snippet.id, '--preview'])
+  const [, find = ''] = /--accept (\w+)/.exec(stdout + stderr) ?? []
+  const { id: share } = await run('share', snippet.id, '--link', '--accept', find, '--yes')
+  expect((await call('shares.get', { share })).content?.units).toMatchObject([
+    { text: '[redacted] and Globex sent [redacted secret]' },
+  ])
+
+  const answers = [
+    ['permanently?', 'y'],
+    ['Revoke them?', 'y'],
+  ] as const
+  expect((await atTerminal(machine.line(['delete', snippet.id]), machine.environment, answers)).screen).toContain(share)
+  expect((await call('shares.get', { share })).state).toBe('revoked')
+  for (const flags of [[], ['--revoke']]) {
+    const { id } = await call('library.capture', { text: `Deleted with ${flags}` })
+    const { id: share } = await call('shares.create', { items: [id], policy: { link: true } })
+    const result = [await run('delete', id, '--yes', ...flags), (await call('shares.get', { share })).state]
+    expect(result).toEqual(flags.length > 0 ? [{}, 'revoked'] : [{ liveShares: [share] }, 'active'])
+  }
 })
