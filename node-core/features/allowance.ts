@@ -1,12 +1,16 @@
 /**
  * How much of an account's quota the running work may fill. Protective actions ignore the quota and may use the disk's reserve.
- * Other people's content stops short of the quota, so the rest stays the owner's.
+ * What other people send stops short of the quota, so the rest stays the owner's. Beyond that point they can only take things
+ * away, and each thing only once, because nothing can be added again.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { isVivimError } from '../contract/errors.ts'
 
-/** Fractions of the quota. `content` is others' posts, replies and files, which have a cache or their author to fall back on. */
-export const allowances = { content: 0.5, incoming: 0.9, own: 1, protective: Infinity } as const
+/**
+ * Fractions of the quota. `content` is others' posts, replies and files, which have a cache or their author to fall back on.
+ * `control` is their membership changes, keys and requests, without which the account could not use the room that it has left.
+ */
+export const allowances = { content: 0.5, incoming: 0.9, control: 0.95, own: 1, protective: Infinity } as const
 type Purpose = keyof typeof allowances
 
 /** Work that outlives its caller, such as a timer, finds the scope inactive. */
@@ -21,39 +25,59 @@ export async function withAllowance<Result>(purpose: Purpose, work: () => Result
   }
 }
 
+/** Makes the rest of the running work protective, once a handler has seen that its message takes something away. */
+export function markProtective(): void {
+  const scope = scopes.getStore()
+  if (scope) scope.purpose = 'protective'
+}
+
 export function currentAllowance(): number {
   const scope = scopes.getStore()
   return allowances[scope?.active ? scope.purpose : 'own']
 }
 
-/** The methods that take something back or keep someone out. `shares.edit` decides by its input. */
+/** The methods that take something back, keep someone out or replace privacy settings. `shares.edit` decides by its input. */
 const protectiveMethods = new Set(
   `shares.revoke shares.set-words consents.answer requests.decline profile.remove-avatar
   people.block people.mute people.unfollow people.remove-follower feed.delete-reply feed.unlike feed.unreshare
   circles.remove circles.leave circles.delete circles.set-role circles.rotate chats.remove chats.leave chats.delete
-  chats.delete-message`.split(/\s+/),
+  chats.delete-message anonymous-posts.delete invites.revoke circles.edit profile.set presence.set calls.configure`.split(/\s+/),
 )
-/** The messages with which other people do the same. */
+/** The messages with which other people do the same. Repeating one writes nothing. */
 const protectiveMessages = new Set(
-  `post.delete consent.reply consent.cancel feed.reply-delete people.unfollow people.block people.reject
-  circle.removed circle.command chats.leave`.split(/\s+/),
+  `post.delete consent.cancel feed.reply-delete people.unfollow people.block people.reject circle.removed chats.leave
+  delivery.receipt`.split(/\s+/),
 )
-
-/** An account that can still write must hear of removals, or it would keep sending to the removed. */
-const membershipMessages = new Set(['circle.update', 'circle.key', 'chats.update'])
+const controlMessages = new Set(['circle.update', 'circle.key', 'circle.command', 'chats.update', 'chats.join'])
 
 export function allowanceForMessage(type: string): Purpose {
   if (protectiveMessages.has(type)) return 'protective'
-  return membershipMessages.has(type) ? 'own' : 'incoming'
+  return controlMessages.has(type) ? 'control' : 'incoming'
 }
 
-/** Stores another person's content. Returns false if there is no room for it in the quota. */
-export async function storeIfRoom(store: () => Promise<unknown>): Promise<boolean> {
+/** Stores something that another person caused. Returns false if there is no room for it in the quota. */
+export async function storeIfRoom(store: () => Promise<unknown>, purpose: Purpose = 'content'): Promise<boolean> {
   try {
-    await withAllowance('content', store)
+    await withAllowance(purpose, store)
     return true
   } catch (error) {
     if (isVivimError(error, 'quota-exceeded')) return false
+    throw error
+  }
+}
+
+/**
+ * Stores a membership change. Without room for it, `storeRemovals` runs instead, because the account must not keep sending to
+ * people who were removed. The error is still thrown, so that the whole change is tried again later.
+ */
+export async function storeMembership<Result>(
+  store: () => Promise<Result>,
+  storeRemovals: () => Promise<unknown>,
+): Promise<Result> {
+  try {
+    return await withAllowance('control', store)
+  } catch (error) {
+    if (isVivimError(error, 'quota-exceeded', 'storage-full')) await withAllowance('protective', storeRemovals)
     throw error
   }
 }

@@ -197,8 +197,8 @@ export function createLog(parts: LogDeps): Log {
       'chunks' in change ? change.chunks : sealParts(account, change, signer.sealer, parts.random),
     )
     const bytes = ready.flat().reduce((sum, chunk) => sum + chunk.sealed.length, 0)
-    // An account at its quota must still be able to delete.
-    if (!changes.every(({ type }) => /[.-](deleted|erased|undone)$/.test(type)))
+    // An account at its quota must still be able to delete, and to lock out a lost device.
+    if (!changes.every(({ type }) => /[.-](deleted|erased|undone|revoked|succeeded)$/.test(type)))
       await assertWithinQuota(tx, account, bytes, allowanceOf(changes))
     const current = await upToDateProjections(tx, account, parts.projections)
     const out: Appended[] = []

@@ -6,6 +6,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { storeMembership } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
@@ -34,6 +35,7 @@ import {
   joinedCircles,
   joinProofs,
   keyHash,
+  putReductions,
   registersHash,
 } from './store.ts'
 import type { Circles } from './types.ts'
@@ -98,7 +100,7 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
     const { nonce, settings, epoch } = body
     const id = circleIdOf(owner, nonce)
     const received = members && { id, owner, nonce, settings, epoch, members }
-    const isTaken = await records(account).update(async (batch) => {
+    async function store(batch: RecordBatch): Promise<boolean> {
       const known = await batch.get(circles, id)
       const hadKey = (await batch.get(epochKeys, epochName(id, epoch.id))) !== undefined
       const isMember = received && findMember(received, account)
@@ -115,7 +117,14 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
         batch.put(circles, id, isFork ? { ...merged, epoch: { ...merged.epoch, roster: epoch.id } } : merged)
       }
       return true
-    })
+    }
+    async function storeRemovals(): Promise<void> {
+      if (!received || owner === account || !findMember(received, account)) return
+      const merge = (known: StoredCircle) => (epoch.number > known.epoch.number ? withNewerRoster(known, received) : known)
+      if (await records(account).update((batch) => putReductions(batch, id, { epoch: epoch.id, key }, merge)))
+        await changed(account)
+    }
+    const isTaken = await storeMembership(() => records(account).update(store), storeRemovals)
     if (!isTaken) return received && from === owner ? await offerAgain(account, received) : undefined
     await offers.delete(account, id)
     delivery.unpark(account, circleScope(id))

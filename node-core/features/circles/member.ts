@@ -2,10 +2,12 @@
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { storeMembership } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
+import type { RecordBatch } from '../records/index.ts'
 import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
-import { can, findMember, mergeCircles, storedCircle } from './rules.ts'
+import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
 import {
   type CirclesDeps,
   circleIdOf,
@@ -17,6 +19,7 @@ import {
   hasAccepted,
   hasCurrentKey,
   type Invitation,
+  putReductions,
 } from './store.ts'
 
 export function receiveFromOwners(
@@ -58,24 +61,35 @@ export function receiveFromOwners(
   })
 
   delivery.on(circleUpdate, async ({ account, from, body: { key, complete, signed, ...state } }) => {
+    if (!isDid(from)) return
+    const records = context.records(account)
     const id = circleIdOf(from, state.nonce)
-    const joined = await context.records(account).update(async (batch) => {
-      if (!isDid(from) || !(await hasAccepted(batch, id))) return false
-      const received = { ...state, id, owner: from }
-      const known = await batch.get(circles, id)
+    const received = { ...state, id, owner: from }
+    function merge(known: StoredCircle | undefined): StoredCircle {
       const replaces =
         !known ||
         (complete && (state.epoch.number > known.epoch.number || (state.epoch.id === known.epoch.id && !hasCurrentKey(known))))
-      const circle = mergeCircles(replaces ? received : known, received)
+      return mergeCircles(replaces ? received : known, received)
+    }
+    async function store(batch: RecordBatch): Promise<boolean> {
+      if (!(await hasAccepted(batch, id))) return false
+      const circle = merge(await batch.get(circles, id))
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
       batch.put(circles, id, circle)
       batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
       if (!complete && !hasCurrentKey(circle)) delivery.send(batch, account, circleRefresh, { circle: id }, [from])
       return can(findMember(circle, account), 'view')
-    })
+    }
+    const joined = await storeMembership(
+      () => records.update(store),
+      async () => {
+        if (await records.update((batch) => putReductions(batch, id, { epoch: state.epoch.id, key }, merge)))
+          await changed(account)
+      },
+    )
     if (!joined) return
     await offers.delete(account, id)
-    if (complete && isDid(from)) await reconcile.heard(account, id, from)
+    if (complete) await reconcile.heard(account, id, from)
     delivery.unpark(account, circleScope(id))
     await changed(account)
   })

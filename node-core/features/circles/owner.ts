@@ -2,6 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { Parked } from '../../network/delivery/index.ts'
+import { markProtective, storeIfRoom } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
@@ -20,6 +21,7 @@ import {
   type Command,
   can,
   findMember,
+  isReduction,
   type Member,
   mergeMembers,
   type StoredCircle,
@@ -141,7 +143,7 @@ export function createOwner(
     await sendUpdate(batch, circle, [member])
   }
 
-  const execute: Owner['execute'] = async (account, id, from, command, card, proof) => {
+  const apply: Owner['execute'] = async (account, id, from, command, card, proof) => {
     const { settings } = await context.records(account).update(async (batch) => {
       const circle = await batch.get(circles, id)
       if (circle?.owner !== account) throw new VivimError('not-found')
@@ -149,6 +151,7 @@ export function createOwner(
       // The owner can always remove someone. Other changes would hand a new key to a list that may be out of date.
       if (reconcile.isHeld(account, id) && !(from === account && command.action === 'remove'))
         throw new VivimError('members-awaited')
+      if (member && isReduction(findMember(circle, member.id), member)) markProtective()
       if (card) await delivery.learn(account, card)
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
       if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
@@ -160,6 +163,16 @@ export function createOwner(
     if (command.action === 'accept')
       await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
     await changed(account)
+  }
+
+  async function execute(...call: Parameters<Owner['execute']>): Promise<void> {
+    const [account, , from, { action }] = call
+    if (from === account) return await apply(...call)
+    if (await storeIfRoom(() => apply(...call), 'control')) return
+    // If an invitation or a promotion waited for room, it would undo a removal that was sent after it.
+    throw action === 'accept'
+      ? new VivimError('quota-exceeded')
+      : new VivimError('forbidden', 'The circle’s owner is out of storage.')
   }
 
   async function parkIfHeld(account: Did, id: string): Promise<void> {

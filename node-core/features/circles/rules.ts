@@ -103,6 +103,25 @@ export function applyCommand(circle: StoredCircle, from: string, given: Command)
   return current.role === given.role ? undefined : { ...current, role: given.role, version: current.version + 1 }
 }
 
+/** Whether `after` takes a membership or a right away from `before`. */
+export const isReduction = (before: Member | undefined, after: Member): boolean =>
+  after.state === 'removed' ? before?.state !== 'removed' : before?.state === after.state && outranks(before.role, after.role)
+
+/** `known` with the epoch of `next`, and only its removals and demotions of active members. Undefined if there are none. */
+export function withReductions(known: StoredCircle, next: StoredCircle): StoredCircle | undefined {
+  const listed = new Map(next.members.map((one) => [one.id, one]))
+  const reduced = activeMembers(known.members).flatMap((one): Member[] => {
+    const after = listed.get(one.id)
+    if (after?.state === 'active') return isReduction(one, after) ? [after] : []
+    // Someone who was removed and invited again is listed as invited.
+    return [{ ...one, state: 'removed', version: one.version + 1, since: next.epoch.number }]
+  })
+  const byId = new Map(reduced.map((one) => [one.id, one]))
+  return reduced.length > 0
+    ? { ...known, epoch: next.epoch, members: known.members.map((one) => byId.get(one.id) ?? one) }
+    : undefined
+}
+
 /** A member list that the owner signed: the active members of one epoch. */
 export type SignedRoster = Pick<StoredCircle, 'settings' | 'epoch' | 'members'>
 

@@ -13,7 +13,16 @@ import type { Reconcile } from '../reconcile/index.ts'
 import { defineCollection, type RecordBatch, type RecordReader } from '../records/index.ts'
 import { forgetAnonymous } from './anonymous/store.ts'
 import { invitationBody, statement } from './messages.ts'
-import { activeMembers, can, findMember, type Member, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
+import {
+  activeMembers,
+  can,
+  findMember,
+  type Member,
+  mergeCircles,
+  type StoredCircle,
+  storedCircle,
+  withReductions,
+} from './rules.ts'
 import type { Forwarder } from './types.ts'
 
 export interface CirclesDeps {
@@ -77,6 +86,21 @@ export async function ownedCircle(records: RecordReader, account: Did, id: strin
   if (!circle) throw new VivimError('not-found')
   if (circle.owner !== account) throw new VivimError('forbidden', 'Only the circle’s owner can do that.')
   return circle
+}
+
+/** Stores only the removals and demotions that `merge` would make, with the key of `epoch`. Returns false if there are none. */
+export async function putReductions(
+  batch: RecordBatch,
+  id: string,
+  { epoch, key }: { epoch: string; key: string },
+  merge: (known: StoredCircle) => StoredCircle,
+): Promise<boolean> {
+  const known = await batch.get(circles, id)
+  const reduced = known && withReductions(known, merge(known))
+  if (!reduced) return false
+  batch.put(circles, id, reduced)
+  if (!(await batch.get(epochKeys, epochName(id, epoch)))) batch.put(epochKeys, epochName(id, epoch), { circle: id, key })
+  return true
 }
 
 export async function forgetCircle(batch: RecordBatch, id: string): Promise<void> {

@@ -6,6 +6,7 @@ import type { Action } from '../../contract/social/policy.ts'
 import { type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { withAllowance } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
@@ -84,8 +85,10 @@ export function createPosts(deps: FeedDeps) {
   async function erase(account: Did, post: StoredPost): Promise<void> {
     if (await responses.hasReacted(account, 'reshare', post.id)) {
       const to = await reshareAudience(account, post)
-      await records(account).update((batch) =>
-        delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to),
+      await withAllowance('protective', () =>
+        records(account).update((batch) =>
+          delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to),
+        ),
       )
     }
     if (post.author !== account) await responses.removeAll(account, post.id)

@@ -5,7 +5,7 @@ import { time } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { storeIfRoom } from '../allowance.ts'
+import { storeIfRoom, withAllowance } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
@@ -119,7 +119,9 @@ export function createResponses(context: FeatureContext, people: People) {
           { subject: post.id },
         )
       if (await belongsInLog(account, post, value)) {
-        if (value.author === account || (await records(account).get(loggedResponses, value.id))) return await log()
+        const before = await records(account).get(loggedResponses, value.id)
+        if (value.kind === 'removed' && before && before.kind !== 'removed') return await withAllowance('protective', log)
+        if (value.author === account || before) return await log()
         if (await storeIfRoom(log)) return
       }
       if (send) await records(account).update(send)

@@ -6,14 +6,15 @@ import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { fromContent } from './changes.ts'
+import { markProtective, storeMembership } from '../allowance.ts'
+import { applyChange, fromContent } from './changes.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
 import { groupName, type Keys, positionOf } from './keys.ts'
 import { type Advance, defer } from './outgoing.ts'
 import { isHeld } from './restored.ts'
-import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
+import { announceLeaving, applyRemovals, applyRoster, directChat, nextRevision } from './roster.ts'
 import { emptySession } from './sessions.ts'
 import { loadMls, type Turn, type WithChatLock } from './turn.ts'
 import * as wire from './wire.ts'
@@ -151,18 +152,21 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
     )
       throw new VivimError('message-invalid')
     const invited = roster?.owner === from && roster.members.some(({ id }) => id === account)
-    await withChatLock(
-      account,
-      body.chat,
-      async (turn) => {
-        if (turn.chat.owner !== from) throw new VivimError('forbidden')
-        // Filling a group takes a commit for each member, so those are free.
-        if (!body.commit || body.at.era !== turn.session.group?.era || turn.chat.state === 'request') spend(turn, from)
-        if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
-        if (turn.chat.owner === from) await takeKeys(turn, body)
-        await advance(turn)
+    async function update(turn: Turn): Promise<void> {
+      if (turn.chat.owner !== from) throw new VivimError('forbidden')
+      // Filling a group takes a commit for each member, so those are free.
+      if (!body.commit || body.at.era !== turn.session.group?.era || turn.chat.state === 'request') spend(turn, from)
+      if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
+      if (turn.chat.owner === from) await takeKeys(turn, body)
+      await advance(turn)
+    }
+    const create = roster ? (invited ? () => invitedTo(account, roster) : undefined) : directFor(message)
+    await storeMembership(
+      () => withChatLock(account, body.chat, update, create),
+      async () => {
+        if (roster && (await history.chat(account, body.chat))?.owner === from)
+          await withChatLock(account, body.chat, (turn) => applyRemovals(turn, roster))
       },
-      roster ? (invited ? () => invitedTo(account, roster) : undefined) : directFor(message),
     )
   })
 
@@ -255,6 +259,8 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
     if (content.time <= chat.cleared || (await history.message(account, chat, id))) return
     const time = Math.min(content.time, clock.now() + FUTURE_MS)
     const message = { ...content, id, chat: chat.id, from, time, ...(shared && { shared: withoutFileUrls(shared) }) }
+    const target = message.change?.kind === 'delete' && (await history.message(account, chat, message.change.target))
+    if (target && applyChange(target, message) !== target) markProtective()
     if (chat.state === 'request' && !fitsRequest(await history.latest(account, chat, Infinity), message))
       miss(turn, from, data, true)
     else turn.messages.push(message)

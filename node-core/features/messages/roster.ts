@@ -1,6 +1,6 @@
 /** Changes to a group's name, owner and members. */
 import type { Did } from '../../contract/ids.ts'
-import { memberOf, othersIn, rosterOf, type StoredChat } from './collections.ts'
+import { isLive, memberOf, othersIn, rosterOf, type StoredChat } from './collections.ts'
 import { emptySession } from './sessions.ts'
 import type { Turn } from './turn.ts'
 import { directId, leaveMessage, type Roster, updateMessage } from './wire.ts'
@@ -35,6 +35,15 @@ export async function applyRoster(turn: Turn, roster: Roster): Promise<void> {
     turn.changed = true
   }
   turn.chat = { ...chat, ...roster, members, state: members.some(({ id }) => id === account) ? chat.state : 'removed' }
+}
+
+/** Takes only the removals of a newer roster. The revision stays, so the whole roster can still be applied later. */
+export async function applyRemovals(turn: Turn, roster: Roster): Promise<void> {
+  const { chat } = turn
+  const members = chat.members.filter(({ id }) => roster.members.some((member) => member.id === id))
+  if (!isLive(chat) || roster.revision <= chat.revision || members.length === chat.members.length) return
+  const owner = members.some(({ id }) => id === roster.owner) ? roster.owner : chat.owner
+  await applyRoster(turn, { ...chat, owner, members })
 }
 
 /** Tells the group that the account has left. An owner names the longest-standing member as successor. */

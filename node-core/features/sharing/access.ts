@@ -4,6 +4,7 @@ import type { Did } from '../../contract/ids.ts'
 import { type ConsentAnswer, type Permissions, rolePermissions } from '../../contract/social/policy.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { withAllowance } from '../allowance.ts'
 import type { Roster } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from './rules.ts'
@@ -141,9 +142,11 @@ export async function takeView(
   const granted = await check()
   if (granted.share.policy.maxViews === null) return granted
   // Updates run one at a time, so simultaneous viewers cannot share the last view.
-  return deps.context.records(account).update(async (batch) => {
-    const counted = await check()
-    batch.put(viewCounts, id, counted.views + 1)
-    return counted
-  })
+  return withAllowance('control', () =>
+    deps.context.records(account).update(async (batch) => {
+      const counted = await check()
+      batch.put(viewCounts, id, counted.views + 1)
+      return counted
+    }),
+  )
 }

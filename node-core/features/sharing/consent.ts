@@ -8,6 +8,7 @@ import { textOf } from '../../contract/social/post.ts'
 import { withoutFileUrls } from '../../contract/social/share-package.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { markProtective } from '../allowance.ts'
 import { type Offers, pageThrough } from '../circles/index.ts'
 import { clip } from './content/excerpt.ts'
 import type { SharingDeps } from './deps.ts'
@@ -29,6 +30,8 @@ export function receiveAnswers(deps: SharingDeps, publish: Publish): void {
       if (!share?.stakeholders.some((stakeholder) => stakeholder.id === from)) throw new VivimError('not-found')
       const known = (await batch.get(consentHistories, `${id}/${from}`))?.answers ?? []
       if (known.some((one) => one.time === time && one.answer === answer)) return false
+      const last = known.at(-1)
+      if (answer !== 'granted' && (!last || (last.answer === 'granted' && last.time <= time))) markProtective()
       const answers = [...known, { answer, terms, time, statement }].sort((a, b) => a.time - b.time).slice(-ANSWERS_KEPT)
       batch.put(consentHistories, `${id}/${from}`, { share: id, from, answers })
       markDue(deps, batch, id)

@@ -149,7 +149,9 @@ export function createPublisher(deps: SharingDeps): Publish {
 
   async function markChangedCircles(account: Did): Promise<void> {
     const records = deps.context.records(account)
-    const current = new Map((await deps.circles.rosters(account)).map(({ id, epoch }) => [id, epoch ?? '']))
+    const current = new Map(
+      (await deps.circles.rosters(account)).map(({ id, epoch, version }) => [id, epoch ?? `awaiting ${version}`]),
+    )
     const seen = new Map((await records.all(seenEpochs)).map(({ key, value }) => [key, value]))
     const changed = new Set([...current.keys(), ...seen.keys()].filter((id) => current.get(id) !== seen.get(id)))
     if (changed.size === 0) return

@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { storeIfRoom } from '../../features/allowance.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { defineCollection } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
@@ -85,6 +86,18 @@ export function createContacts(
     return best && !(best.term === saved?.term && sameRevocations(best, saved)) ? best : undefined
   }
 
+  const putCards = (account: Did, people: readonly Did[]): Promise<void> =>
+    context.records(account).update(async (batch) => {
+      for (const who of people) {
+        const card = await unsavedCard(account, who)
+        if (card) batch.put(savedCards, who, toStored(card))
+      }
+    })
+  /** Without room in the quota, the changed card stays in the table only. */
+  async function saveChanged(account: Did, who: Did): Promise<void> {
+    if (await identities.canSign(account)) await storeIfRoom(() => putCards(account, [who]), 'control')
+  }
+
   /** Saves cards in the background. A change of multiaddrs alone is not worth a log event. */
   function save(account: Did, people: readonly ActorId[]): void {
     const waiting = unsaved.get(account) ?? new Set()
@@ -99,13 +112,7 @@ export function createContacts(
           waiting.delete(who)
           if (await unsavedCard(account, who)) some.push(who)
         }
-        if (some.length > 0)
-          await context.records(account).update(async (batch) => {
-            for (const who of some) {
-              const card = await unsavedCard(account, who)
-              if (card) batch.put(savedCards, who, toStored(card))
-            }
-          })
+        if (some.length > 0) await storeIfRoom(() => putCards(account, some), 'own')
         await setImmediate()
       }
     })
@@ -132,7 +139,7 @@ export function createContacts(
         rowsWritten++
         grew(account, 1)
         // Delayed, so that a contact who keeps changing its card cannot flood the log.
-        if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, async () => save(account, [card.account]))
+        if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, () => saveChanged(account, card.account))
         return best
       }),
     savedIds,

@@ -16,7 +16,7 @@ import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
 import { type Incoming, isDid, type MessageKind } from './message.ts'
 import type { DeliveryMetrics } from './metrics.ts'
-import { createParking, Parked } from './parking.ts'
+import { createParking, NO_ROOM, Parked } from './parking.ts'
 import type { PeerClocks } from './peer-clocks.ts'
 import type { Delivery } from './types.ts'
 
@@ -97,6 +97,8 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
         for (const listener of listeners) await withAllowance(allowanceForMessage(type), () => listener({ ...message, time }))
       } catch (cause) {
         if (cause instanceof Parked) throw cause
+        // A refusal would hold up the sender's later messages, which may take something back.
+        if (isVivimError(cause, 'quota-exceeded') && isDid(message.from)) throw new Parked(NO_ROOM)
         // The error travels unencrypted, so its detail stays here.
         throw new VivimError(handlerError(cause).code, undefined, { cause })
       }
@@ -115,7 +117,7 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
     try {
       const responder = responders.get(type)
       if (!responder) throw unknownType()
-      return { body: await responder(request) }
+      return { body: await withAllowance('control', () => responder(request)) }
     } catch (error) {
       const { code, detail } = handlerError(error)
       return { code, detail }

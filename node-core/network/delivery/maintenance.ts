@@ -1,6 +1,7 @@
 /** Keeps each account's home record, card and tables up to date while the node is serving. */
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
+import { withAllowance } from '../../features/allowance.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import { changes } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
@@ -55,7 +56,8 @@ export function createMaintenance(
 
   async function update(account: Did): Promise<void> {
     if (!(await identities.get(account))) return
-    if (await identities.needsClaim(account)) await claimHome(account)
+    // This replaces the keys that a revoked device knew.
+    if (await identities.needsClaim(account)) await withAllowance('protective', () => claimHome(account))
     const isHome = await identities.isHome(account)
     await outbox.review(account, isHome)
     tasks.later(`sweep ${account}`, HOUR, () => sweep(account))

@@ -5,6 +5,7 @@
 import { LRUCache } from 'lru-cache'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { withAllowance } from '../../features/allowance.ts'
 import type { FeatureContext } from '../../features/feature.ts'
 import type { RecordBatch } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
@@ -239,12 +240,14 @@ export function createOutbox(context: FeatureContext, { identities, contacts, se
       const done: string[] = []
       try {
         for (const key of step) state.dirty.delete(key)
-        await context.records(account).update(async (batch) => {
+        const store = async (batch: RecordBatch): Promise<void> => {
           for (const key of step) if (await strike(batch, account, key)) done.push(key)
           batch.afterCommit(() => {
             for (const key of done) state.known.delete(key)
           })
-        })
+        }
+        // Delivered messages must be able to leave a full account.
+        await withAllowance('protective', () => context.records(account).update(store))
       } catch (error) {
         for (const key of step) state.dirty.add(key)
         throw error

@@ -11,6 +11,9 @@ import { isFinal } from './failures.ts'
 
 export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as const
 
+/** The reason of messages that wait for room in the quota. The hourly maintenance tries them again. */
+export const NO_ROOM = 'quota'
+
 /** A handler throws this to be called again after `unpark` with the same reason. */
 export class Parked extends VivimError {
   readonly reason: string
@@ -71,11 +74,15 @@ export function createParking(context: FeatureContext, { tasks, handle, finished
         if (
           (await parked.count(account)) >= parkingLimits.messages ||
           (await parked.count(account, { group: message.from })) >= parkingLimits.perSender
-        )
+        ) {
+          // Its sender keeps it until the receipt, and sends it again.
+          if (message.reason === NO_ROOM && message.payload.receipt) return
           throw new VivimError('unavailable')
+        }
         await parked.put(account, keyOf(message), message)
         // The data that the handler lacked may have arrived meanwhile.
-        tasks.soon(`unpark ${account} ${message.reason}`, 500, () => retry(account, message.reason))
+        if (message.reason !== NO_ROOM)
+          tasks.soon(`unpark ${account} ${message.reason}`, 500, () => retry(account, message.reason))
       }),
   }
 }

@@ -5,6 +5,7 @@ import { type Cursor, type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { proveMembership, verifyCredential } from '../../../crypto/bbs.ts'
+import { markProtective } from '../../allowance.ts'
 import type { FeatureContext } from '../../feature.ts'
 import { can, findMember, type StoredCircle } from '../rules.ts'
 import {
@@ -50,7 +51,9 @@ export function receiveAnonymous(context: FeatureContext, { delivery }: CirclesD
     context.records(account).update(async (batch) => {
       const circle = circleIdOf(from, nonce)
       const name = postName(circle, post.id)
-      if (!(await hasAccepted(batch, circle)) || (post.text !== null && (await batch.get(posts, name)))) return
+      const known = await batch.get(posts, name)
+      if (!(await hasAccepted(batch, circle)) || (known && (post.text !== null || known.text === null))) return
+      if (known) markProtective()
       batch.put(posts, name, { ...post, circle, time: Math.min(post.time, context.clock.now()) })
     }),
   )

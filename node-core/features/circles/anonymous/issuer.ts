@@ -5,6 +5,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Credential, issueCredential, issuerKeyOf, verifyMembership } from '../../../crypto/bbs.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
+import { storeIfRoom } from '../../allowance.ts'
 import type { FeatureContext } from '../../feature.ts'
 import type { RecordBatch } from '../../records/index.ts'
 import { activeMembers, type StoredCircle } from '../rules.ts'
@@ -46,13 +47,14 @@ export function createIssuer(context: FeatureContext, { delivery }: CirclesDeps)
       signed.set(member.id, await issueCredential(key, scopeOf(id, epoch.id), member.id))
       await setImmediate()
     }
-    await records.update(async (batch) => {
+    const store = async (batch: RecordBatch): Promise<void> => {
       if ((await batch.get(circles, id))?.epoch.id !== epoch.id) return
       batch.put(issuers, id, { ...key, epoch: epoch.id, issued: issued + due.length })
       for (const [to, credential] of signed)
         delivery.send(batch, owner, credentialMessage, { ...credential, nonce, epoch: epoch.id, number: epoch.number }, [to])
-    })
-    return true
+    }
+    // Members cause new epochs, and with them this work.
+    return await storeIfRoom(() => records.update(store), 'incoming')
   }
 
   const publish: Issuer['publish'] = (batch, { id, owner, nonce, members }, post) => {
@@ -85,11 +87,12 @@ export function createIssuer(context: FeatureContext, { delivery }: CirclesDeps)
       if (!mayVerify(owner, id)) throw new VivimError('too-many-requests')
       if (!(await verifyMembership(issuer.publicKey, scopeOf(id, issuer.epoch), subjectOf(post), proof)))
         throw new VivimError('proof-invalid')
-      await records.update(async (batch) => {
+      const store = async (batch: RecordBatch): Promise<void> => {
         const current = await batch.get(circles, id)
         if (current?.epoch.id !== issuer.epoch) throw new VivimError('proof-invalid')
         if (!(await isKnown(batch))) publish(batch, current, { id: postId, time: context.clock.now(), text: post.text })
-      })
+      }
+      if (!(await storeIfRoom(() => records.update(store), 'incoming'))) throw new VivimError('unavailable')
     },
   }
 }
