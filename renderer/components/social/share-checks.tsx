@@ -20,17 +20,19 @@ export function ShareChecks({
   return (
     <>
       {uncertain.length > 0 && (
-        <section aria-label={text('redaction.uncertain')}>
-          <p>{text('redaction.uncertain')}</p>
-          {uncertain.map(({ id, text: found }) => (
-            <Checkbox
-              key={id}
-              label={text('social.share.redact', { text: found.slice(0, 80) })}
-              checked={source.accept?.includes(id) ?? false}
-              onChange={() => change({ accept: toggled(source.accept, id) })}
-            />
-          ))}
-        </section>
+        <Notice kind="warning">
+          <section aria-label={text('redaction.uncertain')}>
+            <p>{text('redaction.uncertain')}</p>
+            {uncertain.map(({ id, text: found }) => (
+              <Checkbox
+                key={id}
+                label={text('social.share.redact', { text: `${found.slice(0, 14)}…` })}
+                checked={source.accept?.includes(id) ?? false}
+                onChange={() => change({ accept: toggled(source.accept, id) })}
+              />
+            ))}
+          </section>
+        </Notice>
       )}
       {widensQuote(privateQuote, policy) && <Notice kind="warning">{text('redaction.quote')}</Notice>}
     </>

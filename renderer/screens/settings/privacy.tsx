@@ -19,6 +19,7 @@ export function PrivacySection() {
   const others = devices?.filter(({ current, state }) => !current && state !== 'revoked' && state !== 'expired').length
   return (
     <Page title={text('settings.privacy')} lead={text('settings.privacy.lead')}>
+      <RedactedWords />
       <NotificationSettings />
       <PageSection title={text('settings.privacy.leaves')}>
         {others === 0 && <p>{text('settings.privacy.leaves.text')}</p>}
@@ -52,7 +53,6 @@ export function PrivacySection() {
         )}
         {inBrowser && <p>{text('settings.privacy.browser.extensions')}</p>}
       </PageSection>
-      <RedactedWords />
       <PageSection title={text('settings.privacy.out')}>
         <ul className={css.list}>
           <li>

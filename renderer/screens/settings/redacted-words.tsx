@@ -23,7 +23,7 @@ export function RedactedWords() {
         submit={text('redaction.words.save')}
         action={(call, field) => call(shares['shares.set-words'], { words: linesOf(field('words')) })}
       >
-        <TextArea name="words" label={text('redaction.words.label')} defaultValue={data.words.join('\n')} />
+        <TextArea name="words" rows={5} label={text('redaction.words.label')} defaultValue={data.words.join('\n')} />
       </Form>
     </PageSection>
   )

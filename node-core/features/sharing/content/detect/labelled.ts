@@ -141,7 +141,8 @@ function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): bo
       /^\S+:\S+$/.test(base64Text(text) ?? '')
     )
   if (isSentence(text)) return false
-  if (label === 'salt') return text.length >= 6 && !isName(text) && (isLiteral || isRandom(text) || /^(?=.*\d)(?=.*[A-Z])[\w+/=]+$/.test(text))
+  if (label === 'salt')
+    return text.length >= 6 && !isName(text) && (isLiteral || isRandom(text) || /^(?=.*\d)(?=.*[A-Z])[\w+/=]+$/.test(text))
   if (label === 'token' && !/\s/.test(text) && text.length >= 8 && isPasswordLike(text)) return true
   if (label === 'password' && !/\s/.test(text) && isPasswordLike(text)) return true
   if (!isLiteral || isName(text)) return false
