@@ -13,7 +13,7 @@ let count = 0
 const newFile = () => join(folder, `${count++}.json`)
 const secret = Uint8Array.of(1, 2, 3)
 
-it('passes the secrets that the node stored to it by name at the next start', async () => {
+it('gives the node its stored secrets again at the next start', async () => {
   const keychain = new MemoryKeychain()
   const file = newFile()
   const first = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))

@@ -44,7 +44,7 @@ beforeEach(async () => {
 })
 afterAll(async () => void (await Promise.all([one?.close(), two?.close()])))
 
-it('creates one first account and one node key, and holds each account once', () => {
+it('creates one first account and one node key, and gives each account to exactly one process', () => {
   expect(two.context.host.first).toBe(one.context.host.first)
   expect(two.context.instance.did).toBe(one.context.instance.did)
   expect([ada, bo].map(({ did }) => [one, two].map(({ node }) => node.accounts.includes(did)))).toEqual([

@@ -1,11 +1,11 @@
-/** Time and chance that a test owns. */
+/** Time and randomness under a test's control. */
 
 import { createHash } from 'node:crypto'
 import { createScheduler } from '../../node-core/features/scheduler.ts'
 import type { Clock, RandomBytes } from '../../node-core/ports/clock.ts'
 
 export interface FakeClock extends Clock {
-  /** Moves time on by milliseconds (negative: back, as a person may set it; durations never go back). */
+  /** Advances time by milliseconds. A negative value sets the wall clock back, but never the monotonic one. */
   advance(milliseconds: number): void
 }
 
@@ -23,7 +23,7 @@ export function fakeClock(start = Date.UTC(2026, 10, 1)): FakeClock {
   }
 }
 
-/** Bytes that are the same for the same seed, and never twice within one. */
+/** A seeded byte stream: equal seeds give equal bytes, and a stream does not repeat. */
 export function seededRandom(seed: number | string): RandomBytes {
   let counter = 0
   return (length) => {

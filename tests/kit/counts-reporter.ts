@@ -8,7 +8,7 @@ export interface Counts {
   passed: number
   failed: number
   skipped: number
-  /** How many of these nobody could have run on this machine. */
+  /** How many of the skipped tests could not run on this machine with any installation. */
   excused: number
   /** Reason → how many tests were left out for it. */
   reasons: Record<string, number>

@@ -1,6 +1,6 @@
 /**
- * System requirements of tests. A test that needs something calls `requires(context, …)` first: where it
- * is missing the test is left out with the reason, and where CI=true it fails, because there nothing may be left out.
+ * System requirements of tests. A test calls `requires(context, …)` first. If the requirement is missing, the test is
+ * skipped with the reason, or fails if CI=true.
  */
 import { spawnSync } from 'node:child_process'
 import type { TestContext } from 'vitest'
@@ -16,7 +16,7 @@ import { findProgram } from './programs.ts'
 
 const has = (program: string): boolean => !spawnSync(program, ['--version'], { stdio: 'ignore' }).error
 
-/** Each requirement answers why it is missing, or undefined where it is there. */
+/** Each check returns why its requirement is missing, or undefined. */
 const requirements = {
   'chromium': chromiumMissing,
   'desktop': desktopMissing,
@@ -46,7 +46,7 @@ export type Requirement = keyof typeof requirements
 
 const known = new Map<Requirement, Promise<string | undefined>>()
 
-/** Leaves the calling test out, saying why, where the machine lacks `requirement`; fails it where CI=true. */
+/** Skips the calling test with the reason if the machine lacks `requirement`. Fails it if CI=true. */
 export async function requires(context: TestContext, requirement: Requirement): Promise<void> {
   const answer = known.get(requirement) ?? requirements[requirement]()
   known.set(requirement, answer)

@@ -112,7 +112,7 @@ describe('moving the keys', () => {
     ['os', 'file', ['filled', 'placed', 'marked', 'emptied']],
     ['file', 'os', ['filled', 'marked', 'emptied']],
   ] as const)(
-    'from %s to %s still opens after an interruption at each step, and completes on the next try',
+    'from %s to %s leaves them readable after an interruption at any step, and completes on the next try',
     async (from, to, steps) => {
       for (const last of steps) {
         const { directory, os, open } = await store(from)

@@ -210,7 +210,7 @@ const samples: [source: string, name: string, content: unknown][] = [
   ],
 ]
 
-it.each(samples)('reads %s from %s, and adds nothing the second time', async (source, name, content) => {
+it.each(samples)('imports the format %s from %s, and adds nothing on a second import', async (source, name, content) => {
   expect(await imported({ [name]: content }, { [name]: content })).toMatchObject({
     shown: [exchange(source)],
     report: { warnings: [], conversations: { unchanged: 1, unreadableTotal: 0 } },

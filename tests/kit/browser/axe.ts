@@ -10,26 +10,26 @@ const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe
 export type Scheme = 'light' | 'dark'
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice']
-/** The rules of these tags that look at colours. */
+/** The rules under these tags that check colours. */
 const ofColours = ['color-contrast', 'link-in-text-block']
 interface Axe {
   run(where: Document, how: object): Promise<AxeResults>
 }
 
 /**
- * Every finding of the page as it is, in light and in dark: “dark: color-contrast: .row > small”. The second scheme is held
- * to the rules of colours alone: nothing else is another in it.
+ * All violations in the light and dark schemes, such as “dark: color-contrast: .row > small”. The second scheme is checked
+ * only against the colour rules, because nothing else differs.
  */
 export async function axeFindings(page: Page, schemes: readonly Scheme[] = ['light', 'dark']): Promise<string[]> {
   const findings: string[] = []
   for (const colorScheme of schemes) {
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
-    // Colours on their way from one to the other are neither.
+    // Colours in mid-transition belong to neither scheme.
     await page.evaluate(async () => {
       const moving = document.getAnimations().filter((animation) => animation instanceof CSSTransition)
       await Promise.allSettled(moving.map((animation) => animation.finished))
     })
-    // The page's content policy forbids a script element; the debugger may still speak.
+    // The page's content policy forbids a script element, but not evaluation by the debugger.
     if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(source)
     const violations = await page.evaluate(
       async (runOnly) => {

@@ -15,7 +15,7 @@ import { windowedBrowser } from './windowed.ts'
 
 const cache = join(import.meta.dirname, '../../../node_modules/.cache/vivim')
 
-/** Nothing but the pages under test: no updates, no reports, no look-ups of the browser's own. */
+/** Loads only the pages under test: no updates, reports or background lookups. */
 const quiet = [
   '--disable-background-networking',
   '--disable-component-update',
@@ -60,7 +60,7 @@ export async function launchChromiumWithProfile(folder: string): Promise<Browser
   return context
 }
 
-/** Launches one whose command line is changed by `place`, by a script in `folder`, which is its home as well. */
+/** Launches a browser whose command line is wrapped by `place`, through a script in `folder`, which is also its home. */
 export async function launchChromiumAt(folder: string, place: (line: readonly string[]) => string[]): Promise<Browser> {
   const { executablePath, ...rest } = await launchOptions()
   if (executablePath === undefined) throw new Error('no packaged Chromium')
@@ -71,11 +71,11 @@ export async function launchChromiumAt(folder: string, place: (line: readonly st
 }
 
 /**
- * How to start the browser as a process of one's own, where Playwright does not: with windows on a screen, where it can.
- * @param headless without them in any case
+ * The command for starting the browser without Playwright. It shows windows if it can.
+ * @param headless never show windows
  */
 export async function chromiumProgram(headless = false): Promise<{ path: string; args: string[]; screen: boolean }> {
-  // Its sandbox takes what Linux gives neither to root nor, on Ubuntu, to programs that it does not know.
+  // Linux denies the sandbox to root, and Ubuntu also denies it to unknown programs.
   const always = process.platform === 'linux' ? [...quiet, '--no-sandbox'] : quiet
   const windowed = headless ? undefined : windowedBrowser()
   if (windowed !== undefined) return { path: windowed, args: always, screen: true }
@@ -88,7 +88,7 @@ export async function chromiumProgram(headless = false): Promise<{ path: string;
   return { path, args, screen: false }
 }
 
-/** Lets what is waited for in its pages take its time. */
+/** Gives the browser's pages the longer timeout. */
 function longPoll(browser: Browser): Browser {
   const newContext = browser.newContext.bind(browser)
   browser.newContext = async (options) => {

@@ -1,4 +1,4 @@
-/** Ways in which a person works a page: by mouse, by keyboard alone, by touch. Each waits for what it works. */
+/** Input methods for a page: mouse, keyboard only, and touch. Each waits for its target. */
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 
 export interface InputMethod {
@@ -7,14 +7,14 @@ export interface InputMethod {
   readonly context: BrowserContextOptions
   /** Presses a button, follows a link. */
   press(target: Locator): Promise<void>
-  /** Goes to a field and writes into it. */
+  /** Focuses a field and types into it. */
   write(field: Locator, words: string): Promise<void>
 }
 
-/** So many stops away is nothing that anybody would reach by Tab. */
+/** No user would press Tab more often than this to reach an element. */
 const furthest = 150
 
-/** Goes to an element by Tab alone, as far around as it takes. */
+/** Focuses an element with Tab alone, wrapping around if needed. */
 async function tabTo(target: Locator): Promise<void> {
   await target.waitFor()
   for (let stops = 0; stops < furthest; stops++) {
@@ -57,7 +57,7 @@ export const touch: InputMethod = {
   },
 }
 
-/** Presses a button that lets files be chosen, and chooses `paths`. */
+/** Presses a button that opens the file chooser, and chooses `paths`. */
 export async function choose(page: Page, input: InputMethod, button: string, paths: string | string[]): Promise<void> {
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), input.press(page.getByRole('button', { name: button }))])
   await chooser.setFiles(paths)

@@ -16,7 +16,7 @@ export async function delayRequests(page: Page, address: RegExp): Promise<() => 
   }
 }
 
-/** The node does what the page asks it next by `verb` at an address, and its answer is lost; `lost` comes before the page hears of it. */
+/** Lets the node handle the page's next `verb` request to a URL, then drops the response. `lost` runs before the page notices. */
 export async function loseAnswer(page: Page, verb: string, address: RegExp, lost = async () => {}): Promise<void> {
   let done = false
   await page.route(address, async (route) => {

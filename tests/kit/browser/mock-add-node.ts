@@ -1,11 +1,11 @@
-/** A page whose node answers, where another one is added, what the test says: for answers that take a lost machine to get. */
+/** Mocks the responses for adding a node, for cases that would otherwise need a lost machine. */
 import type { Page } from 'playwright-core'
 import type { nodes } from '../../../node-core/contract/api/nodes.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 
 type Answer = Output<(typeof nodes)['nodes.add']>
 
-/** Answers each request by the next one of `answers`, and the last one again. Returns what was asked, as it comes. */
+/** Responds with each of `answers` in turn, repeating the last. Returns a list that collects the requests. */
 export async function mockAddNode(page: Page, ...answers: readonly [Answer, ...Answer[]]): Promise<readonly unknown[]> {
   const asked: unknown[] = []
   await page.route('**/api/v1/nodes', (route) => {

@@ -1,4 +1,4 @@
-/** A phone on the other machine of a test's network: a browser of a phone's size with certificates of its own. */
+/** A phone on the second machine of a test network: a phone-sized browser with its own certificate store. */
 import { spawnSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
@@ -9,9 +9,9 @@ import type { Network } from '../network/network.ts'
 import { launchChromiumAt } from './chromium.ts'
 
 export interface NetworkPhone extends AsyncDisposable {
-  /** Opens an address in a browser that knows nothing yet but the certificates. */
+  /** Opens a URL in a browser that has no state but its certificates. */
   open(url: string): Promise<Page>
-  /** Gets the certificate that the page offers, and installs it as a person would; answers its fingerprint. Closes all pages. */
+  /** Installs the certificate that the page offers, as a user would, and returns its fingerprint. Closes all pages. */
   trust(page: Page): Promise<string>
 }
 
@@ -33,7 +33,7 @@ export async function newNetworkPhone(network: Network): Promise<NetworkPhone> {
       const root = join(home, download.suggestedFilename())
       await download.saveAs(root)
       const fingerprint = await install(home, root)
-      // it reads them at its start
+      // The browser reads certificates only at startup.
       await browser.close()
       browser = await launch()
       return fingerprint
@@ -45,7 +45,7 @@ export async function newNetworkPhone(network: Network): Promise<NetworkPhone> {
   }
 }
 
-/** Has the browser whose home this is trust a root certificate. */
+/** Makes the browser with this home folder trust a root certificate. */
 async function install(home: string, root: string): Promise<string> {
   const store = join(home, '.pki', 'nssdb')
   await mkdir(store, { recursive: true })

@@ -1,4 +1,4 @@
-/** A phone that was let into a test's account, and the way in which its page asks the node to sync. */
+/** An authorized phone of a test account, and the function through which its page syncs with the node. */
 import { sync } from '../../../node-core/contract/api/sync.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'

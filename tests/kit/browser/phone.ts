@@ -1,12 +1,12 @@
-/** A browser that is a device of an account, as a phone is after pairing: its keys are made in it and cannot leave it. */
+/** A browser that is a device of an account, like a paired phone. Its keys are created in it and cannot be exported. */
 import { base58 } from '@scure/base'
 import type { BrowserContext, Locator, Page } from 'playwright-core'
 import { didOf, privateKeyOf } from '../../../node-core/crypto/ed25519.ts'
 import type { PlainHttp } from '../nodes/plain-http.ts'
 
 /**
- * Makes the browser a device of `http`'s account, granted by its node. Answers its DID; pages that are opened from then on
- * sign in by it. `seed`: of its signing key (32 bytes), for a test that signs by the same key.
+ * Makes the browser a device of `http`'s account, granted by its node, and returns its DID. Pages opened afterwards sign in
+ * as that device. `seed` is its signing key's seed (32 bytes), for a test that signs with the same key.
  */
 export async function makeDevice(
   context: BrowserContext,
@@ -16,7 +16,7 @@ export async function makeDevice(
   seed?: Uint8Array,
 ): Promise<string> {
   const page = await context.newPage()
-  // A file of the node's without the page in it: the same origin, and nothing that signs in.
+  // A static file of the node: it has the same origin, but does not sign in.
   await page.goto(`${origin}/icon.svg`)
   const made = await page.evaluate(
     async (given) => {
@@ -72,7 +72,7 @@ export async function openHeld(context: BrowserContext, origin: string, conversa
   return page
 }
 
-/** Writes a note on the first unit of what is read, by the reader’s keys, which do the same at every width. */
+/** Writes a note on the first unit in the reader, with keyboard shortcuts, which work at every width. */
 export async function noteOnFirst(page: Page, words: string): Promise<void> {
   await page.locator('article').first().focus()
   await page.keyboard.press('n')
@@ -81,7 +81,7 @@ export async function noteOnFirst(page: Page, words: string): Promise<void> {
   await page.getByText(words).waitFor()
 }
 
-/** Puts a tag on it in the same way; `prepare` is given the field first. */
+/** Tags the first unit in the same way. `prepare` receives the field first. */
 export async function tagFirst(page: Page, tag: string, prepare?: (field: Locator) => Promise<void>): Promise<void> {
   await page.locator('article').first().focus()
   await page.keyboard.press('t')

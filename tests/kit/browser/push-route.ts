@@ -1,9 +1,9 @@
-/** Going from screen to screen in a page that is loaded: a load of it takes ten times as long. */
+/** Navigates within a loaded page, which is ten times faster than loading it again. */
 import type { Page } from 'playwright-core'
 
 /**
- * Leads a loaded page to another address as a link in it would, by way of the help, which holds nothing: what stands there
- * afterwards is of the new address, and whatever was open is closed. `help` is that screen's heading in the page's language.
+ * Navigates to a URL as a link would. It passes through the help screen, so that the old screen and its dialogs are gone
+ * afterwards. `help` is that screen's heading in the page's language.
  */
 export async function pushRoute(page: Page, path: string, help = 'Help'): Promise<void> {
   const go = (address: string) =>

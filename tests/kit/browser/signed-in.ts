@@ -1,4 +1,4 @@
-/** A machine whose node runs, and a browser that is signed in to it: what most browser tests begin with. */
+/** A running node and a browser that is signed in to it: the setup of most browser tests. */
 import type { BrowserContext, Page } from 'playwright-core'
 import { type Machine, newMachine, type Serving } from '../nodes/machine.ts'
 import { launchChromium } from './chromium.ts'
@@ -8,11 +8,11 @@ export interface SignedInBrowser extends AsyncDisposable {
   readonly node: Serving
   /** Its pages are signed in. */
   readonly context: BrowserContext
-  /** The one that was signed in, where the link led it. */
+  /** The page that opened the sign-in link. */
   readonly page: Page
 }
 
-/** Sets one up; `prepare` is done on the machine before its node runs. Disposing of it ends and removes all of it. */
+/** `prepare` runs on the machine before its node starts. Disposing of the result stops and removes everything. */
 export async function signedInBrowser(
   prepare: (machine: Machine) => Promise<unknown> = async () => {},
 ): Promise<SignedInBrowser> {

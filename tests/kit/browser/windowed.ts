@@ -1,4 +1,4 @@
-/** A browser with windows and a screen for them that nobody sees (Xvfb), for the desktop app's stand-in: on Linux, where both are installed. */
+/** A windowed browser on a virtual screen (Xvfb), for the desktop stand-in. Needs Linux with both installed. */
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, realpathSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
@@ -6,13 +6,13 @@ import { delimiter, join } from 'node:path'
 const names = ['google-chrome', 'chromium']
 
 let found: string | null | undefined
-/** Where the browser is; undefined where windows cannot be shown here. */
+/** The browser's path, or undefined if windows cannot be shown here. */
 export function windowedBrowser(): string | undefined {
   if (found === undefined) found = find() ?? null
   return found ?? undefined
 }
 
-/** Why there are no windows on a screen here, or undefined where there are. */
+/** Why windows cannot be shown here, or undefined if they can. */
 export const screenMissing = (): string | undefined =>
   process.platform !== 'linux'
     ? 'windows on a screen that nobody sees are tested on Linux'
@@ -21,7 +21,7 @@ export const screenMissing = (): string | undefined =>
       : undefined
 
 function find(): string | undefined {
-  // `setpriv` ends the screen with whom it was started by.
+  // `setpriv` stops the screen when its parent exits.
   if (process.platform !== 'linux' || !pathOf('Xvfb') || !pathOf('setpriv')) return undefined
   return names.map(pathOf).find(
     (path) =>
@@ -32,7 +32,7 @@ function find(): string | undefined {
   )
 }
 
-/** Where a program is, by the variable `PATH`. */
+/** Finds a program on the `PATH`. */
 const pathOf = (program: string): string | undefined =>
   (process.env['PATH'] ?? '')
     .split(delimiter)

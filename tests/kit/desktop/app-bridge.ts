@@ -1,21 +1,21 @@
 /**
- * A page in a browser that believes itself in the desktop app's window: with the preload's object, whose answers and
- * events the test owns, and a session added outside the page. For states that a real app gets into too seldom.
+ * Makes a browser page act as the desktop app's window. The test controls the preload API's results and events, and the
+ * session is added outside the page. For states that are hard to reach in a real app.
  */
 import type { Page } from 'playwright-core'
 import type { ShellEvent } from '../../../node-core/contract/desktop/shell.ts'
 
 export interface AppBridge {
-  /** Every call of the page but those for preferences: name and input. */
+  /** The name and input of every call from the page, except those for preferences. */
   readonly calls: readonly { readonly name: string; readonly input: unknown }[]
-  /** Tells the page an event. */
+  /** Sends an event to the page. */
   tell(event: ShellEvent): Promise<void>
 }
 
 /**
- * Prepares `page`; addresses that it opens afterwards are the app's.
- * @param token of a session at the node that the page is from
- * @param answers what methods of the app answer, by name, or `{ error }` as the app refuses; undefined where it is not listed
+ * Prepares `page`. URLs that it opens afterwards behave as in the app.
+ * @param token a session token for the node that serves the page
+ * @param answers each app method's result by name, or `{ error }` for a refusal. Unlisted methods return undefined.
  */
 export async function bridgeTo(page: Page, token: string, answers: Readonly<Record<string, unknown>>): Promise<AppBridge> {
   const calls: { name: string; input: unknown }[] = []

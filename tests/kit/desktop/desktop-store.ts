@@ -8,7 +8,7 @@ import { compileCache } from '../compile-cache.ts'
 
 const program = join(import.meta.dirname, '../../../out/node/vivim.js')
 
-/** Imports an export into the store of an app that does not run. */
+/** Imports an export into the store of a stopped app. */
 export async function importInto({ data, passphraseFile, folder }: Place, path: string): Promise<void> {
   const { PATH = '' } = process.env
   const child = spawn(process.execPath, [program, 'import', path, '--data', data, '--passphrase-file', passphraseFile], {
@@ -18,9 +18,9 @@ export async function importInto({ data, passphraseFile, folder }: Place, path: 
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text))
   const [code] = await once(child, 'close')
-  // 3: some of the export could not be read, as in every one that is made for tests.
+  // Exit code 3: part of the export was unreadable, as in every generated export.
   if (code !== 0 && code !== 3) throw new Error(`The import ended with ${code}:\n${output}`)
 }
 
-/** Whether a node says that it runs on this store. */
+/** Whether a node is running on this store. */
 export const storeRuns = ({ data }: Pick<Place, 'data'>): boolean => existsSync(join(data, 'running'))

@@ -1,4 +1,4 @@
-/** Apart from the launchers, so that tests of the node do not draw the types of pages in. */
+/** Separate from the launchers, so that the node's tests do not import browser types. */
 import { chromiumMissing } from '../browser/chromium.ts'
 
 /** Why the app cannot be launched on this machine, or undefined where it can. */

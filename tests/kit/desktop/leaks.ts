@@ -1,14 +1,14 @@
-/** Secrets of the desktop app in places where they must not be. */
+/** Searches for leaked secrets of the desktop app. */
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LaunchedApp } from '../../electron/launched.ts'
 
-/** Every form in which bytes could have been written down. */
+/** Every encoding in which the bytes could have been written. */
 const forms = (secret: Uint8Array): Buffer[] => {
   const bytes = Buffer.from(secret)
   return [bytes, ...(['hex', 'base64', 'base64url'] as const).map((form) => Buffer.from(bytes.toString(form)))]
 }
-/** Where secrets must not be: in what processes were started with, in what they said, in files. */
+/** Finds secrets in processes' arguments and environment, in their output, and in files. */
 export async function findLeaks(app: LaunchedApp, secrets: readonly Uint8Array[]): Promise<string[]> {
   const places = new Map<string, Buffer>([['output', Buffer.from(app.output())]])
   for (const name of globSync('**/*', { cwd: app.folder })) {

@@ -1,4 +1,4 @@
-/** An app whose person has been through the first run, and lands in the library: for `prepare` of `launchApp`. */
+/** Marks the first run as finished, so that the app opens the library. For the `prepare` option of `launchApp`. */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Place } from '../../electron/launched.ts'

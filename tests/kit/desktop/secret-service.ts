@@ -39,7 +39,7 @@ export class SessionBus {
     this.address = address
   }
 
-  /** Starts the keyring, unlocked, with the entries of the one before. */
+  /** Starts the keyring unlocked, with the previous keyring's entries. */
   async startKeyring(): Promise<void> {
     const keyring = spawn('gnome-keyring-daemon', ['--foreground', '--unlock', '--components=secrets'], {
       env: this.#env(),

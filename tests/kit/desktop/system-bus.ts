@@ -1,4 +1,4 @@
-/** A bus whose services have the properties that a test sets: as much of D-Bus as one question and its answer need. */
+/** A minimal D-Bus server that answers property queries with values that the test sets. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
@@ -8,7 +8,7 @@ import { decodeMessage } from '../../../main/lifetime/dbus.ts'
 
 export interface SystemBus extends AsyncDisposable {
   readonly address: string
-  /** By their names, whichever service has them. */
+  /** Properties by name, for any service. */
   readonly properties: Record<string, boolean>
 }
 
@@ -54,7 +54,7 @@ function serve(socket: Socket, properties: Readonly<Record<string, boolean>>): v
   })
 }
 
-/** A reply to the call of that number, which holds a truth value in a variant. */
+/** A reply to the call with that serial number, holding a boolean in a variant. */
 function answerTo(serial: number, value: boolean): Buffer {
   const number = (one: number): Buffer => Buffer.from(Uint32Array.of(one).buffer)
   const fields = Buffer.concat([Buffer.from([5, 1, 0x75, 0]), number(serial), Buffer.from([8, 1, 0x67, 0, 1, 0x76, 0])])

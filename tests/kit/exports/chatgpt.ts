@@ -1,4 +1,4 @@
-/** Messages and conversations as ChatGPT exports them, and what the format reads of them. */
+/** Builds ChatGPT messages and conversations, and parses them with the import format. */
 
 import type { Message } from '../../../node-core/contract/content.ts'
 import { chatgpt } from '../../../node-core/features/imports/formats/chatgpt/chatgpt.ts'
@@ -44,7 +44,7 @@ export const conversation = (messages: Raw[], fields: Raw = {}): Raw => {
 }
 /** Parses an export of these conversations. */
 export const read = (...conversations: unknown[]) => readAll(chatgpt, sourceOf({ 'conversations.json': conversations }))
-/** The message that it reads of one. */
+/** Parses a single message. */
 export const one = async (message: Raw): Promise<Message> => {
   const { conversations } = await read(conversation([message]))
   const found = conversations[0]?.messages[0]

@@ -86,7 +86,7 @@ export const sourceOf = (files: Record<string, unknown>, name = 'export'): Expor
 })
 
 export interface ReadExport {
-  /** Conversations of the talk; what a format marks with `extra.kind` stands in `documents`. */
+  /** The chats. Items that a format marks with `extra.kind` are in `documents`. */
   conversations: Conversation[]
   documents: Conversation[]
   unreadable: { ref: string; reason: string }[]
@@ -113,7 +113,7 @@ export async function readAll(format: Format, source: ExportSource, signal = new
   return read
 }
 
-/** The report's numbers in the truth files' words. */
+/** The report's counts, under the names that the generator's truth files use. */
 export function countAll({ conversations, unreadable }: ReadExport) {
   const counts = {
     conversations: conversations.length,

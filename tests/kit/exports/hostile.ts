@@ -1,4 +1,4 @@
-/** Exports whose every text, title and name tries to run something or to reach somewhere. */
+/** Exports in which every text, title and name tries to run a script or make a request. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { openPath } from './exports.ts'
@@ -12,7 +12,7 @@ const call = 'alert(27)'
 export const hostileLine = (world: string): string =>
   `<img src=${world}/t onerror=${call}> "><script>${call}</script> [x](javascript:${call}) \u202e&lt;svg onload=${call}&gt;`
 
-/** Everything that Markdown and its readers were ever made to run by. */
+/** Known ways to run a script through Markdown and its renderers. */
 export const hostileText = (world: string): string => `
 <script>${call}</script>
 <img src=x onerror=${call}> <svg onload=${call}><set attributeName=href to=javascript:${call}></svg> <iframe srcdoc="<script>${call}</script>"></iframe>
@@ -91,12 +91,12 @@ function poisonedFile(path: string, bytes: Uint8Array, world: string): Uint8Arra
   return bytes
 }
 
-/** Formats whose files this rewrites; those left out hold the same files in other archives. */
+/** The formats whose files are rewritten. The others hold the same files in different archives. */
 export const hostileFormats = (Object.keys(exportFormats) as ExportFormat[]).filter(
   (format) => !['chatgpt-nested', 'chatgpt-sharded', 'chatgpt-json', 'claude-parts'].includes(format),
 )
 
-/** Writes an export of `format` that the generator made, with the attempts added to all that people could read of it. */
+/** Writes a generated export of `format`, with the attacks added to every readable field. */
 export async function writeHostileExport(folder: string, format: ExportFormat, world: string): Promise<string> {
   const { path } = writeExport(folder, format, { seed: 27, conversations: 2 })
   const target = join(folder, `hostile-${basename(path)}`)

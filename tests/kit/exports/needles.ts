@@ -1,4 +1,4 @@
-/** Looking for words in everything that a program wrote, in every form in which a word is easily hidden. */
+/** Searches a program's files for words, in every common encoding. */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
@@ -7,7 +7,7 @@ const encodings: Readonly<Record<string, (word: string) => Buffer[]>> = {
   'UTF-16LE': (word) => [Buffer.from(word, 'utf16le')],
   'UTF-16BE': (word) => [Buffer.from(word, 'utf16le').swap16()],
   'hex': (word) => [Buffer.from(Buffer.from(word).toString('hex'))],
-  // a word's base64 depends on where it begins; what its neighbours reach into is left off
+  // A word's base64 depends on its offset, so the characters that its neighbours affect are dropped.
   'base64': (word) =>
     [0, 1, 2].map((before) => {
       const bytes = Buffer.from(word)
@@ -25,9 +25,9 @@ export interface Found {
   readonly at: number
 }
 export interface Needles {
-  /** The first find of each word in `bytes`. */
+  /** The first occurrence of each word in `bytes`. */
   search(bytes: Uint8Array): Found[]
-  /** Words found in any file below `folder`, as `path: word (encoding)`. Sockets and what vanishes meanwhile are passed over. */
+  /** Words found in any file below `folder`, as `path: word (encoding)`. Sockets and files that vanish are skipped. */
   searchFolder(folder: string): Promise<string[]>
 }
 

@@ -7,11 +7,11 @@ export interface SampleConversation {
   readonly key: string
   readonly title?: string
   readonly messages: readonly object[]
-  /** Whatever else a conversation has: `current`, `created`. */
+  /** Further fields of a conversation, such as `current` and `created`. */
   readonly [more: string]: unknown
 }
 
-/** `broken`: so many conversations besides that nobody can read. */
+/** `broken` is the number of unreadable conversations to add. */
 export function ownExport(talks: readonly SampleConversation[], broken = 0): Promise<Buffer> {
   const counts = { conversations: talks.length + broken, documents: 0, messages: 0, notes: 0, blobs: 0 }
   const unreadable = Array.from({ length: broken }, (_, n) => [`conversations/broken-${n}.json`, { source: 'nowhere' }])
@@ -22,7 +22,7 @@ export function ownExport(talks: readonly SampleConversation[], broken = 0): Pro
   })
 }
 
-/** Writes it into a folder; answers its path. */
+/** Writes the export into a folder, and returns its path. */
 export async function writeOwnExport(folder: string, ...talks: SampleConversation[]): Promise<string> {
   const path = join(folder, `${talks[0]?.key}.zip`)
   await writeFile(path, await ownExport(talks))

@@ -1,7 +1,7 @@
-/** Exports full of words that stand nowhere else, one word for each place in which an export holds something written. */
+/** Exports with a unique marker word in each field that holds text. */
 import { zipOf } from './zip.ts'
 
-/** A word for a place: made up, pronounceable enough for a tokenizer, and of nobody's language. */
+/** The marker word for a field: invented, but regular enough for the tokenizer. */
 export const plant = (place: string): string => {
   let number = 7
   for (const character of place) number = (Math.imul(number, 31) + character.charCodeAt(0)) >>> 0
@@ -204,7 +204,7 @@ export async function plantedClaude(): Promise<Buffer> {
   })
 }
 
-/** Session files under a folder whose name says something. */
+/** Session files in a folder whose name is a marker word. */
 export async function plantedClaudeCode(): Promise<Buffer> {
   const w = plantsOf('claude-code')
   const base = {

@@ -1,4 +1,4 @@
-/** Two conversations that tests of phones know by heart, and what a node holds of them. */
+/** Two fixed conversations for the phone tests, and the node's notes on them. */
 import type { Message } from '../../../node-core/contract/content.ts'
 import type { Machine } from '../nodes/machine.ts'
 import type { PlainHttp } from '../nodes/plain-http.ts'
@@ -24,7 +24,7 @@ const talks = {
 
 export type SampleConversation = keyof typeof talks
 
-/** Imports them; answers their ids. */
+/** Imports both, and returns their ids. */
 export async function importSamples(machine: Machine): Promise<Record<SampleConversation, string>> {
   const talk = (key: SampleConversation) => ({ key, title: `About ${key}`, created: 1000, messages: talks[key] })
   await machine.done(['import', await writeOwnExport(machine.folder, talk('bread'), talk('moon'))])
@@ -33,6 +33,6 @@ export async function importSamples(machine: Machine): Promise<Record<SampleConv
   return { bread: idOf('bread'), moon: idOf('moon') }
 }
 
-/** The notes that a node holds on a conversation, in the order of the words. */
+/** The node's notes on a conversation, sorted by text. */
 export const notesOn = async (http: PlainHttp, target: string): Promise<string[]> =>
   (await http.json('notes.list', { target })).items.map(({ text }: { text: string }) => text).sort()

@@ -1,4 +1,4 @@
-/** Exports as files, made by `make-export.mjs`, with the truth about them and words that surely stand in them. */
+/** Export files from `make-export.mjs`, with their expected counts and words that they are known to contain. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { openPath, type Truth } from './exports.ts'
 
 const generator = fileURLToPath(new URL('../make-export.mjs', import.meta.url))
 
-/** Every format of the generator, with the ending of its files. */
+/** Every format of the generator, with its file extension. */
 export const exportFormats = {
   'chatgpt': 'zip',
   'chatgpt-sharded': 'zip',
@@ -48,7 +48,7 @@ export function writeExport(
   return { path, truth: JSON.parse(readFileSync(`${path}.truth.json`, 'utf8')) }
 }
 
-/** Seven words that follow each other somewhere in the middle of the export: longer than any title, so of a message. */
+/** Seven consecutive words from the middle of the export. That is longer than any title, so they come from a message. */
 export async function phraseIn(path: string): Promise<string> {
   const phrases: string[] = []
   for (const file of await openPath(path, '')) {
@@ -61,7 +61,7 @@ export async function phraseIn(path: string): Promise<string> {
 }
 
 const vocabulary = readFileSync(generator, 'utf8')
-/** Long words of the export that are of no language, each once, spread over it. */
+/** Distinct long nonsense words, sampled from the whole export. */
 export async function wordsIn(path: string): Promise<string[]> {
   const words = new Set<string>()
   for (const file of await openPath(path, '')) {

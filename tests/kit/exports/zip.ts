@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers'
 import yazl from 'yazl'
 
-/** Strings and bytes stand as they are, anything else as JSON. */
+/** Strings and bytes are stored as they are, and anything else as JSON. */
 export async function zipOf(files: Readonly<Record<string, unknown>>): Promise<Buffer> {
   const zip = new yazl.ZipFile()
   for (const [path, content] of Object.entries(files)) {

@@ -3,13 +3,13 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
 export interface DroppingProxy extends AsyncDisposable {
-  /** Where the node is reached through it. */
+  /** The proxy's URL for the node. */
   readonly origin: string
-  /** The node does what it is asked next, and its answer is lost on the way. */
+  /** Lets the node handle the next request, and drops its response. */
   cutNext(): void
 }
 
-/** A way to a node on which the connection can break after a request has arrived and before its answer does. */
+/** A proxy that can break the connection after a request has arrived and before its response does. */
 export async function droppingProxy(node: string): Promise<DroppingProxy> {
   const { host } = new URL(node)
   let cutting = false

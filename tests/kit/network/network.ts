@@ -1,14 +1,14 @@
-/** Two machines and the cable between them (network namespaces; Linux, as root), apart from everything else. */
+/** Two isolated machines with a link between them, as network namespaces. Needs Linux and root. */
 import { spawnSync } from 'node:child_process'
 
-/** The addresses of the one with the node, and of the other. */
+/** The addresses of the node's machine and of the other one. */
 export const addresses = { node: '192.168.77.5', phone: '192.168.77.9' } as const
 
 const run = (...[program = '', ...args]: string[]) => spawnSync(program, args, { encoding: 'utf8' })
 const nameOf = (n: number): string => `vivim-test-${process.pid}-${n}`
 let made = 0
 
-/** Why there can be none here, or undefined. */
+/** Why the network cannot be created here, or undefined. */
 export function networkMissing(): string | undefined {
   if (process.platform !== 'linux') return 'network namespaces are Linux’s'
   if (process.getuid?.() !== 0) return 'a network namespace takes root'
@@ -43,11 +43,11 @@ export function newNetwork(): Network {
   must('link', 'add', 'home', 'netns', names.node, 'type', 'veth', 'peer', 'name', 'home', 'netns', names.phone)
   for (const place of ['node', 'phone'] as const) {
     must('-n', names[place], 'addr', 'add', `${addresses[place]}/24`, 'dev', 'home')
-    // An IPv6 address of its own would come a second or two later, and a browser drops what it loads when the network changes.
+    // An automatic IPv6 address would appear a second or two later, and a browser aborts its requests when the network changes.
     must('-n', names[place], 'link', 'set', 'home', 'addrgenmode', 'none')
     for (const link of ['lo', 'home']) must('-n', names[place], 'link', 'set', link, 'up')
   }
-  // So does the kernel's word that the cable is in, which takes it up to a second.
+  // The kernel's link-up event has the same effect, and takes up to a second.
   const settled = (name: string) => run('ip', '-n', name, 'link', 'show', 'home').stdout.includes('state UP')
   for (let look = 0; look < 200 && !Object.values(names).every(settled); look++) run('sleep', '0.05')
   return { at: (place, line) => ['ip', 'netns', 'exec', names[place], ...line], [Symbol.dispose]: remove }

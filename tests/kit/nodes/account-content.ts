@@ -1,4 +1,4 @@
-/** Everything that a node holds for an account, read over its interface, in a form in which two nodes can be compared. */
+/** Reads an account's whole content through the API, in a form that can be compared between nodes. */
 import { createHash } from 'node:crypto'
 import type { PlainHttp } from './plain-http.ts'
 
@@ -6,7 +6,7 @@ export interface Content {
   /** By source and the provider's id, sorted. */
   readonly conversations: Readonly<Record<string, unknown>>
   readonly messages: number
-  /** Ids of files, with the hash of the bytes that the node gives for them. */
+  /** File ids, with the hash of each file's bytes. */
   readonly blobs: Readonly<Record<string, string>>
   readonly tags: readonly string[]
   readonly notes: readonly string[]
@@ -17,10 +17,10 @@ interface Facet {
   readonly value: string
   readonly count: number
 }
-/** Equally frequent values stand in no order. */
+/** Values with equal counts have no defined order. */
 const sorted = (values: Facet[]) => values.toSorted((a, b) => (a.value < b.value ? -1 : 1))
 
-/** Reads it. Ids hold the account, so each conversation's own is replaced by its source and the provider's id. */
+/** Ids depend on the account, so each conversation's id is replaced by its source and the provider's id. */
 export async function contentOf(http: PlainHttp): Promise<Content> {
   const conversations: Record<string, unknown> = {}
   const blobs: Record<string, string> = {}

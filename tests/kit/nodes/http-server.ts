@@ -37,7 +37,7 @@ export interface Ask {
   token?: string
 }
 
-/** Handlers that say who reached them, for every method of the contract. */
+/** Handlers for every method of the contract, which return their caller. */
 export function echoHandlers(methods: Readonly<Record<string, Method>>): Handlers<Api> {
   const handlers = Object.fromEntries(
     Object.entries(methods).map(([name, method]) => {
@@ -193,7 +193,7 @@ export async function startHttpServer({
     nodeKey,
     /** Each device's current capabilities. A device that is not listed has no grant. */
     grants,
-    /** A session of a device, by the key of its grant. */
+    /** Signs a device in with the key of its grant. */
     async signInDevice(account: Did, granted: readonly Capability[], key = generateKeyPairSync('ed25519').privateKey) {
       const device = didOf(key)
       grants.set(device, granted)
@@ -201,9 +201,9 @@ export async function startHttpServer({
       const signature = signFor('challenge', deviceProofBytes(challenge, nodeKey.did, account), key)
       return sessions.signInDevice({ account, device, challenge, signature: Buffer.from(signature).toString('base64url') })
     },
-    /** Over TCP, as browsers and programs come. */
+    /** A request over TCP, as from a browser or a program. */
     ask: (path: string, options?: Ask) => send({ host: '127.0.0.1', port }, path, options),
-    /** Over the user's own socket. */
+    /** A request over the user's local socket. */
     askLocal: (path: string, options?: Ask) => send({ socketPath, host: 'localhost' }, path, options),
     /** A token of a new session. */
     async signIn(account: Did, granted: readonly Capability[] = capabilities) {

@@ -1,4 +1,4 @@
-/** A live connection as a test holds it. */
+/** A test client for a live connection. */
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import WebSocket from 'ws'
@@ -6,7 +6,7 @@ import { livePath, liveProtocols, tokenProtocol } from '../../../node-core/contr
 
 export interface LiveOptions {
   token?: string
-  /** Where the token stands. */
+  /** Where the token is sent. */
   by?: 'header' | 'subprotocol'
   protocol?: string
   path?: string
@@ -22,7 +22,7 @@ export interface LiveMessage {
   payload: any
 }
 
-/** Opens a connection; throws what an answer that is none of a connection says: `{status, code}`. */
+/** Opens a connection. If the upgrade is refused, throws the response's `{status, code}`. */
 export async function openLive(port: number, options: LiveOptions = {}) {
   const { token, by = 'header', protocol = liveProtocols.json, path = livePath, headers = {}, autoPong = true } = options
   const offered = [protocol, ...(token !== undefined && by === 'subprotocol' ? [tokenProtocol + token] : [])]

@@ -1,6 +1,6 @@
 /**
- * The built product as people run it: the `vivim` command in processes of its own, on a machine of its own as far as a
- * folder can be one (home, configuration, sockets, data), without a keychain of the system's.
+ * Runs the built `vivim` command in separate processes. A temporary folder stands for the machine, with its own home,
+ * configuration, sockets and data, and no system keychain.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,7 +13,7 @@ import { PASSPHRASE, writeQuickKeychain } from './quick-keychain.ts'
 
 const currentProgram = join(import.meta.dirname, '../../../out/node/vivim.js')
 const linkPattern = /http:\/\/127\.0\.0\.1:\d+\/#link=[A-Za-z0-9_-]{43}/
-/** After so long a command that should have ended is killed, in milliseconds. */
+/** A command that runs longer than this many milliseconds is killed. */
 const timeoutMs = 300_000
 
 export interface CommandResult {
@@ -26,9 +26,9 @@ export interface CommandResult {
 export interface RunOptions {
   /** Written to the command's standard input. */
   readonly input?: Uint8Array | string
-  /** Another data directory than the machine's own. */
+  /** A data directory to use instead of the machine's. */
   readonly data?: string
-  /** Another passphrase file; null: none is given. */
+  /** A passphrase file to use instead of the machine's, or null for none. */
   readonly passphraseFile?: string | null
 }
 
@@ -40,41 +40,41 @@ export interface Serving extends AsyncDisposable {
   readonly origin: string
   /** Everything that it printed so far. */
   output(): string
-  /** Asks it to end, and waits. Answers the exit code. */
+  /** Stops the node, and returns its exit code. */
   stop(): Promise<number | null>
-  /** Ends it as a power cut would. */
+  /** Kills the node, like a power cut. */
   kill(): Promise<void>
 }
 
 export interface Machine extends AsyncDisposable {
-  /** Everything of this machine is below here. */
+  /** The folder that holds all of this machine's files. */
   readonly folder: string
   readonly data: string
   readonly passphraseFile: string
   /** The variables that commands are run with. */
   readonly environment: Record<string, string>
-  /** The command line's words with the machine's data directory and passphrase, for a program that starts it itself. */
+  /** The full command line, with the machine's data directory and passphrase, for a caller that starts the process. */
   line(args: readonly string[], options?: RunOptions): string[]
   /** Starts a command and leaves it to the caller. */
   start(args: readonly string[], options?: RunOptions): ChildProcess
   /** Runs a command to its end. */
   vivim(args: readonly string[], options?: RunOptions): Promise<CommandResult>
-  /** Runs one that must do what it was asked. */
+  /** Runs a command, and throws unless it exits with 0. */
   done(args: readonly string[], options?: RunOptions): Promise<CommandResult>
   /** Starts the node and waits for its link; `more` are further options of `vivim serve`. */
   serve(more?: readonly string[], options?: RunOptions): Promise<Serving>
 }
 
 export interface MachineOptions {
-  /** Where its commands run: what is put around their lines. */
+  /** Wraps each command line, for example to run it in a network namespace. */
   readonly place?: (line: readonly string[]) => string[]
-  /** True where its data folder is not there before the first command: nor the keychain that opens quickly. */
+  /** Starts without a data folder, and so without the fast test keychain. */
   readonly bare?: boolean
   /** The `vivim.js` of another build. */
   readonly program?: string
 }
 
-/** A machine on which no node has run yet. Disposing of it ends what runs there and removes it. */
+/** A machine on which no node has run yet. Disposing of it stops its processes and removes its files. */
 export async function newMachine({
   place = (line) => [...line],
   bare = false,

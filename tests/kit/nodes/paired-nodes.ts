@@ -1,13 +1,13 @@
-/** A machine’s node that lets another one in, as a person does it who sits at both. */
+/** Pairs two machines' nodes, as a user at both machines would. */
 import { expect } from 'vitest'
 import { socketClient } from '../../../node-core/bin/client/socket.ts'
 import type { Machine } from './machine.ts'
 import { socketOf } from './socket-path.ts'
 
-/** For what happens in other processes; a busy machine is slow. */
+/** Polling options for work in other processes, which is slow on a busy machine. */
 export const longPoll = { timeout: 60_000 } as const
 
-/** Opens a pairing at a node that runs at `origin`; answers what to give to the other one, and what confirms whoever claims it. */
+/** Opens a pairing on the node at `origin`. Returns its secret for the other node, and a function that confirms the claim. */
 export async function openPairing(machine: Machine, origin: string) {
   const local = socketClient(socketOf(machine), undefined)
   const { pairing, link, code } = await local.call('pairings.create', {})
@@ -16,7 +16,7 @@ export async function openPairing(machine: Machine, origin: string) {
     link: `${origin}${link}`,
     code: code ?? '',
     claimed,
-    /** Answers the number that was confirmed. */
+    /** Returns the confirmed number. */
     async confirm(): Promise<string> {
       await expect.poll(claimed, longPoll).toBeTruthy()
       const fingerprint = (await claimed())?.fingerprint ?? ''

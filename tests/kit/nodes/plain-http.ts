@@ -1,5 +1,5 @@
 /**
- * The interface as a stranger's program sees it: plain requests made from nothing but the node's own OpenAPI document.
+ * An API client built only from the node's OpenAPI document, as a third party would write it.
  * None of the product's client code is used here.
  */
 
@@ -33,9 +33,9 @@ export interface PlainHttp {
   readonly account: string
   readonly token: string
   readonly operations: readonly string[]
-  /** The answer as it came. */
+  /** The raw response. */
   ask(operation: string, input?: Readonly<Record<string, unknown>>, options?: AskOptions): Promise<Response>
-  /** The answer's JSON, whatever its status is. */
+  /** The response's JSON, whatever its status. */
   // biome-ignore lint/suspicious/noExplicitAny: a test reads what it expects.
   json(operation: string, input?: Readonly<Record<string, unknown>>, options?: AskOptions): Promise<any>
   /** Every entry of a listing, page by page. */
@@ -47,7 +47,7 @@ export interface PlainHttp {
 
 /** The events of a stream, as they come. */
 export function eventsIn(body: NonNullable<Response['body']>): AsyncGenerator<Event> {
-  // taken at once: a body that nobody reads ends when its answer is collected as garbage
+  // Read at once: an unread body ends when its response is garbage-collected.
   return eventsOf(body.pipeThrough(new TextDecoderStream()))
 }
 
@@ -67,7 +67,7 @@ async function* eventsOf(texts: AsyncIterable<string>): AsyncGenerator<Event> {
   }
 }
 
-/** Signs in by a link and answers a client with its token. */
+/** Signs in with a link, and returns a client with that token. */
 export async function signIn(link: string): Promise<PlainHttp> {
   const url = new URL(link)
   const document = (await (await fetch(`${url.origin}/api/v1/openapi.json`)).json()) as Document
@@ -145,7 +145,7 @@ export async function signIn(link: string): Promise<PlainHttp> {
   }
 }
 
-/** Waits for an import's end over its event stream; answers the phases that it went through and its report. */
+/** Waits for an import to end, using its event stream. Returns its phases and its report. */
 export async function importEnds(http: PlainHttp, id: string) {
   const phases: string[] = []
   for await (const { event, data } of http.events('imports.events', { import: id })) {

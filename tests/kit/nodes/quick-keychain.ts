@@ -1,6 +1,6 @@
 /**
- * A keychain file that opens quickly, for machines that start a node dozens of times: the product makes its own at a cost of
- * Argon2id that is meant to be felt, and keeps to the parameters that a file names.
+ * A keychain file that opens quickly, for machines that start a node dozens of times. The product's own Argon2id cost is
+ * deliberately high, but it uses the parameters that a file names.
  */
 import { randomBytes } from 'node:crypto'
 import { openFileKeychain } from '../../../node-core/adapters/keychain-file/keychain.ts'
@@ -14,7 +14,7 @@ const cost = { memory: 64, passes: 1, lanes: 1 }
 export const openQuickKeychain = (directory: string, passphrase = PASSPHRASE): Promise<Keychain> =>
   openFileKeychain({ directory, passphrase: passphraseBytes(passphrase), random: randomBytes, cost })
 
-/** Writes `keychain.json`, with nothing in it, into a data folder that has none. */
+/** Writes an empty `keychain.json` into a data folder that has none. */
 export async function writeQuickKeychain(directory: string, passphrase: string): Promise<void> {
   const keychain = await openQuickKeychain(directory, passphrase)
   // It is written with its first entry.

@@ -1,4 +1,4 @@
-/** A further node of an account: it holds what the first one holds, and signs with a device key of its own. */
+/** A second store of the same account, with the first one's events and its own device key. */
 import { createSecretKey } from 'node:crypto'
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
@@ -17,7 +17,7 @@ import { digestOf } from '../../../node-core/log/cid.ts'
 import { type FakeClock, seededRandom } from '../clock.ts'
 import { type TestStore, testStore } from '../store/store.ts'
 
-/** Every event that a store holds and a clock does not count, as it travels. */
+/** The store's events that a vector clock does not cover, in wire format. */
 export async function eventsOf(store: TestStore, clock: Record<string, number> = {}) {
   const events = []
   const known = { ...clock }
@@ -30,7 +30,7 @@ export async function eventsOf(store: TestStore, clock: Record<string, number> =
   }
 }
 
-/** Starts it with all that the first one holds; its phrase must not have been confirmed yet. */
+/** Copies all of the first store's events. Its recovery phrase must not have been confirmed yet. */
 export async function secondNode(first: TestStore, seed: string, clock: FakeClock = first.clock): Promise<TestStore> {
   const random = seededRandom(seed)
   const phrase = seedOf(await phraseOf({ keychain: first.keychain }, first.account.device))
@@ -49,7 +49,7 @@ export async function secondNode(first: TestStore, seed: string, clock: FakeCloc
   const keychain = new MemoryKeychain()
   await keychain.set(keychainEntryName(device), encodeBundle(bundle))
   const storage = await openMemoryStorage({ migrations })
-  // files are its own: they do not come with the events
+  // Files are separate: they do not travel with the events.
   const blobs = new MemoryBlobs()
   const writer = createWriter({
     storage,

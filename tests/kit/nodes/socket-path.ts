@@ -1,4 +1,4 @@
-/** Where the node of a machine answers its own user. */
+/** The path of the local socket of a machine's node. */
 import { join } from 'node:path'
 import { localAddress } from '../../../node-core/http/local.ts'
 import type { Machine } from './machine.ts'

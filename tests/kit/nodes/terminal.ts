@@ -1,7 +1,7 @@
-/** A person at a terminal: a command on a pseudo-terminal of the system's, with what they type at each question. */
+/** Runs a command on a pseudo-terminal, and types an answer at each prompt. */
 import { spawn, spawnSync } from 'node:child_process'
 
-/** Why there is none here, or undefined. */
+/** Why there is no pseudo-terminal here, or undefined. */
 export const terminalMissing = (): string | undefined =>
   process.platform === 'linux' && !spawnSync('script', ['--version'], { stdio: 'ignore' }).error
     ? undefined
@@ -10,8 +10,8 @@ export const terminalMissing = (): string | undefined =>
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
 
 /**
- * Runs a command line there; each answer is typed, with Enter, when its question appears. Answers what the screen
- * showed and the exit code. A question that never comes leaves the command waiting, which ends it after a minute.
+ * Runs a command line, and types each answer with Enter when its prompt appears. Returns the screen's content and the exit
+ * code. If a prompt never appears, the command is stopped after a minute.
  */
 export async function atTerminal(
   line: readonly string[],

@@ -5,7 +5,7 @@ import { type Conversation, type Message, type Part, roles, sources } from '../.
 const words = fc.string({ unit: 'grapheme', maxLength: 24 })
 const millis = fc.integer({ min: 0, max: 4e12 })
 const count = fc.nat({ max: 1e9 })
-/** As a JSON parser gives it; a key that objects treat apart is not among its keys. */
+/** A value as a JSON parser returns it, without keys that objects treat specially. */
 const json = fc.jsonValue({ maxDepth: 2 }).map((value) => JSON.parse(JSON.stringify(value).replaceAll('__proto__', 'proto')))
 const extra = fc.dictionary(
   fc.string({ maxLength: 5 }).filter((key) => key !== '__proto__' && key !== 'kind'),
@@ -86,12 +86,12 @@ export const anyConversation: fc.Arbitrary<Conversation> = fc
     }
     const current = end === null ? undefined : messages[end % Math.max(1, messages.length)]?.id
     const { asOf, ...fields } = conversation
-    // an export speaks as of a moment after the last change
+    // An export's time is after its last change.
     const since = asOf !== undefined && fields.updated !== undefined ? { asOf: fields.updated + asOf } : {}
     return { ...fields, ...since, messages, ...(current !== undefined && { current }) }
   })
 
-/** Objects of the fields given, with or without each of the others. */
+/** Objects with all the required fields and any of the optional ones. */
 function record<Required extends object, Optional extends object>(
   required: { [K in keyof Required]: fc.Arbitrary<Required[K]> },
   optional: { [K in keyof Optional]: fc.Arbitrary<Optional[K]> },

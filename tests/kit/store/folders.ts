@@ -1,4 +1,4 @@
-/** Watched folders over a test store, in a time that a test owns. */
+/** Watched folders over a test store, with a fake clock. */
 import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { createWorkPolicy } from '../../../node-core/features/admin/work-policy.ts'
@@ -13,7 +13,7 @@ import type { TestStore } from './store.ts'
 
 export interface FolderKitOptions {
   free?(): Promise<number>
-  /** Before an import of these paths begins; true: it fails, by a name that leads out of the folder. */
+  /** Called before an import of these paths. If it returns true, the import fails with an unsafe file name. */
   start?(paths: readonly string[]): boolean
   gate?(run: StartImport): Promise<void>
   /** True while `gate` holds an import back, so that time may pass although it has not finished. */
@@ -115,7 +115,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
       while ([...timers].some(({ at }) => at <= end)) await step()
       clock.advance(Math.max(0, end - clock.monotonic()))
     },
-    /** Lets time pass until everything was looked at again and nothing waits. */
+    /** Advances time until everything was scanned again and nothing is pending. */
     async idle() {
       const end = clock.monotonic() + 700_000
       await until(() => {

@@ -1,8 +1,8 @@
-/** Random histories of a library, and what must come of them: the model that the real one is held against. */
+/** Random histories of a library, and a model of their expected result. */
 import fc from 'fast-check'
 import type { Conversation, Part } from '../../../node-core/contract/content.ts'
 
-/** One export's word on one conversation. */
+/** One export's version of one conversation. */
 export interface Version {
   key: number
   updated: number
@@ -102,10 +102,10 @@ export const vocabulary = [
 export const textOf = (n: number, updated: number): string => `message${n} state${Math.floor(updated / 2)}`
 
 const base = Date.UTC(2026, 0, 1)
-/** `updated` 0: the provider does not say. */
+/** An `updated` of 0 means that the provider gives no time. */
 export const timeOf = (updated: number): number | undefined => (updated === 0 ? undefined : base + updated * 1000)
 
-/** Where the provider does not say, the newest message does. */
+/** Without a provider's time, the newest message's time is used. */
 const orderOf = ({ updated, messages }: Version): number =>
   timeOf(updated) ?? (messages.length > 0 ? base + Math.max(...messages) : 0)
 
@@ -157,7 +157,7 @@ export interface Expected {
   texts: string[]
   picture: boolean
 }
-/** `versions`: versions of living imports, in the order in which they were imported. */
+/** `versions` are those of imports that were not undone, in import order. */
 export function expectedOf(versions: readonly Version[]): Expected {
   const order = versions
     .map((version, at) => ({ version, at }))

@@ -16,7 +16,7 @@ export interface TestJobsOptions {
   directory: string
   /** The source for a list of paths, keyed by the first path. */
   sources?: Record<string, ExportSource>
-  /** Waited for before a run begins. */
+  /** Awaited before a run begins. */
   gate?(run: StartImport): Promise<void>
 }
 

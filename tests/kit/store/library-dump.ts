@@ -1,6 +1,6 @@
 /**
- * Everything that a store's library shows and holds, without what is local to the store: two stores (or a store before
- * and after a rebuild) whose logs say the same dump the same.
+ * Dumps a store's library without store-local values. Two stores with the same log give the same dump, and so does one
+ * store before and after a rebuild.
  */
 import type { ConversationId, Cursor } from '../../../node-core/contract/ids.ts'
 import { toBase32 } from '../../../node-core/contract/ids.ts'
@@ -77,7 +77,7 @@ export async function dumpFound(store: TestStore, words: readonly string[]) {
   return found
 }
 
-/** The rows: plain columns as they are, sealed ones opened, local numbers replaced by what they stand for. */
+/** The rows, with encrypted columns decrypted and local numbers replaced by what they refer to. */
 export async function dumpRows(store: TestStore) {
   const { reader, account, keys } = store
   const all = <Row>(sql: string) => reader.all<Row>(sql, [account.id])
@@ -119,11 +119,11 @@ export async function dumpRows(store: TestStore) {
     const { id = 0, name, head, version: _v, contributions: _c, fingerprint: _f, ...plain } = row
     const opened = head && openHead(account.id, keys, name, head)
     const said = saidOf.has(id)
-    // a row that waits for nothing says nothing: an erased import leaves one, a rebuild does not make it
+    // An erased import leaves an empty row that a rebuild does not create, so such rows are ignored.
     const nothing = row.state === states.awaited && !said
     if (nothing && row.incarnation === 0) continue
     const base = { ...plain, account: 0, name: hex(name) }
-    // of a later incarnation the rebuild knows that the one before it ended
+    // For a later incarnation, a rebuild knows that the previous one ended.
     if (nothing) {
       conversations.push({ ...base, state: states.deleted, incarnation: Number(row.incarnation) - 1 })
       continue

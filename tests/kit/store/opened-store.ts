@@ -1,6 +1,6 @@
 /**
- * A store as somebody sees it who has both its files and its keys: every sealed column of every table, opened. For tests
- * of what is still there, so authentication is left aside: whatever decrypts is shown.
+ * Decrypts every encrypted column of a store with its keys, to test which data remains. Authentication is skipped, so
+ * anything that decrypts is shown.
  */
 import { createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
@@ -22,11 +22,11 @@ export interface OpenedCell {
   readonly plain: Uint8Array
 }
 
-/** A read-only connection beside a node that runs or not. */
+/** A read-only connection, whether or not the node is running. */
 export const lookInto = (data: string): Database.Database =>
   new Database(join(data, 'store.db'), { readonly: true, fileMustExist: true })
 
-/** Tables with their columns, as the store has them; columns that are computed from others count too. */
+/** The store's tables and columns, including generated columns. */
 export const columnsOf = (db: Database.Database): { table: string; column: string; type: string }[] =>
   db
     .prepare<[], { name: string }>(
@@ -41,7 +41,7 @@ export const columnsOf = (db: Database.Database): { table: string; column: strin
       })),
     )
 
-/** Opens what an account's store and search keys open, by the passphrase file. The node does not run. */
+/** Decrypts with an account's store and search keys, using the passphrase file. The node must be stopped. */
 export async function openedStore(data: string, passphraseFile: string): Promise<OpenedCell[]> {
   const passphrase = passphraseBytes(await readFile(passphraseFile, 'utf8'))
   const keychain = await openFileKeychain({ directory: data, passphrase, random: systemRandom })

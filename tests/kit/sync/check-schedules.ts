@@ -1,4 +1,4 @@
-/** Runs schedules of the simulator and holds the devices against each other. */
+/** Runs simulator schedules, and compares the devices afterwards. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyLog } from '../../../node-core/log/verify.ts'
 import { sized } from '../soak.ts'
@@ -8,7 +8,7 @@ import { type SimulatedDevices, simulatedDevices } from './simulated-devices.ts'
 import { idsOf, partsIn, runSchedule } from './sync-simulator.ts'
 import { rootOf } from './synced-stores.ts'
 
-/** Of so many schedules one is looked at in every way: what readers are shown, and every signature and hash. */
+/** One in this many schedules gets the full check: the displayed content, and every signature and hash. */
 const WHOLE = 8
 const signal = new AbortController().signal
 
@@ -17,7 +17,7 @@ async function stateOf(store: TestStore, whole: boolean) {
   return { root: await rootOf(store), rows, ...(whole ? { shown: await dumpShown(store) } : {}) }
 }
 
-/** Throws with the schedule where two nodes differ. */
+/** Throws with the schedule if two nodes differ. */
 async function checkSchedule(family: SimulatedDevices, seed: number): Promise<void> {
   const { stores, reports, done, acknowledged } = await runSchedule(family, seed, {
     devices: 2 + (seed % 3),
@@ -38,7 +38,7 @@ async function checkSchedule(family: SimulatedDevices, seed: number): Promise<vo
   const expected = await stateOf(one, whole)
   for (const other of others) expect(await stateOf(other, whole), trace).toEqual(expected)
   if (!whole) return
-  // a device that was put back may have been the only one to hold the tombstone of what it had sent without its parts
+  // A restored device may have been the only one with the tombstone for events that it had sent without their parts.
   const forgot = done.some((step) => step.endsWith('is put back to its copy'))
   for (const store of stores) {
     const { problems } = await verifyLog(store.reader, store.account, store.keys.sealer, signal)
@@ -50,8 +50,8 @@ async function checkSchedule(family: SimulatedDevices, seed: number): Promise<vo
 }
 
 /**
- * The schedules of half the seeds, even or odd. `SYNC_SCHEDULES` says how many there are in both halves, `SYNC_SEED` where
- * they begin.
+ * Runs the schedules with even or odd seeds. `SYNC_SCHEDULES` is their number in both halves, and `SYNC_SEED` is the
+ * first seed.
  */
 export function schedulesTest(half: 0 | 1): void {
   const schedules = Number(process.env['SYNC_SCHEDULES'] ?? sized(48, 10_000))

@@ -1,7 +1,7 @@
-/** Carrying events between two served nodes of one account over their own interface, as any program could. */
+/** Copies events between two running nodes of one account through their API, as any program could. */
 import type { PlainHttp } from '../nodes/plain-http.ts'
 
-/** Until neither gives the other anything; answers what was refused, and whether both say the same root at the end. */
+/** Repeats until neither has anything new. Returns the refusals, and whether both end with the same Merkle root. */
 export async function copyEvents(a: PlainHttp, b: PlainHttp): Promise<{ refused: unknown[]; equal: boolean }> {
   const refused: unknown[] = []
   for (let turn = 0; turn < 100; turn++) {

@@ -17,7 +17,7 @@ export interface Made {
 export const keyOf = (n: number): KeyObject => privateKeyOf(new Uint8Array(32).fill(n))
 const everything: Capability[] = ['read', 'write', 'share', 'publish', 'grant']
 
-/** Signs events for one account. Every event has the newest of all others among its causes unless it says which. */
+/** Signs events for one account. By default an event depends on the newest event of every other device. */
 export function signedHistory() {
   const owner = didOf(keyOf(1))
   const successor = (n: number) => keyOf(200 + n)
@@ -72,7 +72,7 @@ export function signedHistory() {
     grantOf,
     headOf: (key: KeyObject) => heads.get(didOf(key)) ?? { seq: 0, id: null },
     genesis: () => sign(keyOf(1), 'account.created', { successor: commitTo(1) }),
-    /** The granter says it, and the device begins with it. By the root: the device alone. */
+    /** The granter announces the grant, and the device's chain starts with it. A root's grant needs no announcement. */
     grant(granter: KeyObject, device: KeyObject, fields: Partial<Grant> = {}): Made[] {
       const grant = grantOf(granter, device, fields)
       const announcement = granter === keyOf(1) || didOf(granter) === owner ? [] : [sign(granter, 'device.granted', grant)]
@@ -81,7 +81,7 @@ export function signedHistory() {
     write: (key: KeyObject, deps: Head[] = []) => sign(key, 'library.tagged', { n: 1 }, deps),
     revoke: (by: KeyObject, device: KeyObject, cut: { seq: number; id: Uint8Array | null }) =>
       sign(by, 'device.revoked', { device: didOf(device), seq: cut.seq, id: cut.id }),
-    /** The `n`th successor puts `root` in the place of `replaced`, which ends at `last`. */
+    /** The `n`th successor replaces the root `replaced`, which ends at `last`, with `root`. */
     succeed(n: number, replaced: KeyObject, root: KeyObject, last: Made, devices: KeyObject[], fields: Partial<Succession> = {}) {
       const statement = {
         account: owner,
@@ -99,12 +99,12 @@ export function signedHistory() {
   }
 }
 
-/** Takes one event in. */
+/** Accepts one event. */
 export function take(chains: Chains, { signed, first }: Made, carried = true): void {
   advanceChain(chains, signed, checkNext(chains, signed, first, { carried }), first)
 }
 
-/** Takes events in as they come, again and again until no more fit; answers what never did. */
+/** Accepts events in repeated passes until no more fit, and returns the rest. */
 export function takeAll(owner: Did, events: readonly Made[]): { chains: Chains; left: Made[] } {
   const chains = emptyChains(owner)
   let left = [...events]

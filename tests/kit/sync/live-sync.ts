@@ -9,7 +9,7 @@ import { openLive } from '../nodes/live.ts'
 import type { TestStore } from '../store/store.ts'
 import { backfillerOf, handlersOf, scopesOf } from './synced-stores.ts'
 
-/** `tell` says that the store has new events, as the writer does after each commit. */
+/** `tell` announces new events, as the writer does after each commit. */
 export async function liveServer(store: TestStore, scopes = scopesOf(store), channels: readonly LiveChannel[] = []) {
   const handlers = handlersOf(store, undefined, scopes)
   const wakeups = createWakeups()
@@ -42,7 +42,7 @@ export async function liveServer(store: TestStore, scopes = scopesOf(store), cha
     ...transport,
     origin: `http://127.0.0.1:${transport.port}`,
     faults,
-    /** How many messages of new events were made. */
+    /** The number of new-event messages that were built. */
     pages: () => pages,
     tell: () => wakeups.wake(id),
     token,

@@ -1,4 +1,4 @@
-/** Pages that have a note open, without a browser: each holds the document and sends what is written in it. */
+/** Simulated pages with an open note, without a browser. Each holds the document and sends its edits. */
 import * as Y from 'yjs'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
@@ -9,7 +9,7 @@ import type { TestStore } from '../store/store.ts'
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'base64url')
 const text64 = (update: Uint8Array): string => Buffer.from(update).toString('base64url')
 
-/** A person’s call, for the store’s account. */
+/** A user's call for the store's account. */
 export const callOf = (store: TestStore, signal: AbortSignal) => ({
   caller: 'session' as const,
   capabilities: [...capabilities],

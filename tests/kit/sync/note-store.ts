@@ -2,7 +2,7 @@ import type { BrowserContext, Locator, Page } from 'playwright-core'
 import { writeOwnExport } from '../exports/own-export.ts'
 import type { Machine } from '../nodes/machine.ts'
 
-/** Imports a conversation of one message; answers its id. */
+/** Imports a one-message conversation, and returns its id. */
 export async function importOneMessage(machine: Machine): Promise<string> {
   const message = { id: 'm', parent: null, role: 'user', time: 1000, parts: [{ type: 'text', text: 'How do I bake?' }] }
   await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'About bread', messages: [message] })])
@@ -49,6 +49,6 @@ export async function noteStore(context: BrowserContext, link: string, conversat
   }
 }
 
-/** Types without a pause: half a second between two letters begins another step of what is undone. */
+/** Types without a pause, because half a second between two letters starts a new undo step. */
 export const atOnce = async (page: Page, words: string): Promise<void> =>
   void (await Promise.all([...words].map((letter) => page.keyboard.press(letter === ' ' ? 'Space' : letter))))

@@ -1,4 +1,4 @@
-/** A device of a store's account that is nowhere but in the test: it signs what it is told to, right or wrong. */
+/** A simulated device of a store's account. It signs any event, valid or not. */
 import type { KeyObject } from 'node:crypto'
 import type { Capability } from '../../../node-core/contract/events.ts'
 import { didOf, privateKeyOf } from '../../../node-core/crypto/ed25519.ts'
@@ -24,7 +24,7 @@ export async function otherDevice(store: TestStore, seed: number, capabilities: 
   const owner = store.account.did
   const root = privateKeyOf(deriveSeed(seedOf(await phraseOf({ keychain: store.keychain }, store.account.device)), 'root'))
   let head: SignedEnvelope | undefined
-  /** Signs an event without going on behind it. */
+  /** Signs an event without advancing the chain. */
   const forge = (type: string, parts: unknown[], fields: Partial<Envelope> = {}, by: KeyObject = key): MadeEvent => {
     const chunks = parts.map((part) => chunkOf(encodeValue(part), random))
     const signed = signEnvelope(

@@ -1,10 +1,10 @@
-/** A device as a stranger's program is one: keys of Node's own, plain requests, nothing of the product's client code. */
+/** A device as a third party would write it: Node's own keys, plain requests, and none of the product's client code. */
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import { didOf } from '../../../node-core/crypto/ed25519.ts'
 import type { PlainHttp } from '../nodes/plain-http.ts'
 
-/** `http` is any client of the node; what is open needs no session. */
+/** `http` is any client of the node. Open methods need no session. */
 export function plainDevice(http: PlainHttp, name = 'Phone', kind = 'phone') {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
   const did = didOf(publicKey)
@@ -13,7 +13,7 @@ export function plainDevice(http: PlainHttp, name = 'Phone', kind = 'phone') {
     sign(null, Buffer.concat([Buffer.from(`vivim/v1/${purpose}\0`), encode(value)]), privateKey).toString('base64url')
   return {
     did,
-    /** Claims a pairing by its secret or code; answers what the node says. */
+    /** Claims a pairing with its secret or code, and returns the node's response. */
     claim: (secret: string, fields: Record<string, unknown> = {}) =>
       http.json('pairings.claim', {
         secret,
@@ -24,7 +24,7 @@ export function plainDevice(http: PlainHttp, name = 'Phone', kind = 'phone') {
         signature: signed('pairing', [secret, did, encryption, name, kind]),
         ...fields,
       }),
-    /** Signs in by its key; answers what the node says. */
+    /** Signs in with its key, and returns the node's response. */
     async signIn(account: string) {
       const { challenge, audience } = await http.json('auth.challenge', { did: account })
       const signature = signed('challenge', [challenge, audience, account])

@@ -1,4 +1,4 @@
-/** A device of a served node's account that lives in the test alone: it signs events of its own and pushes them over HTTP. */
+/** A simulated device of a running node's account. It signs its own events and pushes them over HTTP. */
 import type { KeyObject } from 'node:crypto'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import type { Capability, Grant } from '../../../node-core/contract/events.ts'
@@ -18,15 +18,15 @@ const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base6
 export interface RemoteDevice {
   readonly did: Did
   readonly key: KeyObject
-  /** Signs the next event of its chain; answers its number and id. */
+  /** Signs the next event of its chain, and returns its number and id. */
   make(type: string, part: unknown): SignedEnvelope
-  /** Says a grant for another device, which begins its chain with it when it is pushed. */
+  /** Announces a grant for another device, which can start its chain once this is pushed. */
   grant(to: RemoteDevice, capabilities: readonly Capability[]): void
-  /** Begins the chain with a grant that somebody gave. */
+  /** Starts the chain with a grant from another device. */
   begin(grant: Grant): void
-  /** Pushes what was made and not pushed; answers what was refused. */
+  /** Pushes the unsent events, and returns the refusals. */
   push(http: PlainHttp): Promise<{ code: string }[]>
-  /** Signs in by the key of its grant: an access token. */
+  /** Signs in with the key of its grant, and returns an access token. */
   signIn(http: PlainHttp): Promise<string>
 }
 
@@ -100,7 +100,7 @@ export async function copyOf(http: PlainHttp, key: KeyObject): Promise<RemoteDev
   return remoteDevice(http.account as Did, key, own.at(-1))
 }
 
-/** Lets a device in by the node itself, and begins its chain. */
+/** Has the node authorize a device, and starts its chain. */
 export async function authorize(http: PlainHttp, device: RemoteDevice, name: string, capabilities: readonly Capability[]) {
   const encryption = base64(new Uint8Array(32).fill(9))
   const { grant } = await http.json('devices.grant', { device: device.did, name, kind: 'phone', capabilities, encryption })

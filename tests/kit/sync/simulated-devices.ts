@@ -1,6 +1,6 @@
 /**
- * Devices of one account, made once and used for many schedules: keys are expensive. Each time their stores are put back
- * to what they held in the beginning, and what a process would remember is new.
+ * Devices of one account, created once for many schedules because keys are expensive. Each schedule resets their stores to
+ * the initial state, and drops everything held in memory.
  */
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import type { Storage, Value } from '../../../node-core/ports/storage.ts'
@@ -8,10 +8,10 @@ import { type FakeClock, fakeClock, seededRandom } from '../clock.ts'
 import { secondNode } from '../nodes/second-node.ts'
 import { type TestStore, testStore } from '../store/store.ts'
 
-/** When every schedule begins. */
+/** The start time of every schedule. */
 export const beginning = Date.UTC(2026, 10, 1)
 const message = { id: 'm0', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: 'message0' }] }
-/** Conversations that all devices hold from the beginning: what they say of them later is often said at once. */
+/** Conversations that all devices start with, so that later changes to them often conflict. */
 export const keys = [0, 1, 2]
 
 interface Member {
@@ -44,7 +44,7 @@ export async function simulatedDevices(size: number) {
   for (let n = 1; n < size; n++) all.push(await secondNode(first, `family/${n}`, fakeClock(beginning)))
   for (const { storage, keychain } of all) members.push({ storage, keychain, restore: await snapshot(storage) })
   return {
-    /** The first `count` devices as they were in the beginning; `skew` says how wrong each one's clock is. */
+    /** The first `count` devices in their initial state. `skew` is each one's clock error. */
     async begin(seed: number, count: number, skew: () => number): Promise<Device[]> {
       const devices: Device[] = []
       for (const [n, member] of members.slice(0, count).entries()) {
@@ -67,7 +67,7 @@ export async function simulatedDevices(size: number) {
 }
 export type SimulatedDevices = Awaited<ReturnType<typeof simulatedDevices>>
 
-/** Answers how to put a store back to what it holds now. */
+/** Returns a function that restores the store's current state. */
 async function snapshot(storage: Storage): Promise<() => Promise<void>> {
   const tables = await storage.all<{ name: string }>(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%' ORDER BY name",

@@ -1,8 +1,8 @@
 /**
- * Devices of one account on a bad network, by a seed: each writes, now and then two of them sync, and on the way
- * requests and answers are lost, cut, repeated and put in another order, nodes stop in the middle and start again, clocks
- * are wrong, some by hours for a while, notes are compacted, imports are undone and erased, a device is revoked and continues,
- * and another is put back to what it held before and continues from there. Afterwards the network heals, and clocks are right.
+ * A seeded simulation of one account's devices on a bad network. Each writes, and pairs of them sync. Requests and
+ * responses are lost, truncated, repeated and reordered. Nodes crash and restart, and clocks are wrong, some by hours.
+ * Notes are compacted, and imports are undone and erased. One device is revoked and keeps writing, and another is restored
+ * to an earlier state. At the end the network and the clocks are repaired.
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../../node-core/contract/errors.ts'
@@ -23,7 +23,7 @@ import type { TestStore } from '../store/store.ts'
 import { type Device, keys, type SimulatedDevices } from './simulated-devices.ts'
 import { backfillerOf, fillOf, outboundOf, transportOf } from './synced-stores.ts'
 
-/** Numbers by a seed: mulberry32. */
+/** Seeded random numbers (mulberry32). */
 export function seededChoices(seed: number) {
   let state = seed >>> 0
   const next = (): number => {
@@ -48,7 +48,7 @@ type SeededChoices = ReturnType<typeof seededChoices>
 
 const signal = new AbortController().signal
 
-/** Runs one schedule; answers the devices that were not revoked, healed, with the last report of each sync. */
+/** Runs one schedule. Returns the unrevoked devices after the final sync, with the last report of each. */
 export async function runSchedule(
   family: SimulatedDevices,
   seed: number,
@@ -59,7 +59,7 @@ export async function runSchedule(
   const done: string[] = []
   const nameOf = (device: Device): number => devices.indexOf(device)
   let revoked: Device | undefined
-  /** By how much clocks are ahead. The first device's never is: somebody has to be right. */
+  /** How far each clock is ahead. The first device's is always right. */
   const ahead = new Map<Device, number>()
   const setRight = (device: Device): void => {
     device.clock.advance(-(ahead.get(device) ?? 0))
@@ -91,7 +91,7 @@ export async function runSchedule(
       done.push(`${nameOf(one)} erases`)
       await erase(one.store)
     } else if (what === 23) {
-      // one copy is made and put back more than once: so chains fork, and the tails of forks fork
+      // One snapshot is restored more than once, so chains fork, and their branches fork again.
       copied ??= { device: one, putBack: await one.copy() }
       done.push(`there is a copy of ${nameOf(copied.device)}`)
     } else if (what === 24 && copied && copied.device !== revoked) {
@@ -125,20 +125,20 @@ export async function runSchedule(
   for (const { store, clock } of healed) {
     const latest = clock.now() + 2 * limits.clockAheadMs
     for (const id of await idsOf(store, latest)) acknowledged.add(id)
-    // what a person wrote stays as it was signed, unless another key has to say it
+    // A user's change keeps its signature, unless another key has to re-sign it.
     if (!copied) for (const digest of await writtenAfter(store, latest)) acknowledged.add(digest)
   }
   const reports = await heal(healed, family)
   return { stores: healed.map(({ store }) => store), reports, done, acknowledged }
 }
 
-/** Every event that a store holds: whoever was told that it is there must find it for ever. One that is far ahead gets another name. */
+/** The ids of a store's events, which must never be lost once acknowledged. Events dated far ahead get new ids. */
 export const idsOf = async ({ reader }: TestStore, latest = Number.MAX_SAFE_INTEGER): Promise<string[]> =>
   (await reader.all<{ id: Uint8Array }>('SELECT id FROM event WHERE milliseconds <= ?', [latest])).map(({ id }) =>
     Buffer.from(id).toString('hex'),
   )
 
-/** The parts of what a device wrote itself after a moment. */
+/** The parts of the events that a device wrote after a given time. */
 const writtenAfter = async ({ reader, account }: TestStore, latest: number): Promise<string[]> =>
   (
     await reader.all<{ digest: Uint8Array }>(
@@ -151,7 +151,7 @@ const writtenAfter = async ({ reader, account }: TestStore, latest: number): Pro
 export const partsIn = async ({ reader }: TestStore): Promise<string[]> =>
   (await reader.all<{ digest: Uint8Array }>('SELECT digest FROM chunk')).map(({ digest }) => Buffer.from(digest).toString('hex'))
 
-/** A device that learned that its key was in use twice takes another. Answers whether it did. */
+/** Replaces the key of a device that has learned of its fork. Returns whether it did. */
 async function renewed(device: Device, family: SimulatedDevices): Promise<boolean> {
   const { reader, account, accountDeps, keys } = device.store
   if (!(await isForked(reader, account.id, account.device))) return false
@@ -160,7 +160,7 @@ async function renewed(device: Device, family: SimulatedDevices): Promise<boolea
   return true
 }
 
-/** Everybody syncs with the first one, until what the last one brought has come to all. Answers the last reports. */
+/** Syncs every device with the first until all have everything. Returns the last reports. */
 async function heal([hub, ...others]: Device[], family: SimulatedDevices): Promise<SyncReport[]> {
   let reports: SyncReport[] = []
   if (!hub) return reports
@@ -175,15 +175,15 @@ async function heal([hub, ...others]: Device[], family: SimulatedDevices): Promi
       if (lacking > 0) moved += (await backfillOnce(fillOf(store, transport), signal)).pushed
       for (const both of [hub, device]) {
         await settle(both.store)
-        // its new key is said after this sync: the others have yet to hear of it
+        // Its new key is announced after this sync, so the others do not know it yet.
         if (await renewed(both, family)) moved++
       }
       moved += report.refused.length + report.pushed
       reports.push(report)
     }
-    // once all is there, what is left of what was deleted goes
+    // Once everything has arrived, the remains of deleted content are erased.
     if (pass === 0) await tidy(hub.store)
-    // what the last ones gave to the first has yet to come to the others
+    // The others still lack what the last devices gave to the first.
     else if (moved === 0 && reports.every(({ equal }) => equal)) break
   }
   return reports
@@ -198,7 +198,7 @@ const ignored = (codes: readonly string[]) => (error: unknown) => {
   if (!(error instanceof VivimError) || !codes.includes(error.code)) throw error
 }
 const onlyNetwork = ignored(['unavailable', 'bad-request'])
-/** A device that was revoked knows it at some time; one whose key is in use twice takes another. */
+/** A revoked device eventually learns of it, and a forked one replaces its key. */
 const onlyRevoked = ignored(['event-revoked', 'event-fork'])
 const appendTo =
   (store: TestStore): TestStore['writer']['append'] =>
@@ -244,7 +244,7 @@ function faultyTransport(transport: PeerTransport, chance: SeededChoices): PeerT
   }
 }
 
-/** A node that ends while it takes in what it is given. */
+/** A node that crashes while it accepts events. */
 function stoppingTransport(node: Device, by: Device, chance: SeededChoices): PeerTransport {
   const transport = transportOf(node.store, undefined, by.store.account.device)
   let calls = 0
@@ -259,7 +259,7 @@ function stoppingTransport(node: Device, by: Device, chance: SeededChoices): Pee
   }
 }
 
-/** A message whose events are in another order, some of them twice. */
+/** Reorders a message's events, and repeats some. */
 function disordered(body: Uint8Array, field: 'changes' | 'events', chance: SeededChoices): Uint8Array {
   const message = decode<Record<string, unknown>>(body)
   const events = message[field] as unknown[]
@@ -267,7 +267,7 @@ function disordered(body: Uint8Array, field: 'changes' | 'events', chance: Seede
   return encode(message)
 }
 
-/** One thing that a person does; answers what. */
+/** Performs one user action, and returns its description. */
 async function write({ store, blobs, imports }: Device, chance: SeededChoices): Promise<string> {
   // most of it about one conversation
   const key = chance.once(3) ? chance.pick(keys) : 0

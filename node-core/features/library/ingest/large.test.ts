@@ -27,7 +27,7 @@ it.each([
   expect(Buffer.from(encoded.fingerprint).toString('hex')).toBe(hash('sha256', json))
 })
 
-it('reads and finds the messages of a conversation that was sealed part by part', { timeout: 60_000 }, async () => {
+it('reads and finds the messages of a conversation that was encrypted one part at a time', { timeout: 60_000 }, async () => {
   await using store = await testStore()
   const long = conversationOf(16_000)
   await store.import([long])
