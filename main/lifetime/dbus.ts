@@ -32,11 +32,11 @@ export function callBus(socketPath: string, call: BusCall, milliseconds: number)
     socket.setTimeout(milliseconds, () => end())
     socket.on('error', () => end())
     socket.on('close', () => resolve(undefined))
-    talk(socket, call, end)
+    exchange(socket, call, end)
   })
 }
 
-function talk(socket: Socket, call: BusCall, end: (value?: number | boolean) => void): void {
+function exchange(socket: Socket, call: BusCall, end: (value?: number | boolean) => void): void {
   const hello: BusCall = {
     destination: 'org.freedesktop.DBus',
     path: '/org/freedesktop/DBus',

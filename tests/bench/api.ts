@@ -133,8 +133,8 @@ async function fullPages(): Promise<{ ids: string[]; seen: number }> {
 
 /** The same order for the same seed. */
 function shuffled<T>(all: readonly T[]): T[] {
-  const chance = seededChoices(seed)
-  const keyed = all.map((one): [number, T] => [chance(), one])
+  const random = seededChoices(seed)
+  const keyed = all.map((one): [number, T] => [random(), one])
   return keyed.sort(([a], [b]) => a - b).map(([, one]) => one)
 }
 

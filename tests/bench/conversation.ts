@@ -33,9 +33,9 @@ printFigures({
 
 /** A Claude Code session. JSON Lines has no size limit per conversation. */
 function* session(messages: number): Iterable<string> {
-  const chance = seededChoices(seed)
+  const random = seededChoices(seed)
   const words = (count: number) =>
-    Array.from({ length: count }, () => `w${Math.floor(20_000 ** chance()).toString(36)}`).join(' ')
+    Array.from({ length: count }, () => `w${Math.floor(20_000 ** random()).toString(36)}`).join(' ')
   const uuid = (n: number) => `00000000-0000-4000-8000-${String(n).padStart(12, '0')}`
   for (let n = 0; n < messages; n++) {
     const type = n % 2 === 0 ? 'user' : 'assistant'
@@ -62,8 +62,8 @@ async function measure(messages: number) {
 
   const [id] = await conversationIds(node, 1)
   const base = `/api/v1/conversations/${id}`
-  const chance = seededChoices(seed)
-  const page = () => `${base}/units?limit=50&at=${Math.floor(chance() * messages)}`
+  const random = seededChoices(seed)
+  const page = () => `${base}/units?limit=50&at=${Math.floor(random() * messages)}`
   const watching = watchHealth(node)
   const slowest = {
     firstPage: await read(node, page()),

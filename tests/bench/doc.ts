@@ -32,7 +32,7 @@ const targets = { ratio: 1, open: 50, perEvent: 500, text: 3 }
 const { size, seed, rounds } = readOptions({ size: 20_000, seed: 1, rounds: 5 })
 const folder = await runFolder('doc')
 const data = join(folder, 'data')
-const chance = seededChoices(seed)
+const random = seededChoices(seed)
 const words = ['bread ', 'rye ', 'and ', 'salt, ', 'a little ', 'warm ', 'water. ', '\n']
 
 try {
@@ -76,10 +76,10 @@ function* edited(count: number): Generator<Uint8Array> {
   const made: Uint8Array[] = []
   doc.on('update', (update: Uint8Array) => made.push(update))
   for (let n = 0, at = 0; n < count; n++) {
-    if (chance() < 0.05) at = Math.floor(chance() * shared.length)
-    if (chance() < 0.1 && shared.length > at + 3) shared.delete(at, 3)
+    if (random() < 0.05) at = Math.floor(random() * shared.length)
+    if (random() < 0.1 && shared.length > at + 3) shared.delete(at, 3)
     else {
-      const word = words[Math.floor(chance() * words.length)] ?? ''
+      const word = words[Math.floor(random() * words.length)] ?? ''
       shared.insert(at, word)
       at += word.length
     }

@@ -69,12 +69,12 @@ async function measure(folder: string): Promise<(typeof runs)[number]> {
   try {
     await importInto(node, before.path)
     const ids = await conversationIds(node, 1000)
-    const chance = seededChoices(seed)
+    const random = seededChoices(seed)
     const reads: number[] = []
     let over = false
     const reading = (async () => {
       while (!over) {
-        const id = ids[Math.floor(chance() * ids.length)] ?? ''
+        const id = ids[Math.floor(random() * ids.length)] ?? ''
         const { milliseconds } = await timed(() => node.get(`/api/v1/conversations/${id}/units?limit=50`))
         reads.push(milliseconds)
         await setTimeout(readEvery)

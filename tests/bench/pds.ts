@@ -126,6 +126,6 @@ async function requestsOf(server: Server, work: Work): Promise<NextRequest> {
     paths.push(...page.paths)
     cursor = page.cursor
   } while (cursor)
-  const chance = seededChoices(seed)
-  return () => paths[Math.floor(chance() * paths.length)] ?? ''
+  const random = seededChoices(seed)
+  return () => paths[Math.floor(random() * paths.length)] ?? ''
 }

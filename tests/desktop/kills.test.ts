@@ -17,7 +17,7 @@ import { testSeed as seed, sized } from '../kit/soak.ts'
 
 const kills = Number(process.env['DESKTOP_KILLS'] ?? sized(4, 100))
 const random = seededRandom(seed)
-const chance = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
+const choices = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
 /** So often the app bears it before it asks a person: see `main/node/restarts.ts` and `main/windows/crashes.ts`. */
 const borne = { node: 4, renderer: 2 }
 /** Milliseconds at most until the next kill: of an app that starts, and after a write was acknowledged. */
@@ -64,10 +64,10 @@ it(`loses no acknowledged note in ${kills} kills (VIVIM_TEST_SEED=${seed})`, {
     const writer = write(app)
     for (;;) {
       // The first comes after a write, so that there is one to lose.
-      if (killed() > 0 && chance() < 0.25) await after(chance() * lives.starting)
+      if (killed() > 0 && choices() < 0.25) await after(choices() * lives.starting)
       else {
         await writer.next()
-        await after(chance() * lives.writing)
+        await after(choices() * lives.writing)
       }
       const what = next(left)
       tally[what]++
@@ -81,7 +81,7 @@ it(`loses no acknowledged note in ${kills} kills (VIVIM_TEST_SEED=${seed})`, {
 
   function next(left: typeof borne): keyof typeof tally {
     const able = (['node', 'renderer'] as const).filter((what) => left[what] > 0)
-    const drawn = Math.floor(chance() * (able.length + 2))
+    const drawn = Math.floor(choices() * (able.length + 2))
     // Each kind comes at least once.
     const missing = (['renderer', 'node', 'both', 'main'] as const).find((what) => tally[what] === 0 && killed() >= kills - 4)
     if (missing === 'main' || missing === 'both') return missing

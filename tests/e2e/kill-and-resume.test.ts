@@ -21,7 +21,7 @@ const formats = ['chatgpt', 'claude', 'openwebui', 'chatgpt-nested'] as const
 const size = 150
 
 const random = seededRandom(seed)
-const chance = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
+const choices = (): number => Buffer.from(random(4)).readUInt32LE() / 2 ** 32
 
 let machine: Machine
 beforeAll(async () => {
@@ -52,7 +52,7 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
     if (killed % 4 === 1) {
       const child = machine.start(['serve', '--port', '0'])
       const over = new Promise((resolve) => child.once('exit', resolve))
-      await after(chance() * lives.starting)
+      await after(choices() * lives.starting)
       child.kill('SIGKILL')
       await over
       tally.whileStarting++
@@ -66,7 +66,7 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
       expect(items.length).toBe(started.length)
       for (const { id, state } of items) if (state !== 'done') tally.interrupted.add(id)
       if (items.every(({ state }: { state: string }) => state === 'done')) await beginNext(http)
-      await after(chance() * lives.ready)
+      await after(choices() * lives.ready)
       const { imports } = await http.json('status.get')
       if (imports.running + imports.waiting > 0) tally.whileImporting++
     } finally {

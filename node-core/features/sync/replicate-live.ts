@@ -63,14 +63,14 @@ export function liveSyncStep(
       await Promise.race([nextChange(), wait(syncDelays.idle, signal)])
       return
     }
-    const talk = createLiveExchange(parts, state, open, onReport)
+    const exchange = createLiveExchange(parts, state, open, onReport)
     let incoming = open.next()
     try {
-      await talk.begin()
+      await exchange.begin()
       const idle = wait(syncDelays.idle, signal).then(() => 'idle' as const)
       let fresh = nextChange().then(() => 'news' as const)
       // Push changes made since the sync.
-      if (!(await talk.tell())) return
+      if (!(await exchange.sendChanges())) return
       for (;;) {
         const what = await Promise.race([incoming, fresh, idle])
         if (what === undefined || signal.aborted) {
@@ -82,10 +82,10 @@ export function liveSyncStep(
         if (what === 'idle') return
         if (what === 'news') {
           fresh = nextChange().then(() => 'news' as const)
-          if (!(await talk.tell())) return
+          if (!(await exchange.sendChanges())) return
           continue
         }
-        const on = await talk.hear(what)
+        const on = await exchange.receive(what)
         if (!on) return
         incoming = open.next()
       }
@@ -126,7 +126,7 @@ function createLiveExchange(
       ask({ cursor: state.cursor, vectorClock: clockOf(await readLogSnapshot(reader, account.id)), changes: [] })
     },
     /** Sends the events the peer is missing. */
-    async tell(): Promise<boolean> {
+    async sendChanges(): Promise<boolean> {
       if (open !== undefined) {
         again = true
         return true
@@ -138,7 +138,7 @@ function createLiveExchange(
       return ask({ cursor: state.cursor, vectorClock: clockOf(held), changes: events })
     },
     /** Handles a message from the peer. */
-    async hear({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {
+    async receive({ type, id, payload }: IncomingLiveMessage): Promise<boolean> {
       const isAnswer = id !== undefined && id === open
       if (type === 'error') return isAnswer ? handlePeerError(payload) : true
       if (!hasStarted && !isAnswer) return true
@@ -162,7 +162,7 @@ function createLiveExchange(
       if (moved && (report.lacks > 0 || ((await parts.filling?.count()) ?? 0) > 0)) return false
       if (open !== undefined || !again) return true
       again = false
-      return await this.tell()
+      return await this.sendChanges()
     },
   }
 }

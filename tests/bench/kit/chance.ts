@@ -12,7 +12,7 @@ export function seededChoices(seed: number): () => number {
 }
 
 /** Ranks from 0 to below `count`, by Zipf's law with exponent 1. */
-export function zipfOf(count: number, chance: () => number): () => number {
+export function zipfOf(count: number, random: () => number): () => number {
   const sums = new Float64Array(count)
   let sum = 0
   for (let rank = 0; rank < count; rank++) {
@@ -20,7 +20,7 @@ export function zipfOf(count: number, chance: () => number): () => number {
     sums[rank] = sum
   }
   return () => {
-    const wanted = chance() * sum
+    const wanted = random() * sum
     let low = 0
     let high = count - 1
     while (low < high) {

@@ -13,22 +13,22 @@ const MESSAGE_BYTES = 1024
 
 /** An endless log: 70 % tags, 20 % notes, 10 % messages of 1 KB. The same for the same seed, but for ids by chance. */
 export function* mixedChanges(owner: Did, seed: number, name = 'log'): Generator<Change, never> {
-  const chance = seededChoices(seed)
-  const rank = zipfOf(8000, chance)
+  const random = seededChoices(seed)
+  const rank = zipfOf(8000, random)
   const word = (): string => spelled(rank())
   const sentence = (bytes: number): string => {
     let text = word()
     while (text.length < bytes) text += ` ${word()}`
     return text.slice(0, bytes)
   }
-  const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => Math.floor(chance() * 256))
+  const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => Math.floor(random() * 256))
   const started = bytes(16)
   yield { type: 'imports.started', parts: [{ import: started, name: `${name}.zip`, format: 'chatgpt' }] }
   let messages = 0
   const conversationOf = (n: number): Uint8Array => conversationIdFor(owner, 'chatgpt', `${name}-${n}`)
   for (;;) {
     const conversations = Math.ceil(messages / CONVERSATION)
-    const drawn = chance() * 100
+    const drawn = random() * 100
     if (conversations === 0 || drawn >= shares.tags + shares.notes) {
       const n = Math.floor(messages / CONVERSATION)
       const place = messages++ % CONVERSATION
@@ -50,11 +50,11 @@ export function* mixedChanges(owner: Did, seed: number, name = 'log'): Generator
       yield { type: 'library.conversations-imported', parts: [[meta, { ...fields, messages: [message], orders: [place] }]] }
       continue
     }
-    const target = { conversation: conversationOf(Math.floor(chance() * conversations)) }
+    const target = { conversation: conversationOf(Math.floor(random() * conversations)) }
     if (drawn < shares.tags)
-      yield { type: 'library.tagged', parts: [{ target, tag: `tag ${Math.floor(chance() * 40)}`, on: chance() < 0.8 }] }
+      yield { type: 'library.tagged', parts: [{ target, tag: `tag ${Math.floor(random() * 40)}`, on: random() < 0.8 }] }
     else {
-      const [update = new Uint8Array(0)] = rewrite(undefined, sentence(80), Math.floor(chance() * 2 ** 32))
+      const [update = new Uint8Array(0)] = rewrite(undefined, sentence(80), Math.floor(random() * 2 ** 32))
       yield { type: 'library.note-written', parts: [{ note: bytes(16), target, update }] }
     }
   }

@@ -21,9 +21,9 @@ const frequencies = ['common', 'middling', 'rare'] as const
 
 /** Draws queries from a database that {@link plainImport} has filled; the same for the same seed. */
 export function queriesOf(db: Database.Database, seed: number): (kind: Kind) => Query {
-  const chance = seededChoices(seed)
+  const random = seededChoices(seed)
   const pick = <T>(all: readonly T[]): T => {
-    const one = all[Math.floor(chance() * all.length)]
+    const one = all[Math.floor(random() * all.length)]
     if (one === undefined) throw new RangeError('There is nothing to draw from.')
     return one
   }
@@ -34,8 +34,8 @@ export function queriesOf(db: Database.Database, seed: number): (kind: Kind) => 
   /** Two words that stand side by side in some message. */
   function pair(): [string, string] {
     for (;;) {
-      const all = (text.get(1 + Math.floor(chance() * last))?.text ?? '').split(/\s+/)
-      const at = Math.floor(chance() * (all.length - 1))
+      const all = (text.get(1 + Math.floor(random() * last))?.text ?? '').split(/\s+/)
+      const at = Math.floor(random() * (all.length - 1))
       const [first = '', second = ''] = [all[at], all[at + 1]]
       if (plain.test(first) && plain.test(second)) return [first, second]
     }

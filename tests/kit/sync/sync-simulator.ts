@@ -54,8 +54,8 @@ export async function runSchedule(
   seed: number,
   { devices: count, steps }: { devices: number; steps: number },
 ) {
-  const chance = seededChoices(seed)
-  const devices = await family.begin(seed, count, () => chance.below(240_000) - 120_000)
+  const random = seededChoices(seed)
+  const devices = await family.begin(seed, count, () => random.below(240_000) - 120_000)
   const done: string[] = []
   const nameOf = (device: Device): number => devices.indexOf(device)
   let revoked: Device | undefined
@@ -67,15 +67,15 @@ export async function runSchedule(
   }
   let copied: { device: Device; putBack(): Promise<void> } | undefined
   for (let step = 0; step < steps; step++) {
-    for (const { clock } of devices) clock.advance(chance.below(2000))
-    const [one, other] = chance.shuffled(devices) as [Device, Device]
-    const what = chance.below(32)
-    if (what < 11) done.push(`${nameOf(one)} ${await write(one, chance)}`)
+    for (const { clock } of devices) clock.advance(random.below(2000))
+    const [one, other] = random.shuffled(devices) as [Device, Device]
+    const what = random.below(32)
+    if (what < 11) done.push(`${nameOf(one)} ${await write(one, random)}`)
     else if (what < 20) {
       done.push(`${nameOf(one)} <> ${nameOf(other)}`)
-      const transport = faultyTransport(transportOf(other.store, undefined, one.store.account.device), chance)
+      const transport = faultyTransport(transportOf(other.store, undefined, one.store.account.device), random)
       await syncOnce(outboundOf(one.store, transport), unknownPeer(), signal).catch(onlyNetwork)
-      if (chance.once(2)) await backfillOnce(fillOf(one.store, transport), signal).catch(onlyNetwork)
+      if (random.once(2)) await backfillOnce(fillOf(one.store, transport), signal).catch(onlyNetwork)
       for (const device of [one, other]) await settle(device.store)
       for (const device of [one, other]) await renewed(device, family)
     } else if (what === 20) {
@@ -83,7 +83,7 @@ export async function runSchedule(
       one.store = await family.restarted(one)
     } else if (what === 21) {
       done.push(`${nameOf(one)} stops as ${nameOf(other)} gives it something`)
-      await syncOnce(outboundOf(other.store, stoppingTransport(one, other, chance)), unknownPeer(), signal).catch(onlyNetwork)
+      await syncOnce(outboundOf(other.store, stoppingTransport(one, other, random)), unknownPeer(), signal).catch(onlyNetwork)
       one.store = await family.restarted(one)
       for (const device of [one, other]) await settle(device.store)
       for (const device of [one, other]) await renewed(device, family)
@@ -108,11 +108,11 @@ export async function runSchedule(
       done.push(`the clock of ${nameOf(one)} is ${ahead.has(one) ? 'right again' : 'ahead'}`)
       if (ahead.has(one)) setRight(one)
       else {
-        ahead.set(one, 3_600_000 * (1 + chance.below(100)))
+        ahead.set(one, 3_600_000 * (1 + random.below(100)))
         one.clock.advance(ahead.get(one) ?? 0)
       }
-    } else if (!revoked && devices.length > 2 && chance.once(2)) {
-      revoked = devices[1 + chance.below(devices.length - 1)] as Device
+    } else if (!revoked && devices.length > 2 && random.once(2)) {
+      revoked = devices[1 + random.below(devices.length - 1)] as Device
       const first = devices[0] as Device
       done.push(`${nameOf(first)} revokes ${nameOf(revoked)}`)
       await revoke(first.store, revoked.store.account.device)
@@ -227,32 +227,32 @@ async function revoke(store: TestStore, device: string): Promise<void> {
 }
 
 /** A transport that loses, truncates, repeats and reorders messages. */
-function faultyTransport(transport: PeerTransport, chance: SeededChoices): PeerTransport {
+function faultyTransport(transport: PeerTransport, random: SeededChoices): PeerTransport {
   return {
     async ask(path, body, signal) {
-      if (chance.once(12)) throw new VivimError('unavailable', 'lost on the way there')
+      if (random.once(12)) throw new VivimError('unavailable', 'lost on the way there')
       const exchange = path.endsWith('/sync')
-      const sent = body && exchange && chance.once(4) ? disordered(body, 'changes', chance) : body
-      if (chance.once(8)) await transport.ask(path, sent, signal)
+      const sent = body && exchange && random.once(4) ? disordered(body, 'changes', random) : body
+      if (random.once(8)) await transport.ask(path, sent, signal)
       const answer = await transport.ask(path, sent, signal)
-      if (chance.once(12)) throw new VivimError('unavailable', 'lost on the way back')
-      if (chance.once(12)) return { ...answer, body: answer.body.subarray(0, chance.below(answer.body.length)) }
-      return body && exchange && chance.once(4) && answer.status === 200
-        ? { ...answer, body: disordered(answer.body, 'events', chance) }
+      if (random.once(12)) throw new VivimError('unavailable', 'lost on the way back')
+      if (random.once(12)) return { ...answer, body: answer.body.subarray(0, random.below(answer.body.length)) }
+      return body && exchange && random.once(4) && answer.status === 200
+        ? { ...answer, body: disordered(answer.body, 'events', random) }
         : answer
     },
   }
 }
 
 /** A node that crashes while it accepts events. */
-function stoppingTransport(node: Device, by: Device, chance: SeededChoices): PeerTransport {
+function stoppingTransport(node: Device, by: Device, random: SeededChoices): PeerTransport {
   const transport = transportOf(node.store, undefined, by.store.account.device)
   let calls = 0
   return {
     async ask(path, body, signal) {
       if (!body || ++calls < 2) return transport.ask(path, body, signal)
       const message = decode<{ changes: unknown[] }>(body)
-      message.changes.splice(chance.below(message.changes.length + 1))
+      message.changes.splice(random.below(message.changes.length + 1))
       await transport.ask(path, encode(message), signal)
       throw new VivimError('unavailable', 'it stopped')
     },
@@ -260,37 +260,37 @@ function stoppingTransport(node: Device, by: Device, chance: SeededChoices): Pee
 }
 
 /** Reorders a message's events, and repeats some. */
-function disordered(body: Uint8Array, field: 'changes' | 'events', chance: SeededChoices): Uint8Array {
+function disordered(body: Uint8Array, field: 'changes' | 'events', random: SeededChoices): Uint8Array {
   const message = decode<Record<string, unknown>>(body)
   const events = message[field] as unknown[]
-  message[field] = chance.shuffled([...events, ...events.filter(() => chance.once(3))])
+  message[field] = random.shuffled([...events, ...events.filter(() => random.once(3))])
   return encode(message)
 }
 
 /** Performs one user action, and returns its description. */
-async function write({ store, blobs, imports }: Device, chance: SeededChoices): Promise<string> {
+async function write({ store, blobs, imports }: Device, random: SeededChoices): Promise<string> {
   // most of it about one conversation
-  const key = chance.once(3) ? chance.pick(keys) : 0
+  const key = random.once(3) ? random.pick(keys) : 0
   const conversation = store.idOf({ source: 'chatgpt', key: `c${key}` })
-  const maybe = <T>(value: T): T | null => (chance.once(2) ? value : null)
+  const maybe = <T>(value: T): T | null => (random.once(2) ? value : null)
   const ignoreMissing = ignored(['not-found', 'conflict', 'bad-request', 'event-revoked', 'event-fork'])
-  const what = chance.below(14)
+  const what = random.below(14)
   if (what < 3) {
     const version = {
       key,
-      updated: chance.below(5),
-      title: maybe(chance.pick(['apple', 'quince', 'medlar'])),
-      archived: maybe(chance.once(2)),
-      tag: maybe(chance.pick(['red', 'green'])),
-      project: maybe(chance.pick(['p', 'q'])),
-      extra: maybe(chance.below(3)),
-      messages: [0, 1, 2, 3, 4, 5].filter(() => chance.once(2)),
-      picture: chance.once(2),
+      updated: random.below(5),
+      title: maybe(random.pick(['apple', 'quince', 'medlar'])),
+      archived: maybe(random.once(2)),
+      tag: maybe(random.pick(['red', 'green'])),
+      project: maybe(random.pick(['p', 'q'])),
+      extra: maybe(random.below(3)),
+      messages: [0, 1, 2, 3, 4, 5].filter(() => random.once(2)),
+      picture: random.once(2),
     }
-    const picture = version.picture ? await pictureIn(blobs, store, chance.pick(['red', 'green'])) : ''
+    const picture = version.picture ? await pictureIn(blobs, store, random.pick(['red', 'green'])) : ''
     const conversation = conversationOf(version, picture)
     // too long for an event: it is a blob
-    if (chance.once(25))
+    if (random.once(25))
       conversation.messages.push({ id: 'long', parent: null, role: 'user', parts: [{ type: 'text', text: long }] })
     const id = store.random(16)
     // a device that was revoked meanwhile imports nothing
@@ -298,26 +298,26 @@ async function write({ store, blobs, imports }: Device, chance: SeededChoices): 
     return `imports ${JSON.stringify(version)}`
   }
   if (what < 6) {
-    const edit = { title: maybe(chance.pick(['mine', 'yours'])), starred: maybe(chance.once(2)) }
+    const edit = { title: maybe(random.pick(['mine', 'yours'])), starred: maybe(random.once(2)) }
     await store.call('conversations.edit', { conversation, ...edit }).catch(ignoreMissing)
     return `edits c${key} ${JSON.stringify(edit)}`
   }
   if (what < 8) {
-    const tag = chance.pick(['red', 'blue', 'Red'])
-    const call = chance.once(3) ? 'tags.remove' : 'tags.add'
+    const tag = random.pick(['red', 'blue', 'Red'])
+    const call = random.once(3) ? 'tags.remove' : 'tags.add'
     await store.call(call, { target: conversation, tag }).catch(ignoreMissing)
     return `${call} c${key} ${tag}`
   }
   if (what === 8) {
-    const text = chance.pick(['walnut', 'hazel'])
+    const text = random.pick(['walnut', 'hazel'])
     await store.call('notes.create', { target: conversation, text }).catch(ignoreMissing)
     return `notes c${key} ${text}`
   }
   if (what === 9) {
-    const [note] = chance.shuffled(await notesOf(store))
+    const [note] = random.shuffled(await notesOf(store))
     if (!note) return 'has no note'
-    if (chance.once(2)) await store.call('notes.delete', { note }).catch(ignoreMissing)
-    else await store.call('notes.update', { note, text: chance.pick(['chestnut', 'almond']) }).catch(ignoreMissing)
+    if (random.once(2)) await store.call('notes.delete', { note }).catch(ignoreMissing)
+    else await store.call('notes.update', { note, text: random.pick(['chestnut', 'almond']) }).catch(ignoreMissing)
     return `changes note ${note}`
   }
   if (what === 10) {
@@ -326,13 +326,13 @@ async function write({ store, blobs, imports }: Device, chance: SeededChoices): 
   }
   if (what > 11) {
     const { items } = await store.call('conversations.units', { conversation }).catch(() => ({ items: [] }))
-    const [unit] = chance.shuffled(items)
+    const [unit] = random.shuffled(items)
     if (!unit) return 'has no unit'
-    const text = chance.pick([undefined, 'chestnut', `${unit.text} almond`])
+    const text = random.pick([undefined, 'chestnut', `${unit.text} almond`])
     await store.call('units.edit', { unit: unit.id, ...(text && { text }) }).catch(ignoreMissing)
     return `edits unit ${unit.id}: ${text ?? 'as it is'}`
   }
-  const [undone] = chance.shuffled(imports)
+  const [undone] = random.shuffled(imports)
   if (!undone) return 'has no import'
   await store.undo(undone).catch(onlyRevoked)
   return 'undoes an import'

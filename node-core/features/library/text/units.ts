@@ -37,7 +37,7 @@ export function unitsOf(message: Message): Unit[] {
   const units: Unit[] = []
   message.parts.forEach((part, number) => {
     if (part.type !== 'text') {
-      units.push({ index: units.length, part: number, ...wholeOf(part) })
+      units.push({ index: units.length, part: number, ...singleUnit(part) })
       return
     }
     for (const { start, end, ...block } of blocksOf(part.text)) {
@@ -67,7 +67,7 @@ export const searchTextOf = (message: Message): string =>
     .filter((words) => words.length > 0)
     .join('\n')
 
-function wholeOf(part: Exclude<Part, { type: 'text' }>): Omit<Unit, 'index' | 'part'> {
+function singleUnit(part: Exclude<Part, { type: 'text' }>): Omit<Unit, 'index' | 'part'> {
   const text = 'text' in part ? (part.text ?? '') : ''
   const place = { text, start: 0, end: text.length }
   if (part.type === 'code') return { kind: 'code', ...place, code: text, ...(part.language && { language: part.language }) }

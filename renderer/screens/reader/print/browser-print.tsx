@@ -28,7 +28,7 @@ export function BrowserPrint(props: {
     const before = () => {
       // The app's own print view is already rendered.
       if (document.querySelector('[data-print]')) return
-      flushSync(() => setPrinted(wholeOf(latest.current) ?? 'partly'))
+      flushSync(() => setPrinted(completeContent(latest.current) ?? 'partly'))
     }
     const after = () => setPrinted(undefined)
     window.addEventListener('beforeprint', before)
@@ -55,7 +55,7 @@ export function BrowserPrint(props: {
   )
 }
 
-function wholeOf({ total, at }: LoadedUnits): Unit[] | undefined {
+function completeContent({ total, at }: LoadedUnits): Unit[] | undefined {
   if (total === undefined || total > most) return undefined
   const units: Unit[] = []
   for (let index = 0; index < total; index++) {

@@ -16,23 +16,23 @@ export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
   const found = currentState.state === 'done' ? currentState.found : []
   return (
     <>
-      <p>{text(`settings.upkeep.${kind}.text`)}</p>
+      <p>{text(`settings.maintenance.${kind}.text`)}</p>
       <Actions>
         {currentState.state === 'running' ? (
           <>
-            <progress aria-label={text(`settings.upkeep.${kind}`)} value={currentState.share} />
+            <progress aria-label={text(`settings.maintenance.${kind}`)} value={currentState.share} />
             <Button onClick={currentState.stop}>{text('app.cancel')}</Button>
           </>
         ) : (
-          <Button onClick={start}>{text(`settings.upkeep.${kind}`)}</Button>
+          <Button onClick={start}>{text(`settings.maintenance.${kind}`)}</Button>
         )}
       </Actions>
       <p role="status" className={css.said}>
-        {currentState.state === 'done' && found.length === 0 && text(`settings.upkeep.${kind}.done`)}
+        {currentState.state === 'done' && found.length === 0 && text(`settings.maintenance.${kind}.done`)}
       </p>
       {found.length > 0 && (
         <Notice kind="danger">
-          <p>{text('settings.upkeep.found', { count: found.length })}</p>
+          <p>{text('settings.maintenance.found', { count: found.length })}</p>
           <ul lang="en" dir="ltr">
             {found.slice(0, most).map(({ where, what }) => (
               <li key={`${where} ${what}`}>
@@ -58,7 +58,7 @@ export function Redate() {
     <>
       <Actions>
         <Button disabled={isPending} onClick={() => mutate()}>
-          {text('settings.upkeep.redate')}
+          {text('settings.maintenance.redate')}
         </Button>
       </Actions>
       {error && <ErrorNotice error={error} />}

@@ -39,7 +39,7 @@ interface SubagentRoot {
 export function createAgentThreads(): AgentThreads {
   const messages: Message[] = []
   /** Main-thread messages. */
-  const talk: Message[] = []
+  const dialogue: Message[] = []
   const unique = uniqueIds()
   const byLine = new Map<string, Message>()
   const starts = new Map<string, Message>()
@@ -61,7 +61,7 @@ export function createAgentThreads(): AgentThreads {
     const start = starts.get(agent) ?? (prompt?.type === 'text' ? prompts.get(prompt.text) : undefined)
     if (start) return start
     const { time: at } = message
-    return talk.findLast((other) => other.time !== undefined && at !== undefined && other.time <= at) ?? before
+    return dialogue.findLast((other) => other.time !== undefined && at !== undefined && other.time <= at) ?? before
   }
   const ordered = (current: string | undefined) =>
     orderTree(
@@ -87,7 +87,7 @@ export function createAgentThreads(): AgentThreads {
       put(message, 'time', time(line['timestamp']))
       if (line['isMeta'] === true) message.hidden = true
       if (role === 'user' && (line['isCompactSummary'] === true || isFromProgram(line))) markInjected(message)
-      if (strand.agent === undefined) talk.push(message)
+      if (strand.agent === undefined) dialogue.push(message)
       else {
         message.folded = true
         if (role === 'assistant') message.author = strand.agent
@@ -100,7 +100,7 @@ export function createAgentThreads(): AgentThreads {
 
     settle() {
       // The oldest files and some third-party copies have no parent links, so use file order.
-      if (!linked) for (const [index, message] of talk.entries()) message.parent = talk[index - 1]?.id ?? null
+      if (!linked) for (const [index, message] of dialogue.entries()) message.parent = dialogue[index - 1]?.id ?? null
       if (main.last) for (const beginning of beginnings) beginning.message.parent = placeOf(beginning)?.id ?? null
       // A subagent file imported alone is a normal conversation, so expand its messages.
       else for (const message of messages) if (message.role === 'user' || message.role === 'assistant') delete message.folded
