@@ -70,7 +70,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const hasContent = ({ items, comment, pictures }: ShareSource): boolean =>
     Boolean(hasItems ? items?.length : comment?.trim() || pictures?.length)
   const hasProfile = Boolean(useProfile().data?.profile)
-  const enabled = hasContent({ ...initial, ...previewed })
+  const isWritten = hasContent({ ...initial, ...previewed })
+  // A quote is shown, with its warning, before anything is typed.
+  const enabled = isWritten || Boolean(source.quote)
   const preview = useQuery({
     queryKey: ['share-preview', share?.id, previewed],
     queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...previewed, share: share?.id }, signal),
@@ -85,7 +87,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
   const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
-  const isCurrent = enabled && !isEmpty && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
+  const isCurrent = isWritten && !isEmpty && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest }
     const saved = await (share
@@ -171,7 +173,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('places.share.discard')}
           </Button>
         )}
-        {hasItems && enabled && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
+        {hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
         <ActionButton
           kind="primary"
           disabled={!hasProfile || !hasAudience || !isCurrent}
