@@ -140,7 +140,8 @@ it('applies a revocation and a reply’s deletion', async () => {
   await cy.call('feed.delete-reply', { id: reply.id })
   await bo.call('shares.revoke', { share: revoked })
   await settled(...all)
-  expect(await replyTexts(ada, kept)).toEqual([])
+  // Opening the thread would fetch the deletion.
+  expect((await ada.call('feed.list', {})).items.find(({ id }) => id === kept)?.replies).toBe(0)
   expect(await feedIds(ada)).not.toContain(revoked)
 })
 

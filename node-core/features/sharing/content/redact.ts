@@ -114,7 +114,8 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
       lists[list].set(key, entry)
     }
     if (entry && !fieldAt(span.start)?.isCopy) entry.count++
-    if (entry ? entry.applied : list === 'redactions') applied.push({ ...span, text: replacement })
+    if (entry ? entry.applied : list === 'redactions')
+      applied.push({ kind: span.kind, start: span.start, end: span.end, text: replacement })
   }
 
   const spans = disjoint(applied)

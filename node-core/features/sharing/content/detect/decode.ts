@@ -42,7 +42,7 @@ function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, plai
   const map = (at: number): number => at + (shifts[countUpTo(positions, at) - 1] ?? 0)
   return {
     text: pieces.join('') + encoded.slice(copied),
-    source: (span) => ({ ...span, start: map(span.start), end: map(span.end) }),
+    source: (span) => (positions.length === 0 ? span : { ...span, start: map(span.start), end: map(span.end) }),
   }
 }
 

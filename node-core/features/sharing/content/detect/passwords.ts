@@ -26,6 +26,7 @@ const exclamationOrMethod = /^[A-Za-z]+\d{1,2}!$|^(?:[A-Z][a-z]+\d{0,2})+#[a-z_]
 
 /** Both cases, a digit and a symbol, as password rules demand. Outside quotes, most symbols are operators. */
 function isMixed(found: string, isString: boolean): boolean {
+  if (!/[!@#$^&*]/.test(found)) return false
   const symbol = isString || isRandom(found) ? /[!@#$^&*]/ : /[!@#$]|\*$/
   if (!isString && exclamationOrMethod.test(found)) return false
   return found.length >= 8 && /[A-Z]/.test(found) && /[a-z]/.test(found) && symbol.test(found)
@@ -36,10 +37,12 @@ function isPassword(text: string, found: string, start: number): boolean {
   const isOpened = /["'`]/.test(text[start - 1] ?? '')
   const isString = isOpened && (text[start - 1] === text[end] || /[\r\n\\]/.test(text[end] ?? ''))
   if (isMixed(found, isString) && isString === isOpened) return true
-  const lead = /[^\n\0]*$/.exec(before(text, start, 80))?.[0] ?? ''
+  const earlier = before(text, start, 80)
+  const lead = earlier.slice(Math.max(earlier.lastIndexOf('\n'), earlier.lastIndexOf('\0')) + 1)
   const rest = /^[^\n\0]*/.exec(text.slice(end, end + 60))?.[0] ?? ''
   if (isString && /\(|\b(?:echo|printf)\b|<<< /.test(lead) && !/\w ?[:=] ?["'`]$/.test(lead) && lastString.test(rest))
     return (topic.test(lead + rest) || takesPassword.test(lead)) && isPasswordLike(found)
+  if (/^ ?[=({|]/.test(rest)) return false
   const sentence = `${lead.split(/[.!?;] /).at(-1)} ${rest.split(/[.!?;] /)[0]}`
   // A colon after a whole phrase, unlike one after a name, introduces what the sentence is about.
   const isIntroduced = (/^(?:\S+ ){3,}\S*: $/.test(lead) && rest === '') || /creds[ =]\w+:$/.test(lead)
@@ -52,10 +55,10 @@ function isPassword(text: string, found: string, start: number): boolean {
   )
 }
 
-const hasTopic = new RegExp(`${topic.source}|auth|crypt|hash|user|connect|sequelize|bind|imap|smtp|ftp`, 'i')
-
 export const findPasswords = (text: string): Span[] =>
-  matchSpans(text, candidate, 'secret', (found, start) => {
-    const isWorthALook = /[!@#$^&*]/.test(found) || hasTopic.test(text.slice(Math.max(0, start - 80), start + found.length + 60))
-    return isWorthALook && !somethingElse.test(found) && isPassword(text, found, start) && !isPlaceholder(found)
-  })
+  matchSpans(
+    text,
+    candidate,
+    'secret',
+    (found, start) => isPassword(text, found, start) && !somethingElse.test(found) && !isPlaceholder(found),
+  )

@@ -8,7 +8,7 @@ const userName = String.raw`[\p{L}\d_](?:[\p{L}\d_.'@~-]{0,62}[\p{L}\d_])?`
 const windowsHome = `(?:(?:/mnt|/cygdrive)?/[a-zA-Z](?::|%3[Aa])?|[A-Za-z](?::|%3[Aa]))${slash}(?:[Uu]sers|USERS|Documents and Settings)`
 const unixHome = `(?:/var|/usr|/export|/System/Volumes/Data)?${slash}(?:home|Users)`
 /** After a word, `/home` is a folder of a project or site, unless the word is an escape, a flag or a side of a diff. */
-const pathStart = String.raw`(?<=^|[^\w.\\\])}-]|\\[nrt]|%[\dA-F]{2}|\s-[A-Za-z]|\s[ab]|\[[\d;]{0,20}m|[\s"]-|\.\.\.|wsl[$.+]\S{1,40}|remote\+\S{1,60})`
+const pathStart = String.raw`(?=[/\\%]|[A-Za-z][:%])(?<=^|[^\w.\\\])}-]|\\[nrt]|%[\dA-F]{2}|\s-[A-Za-z]|\s[ab]|\[[\d;]{0,20}m|[\s"]-|\.\.\.|wsl[$.+]\S{1,40}|remote\+\S{1,60})`
 const home = new RegExp(
   String.raw`${pathStart}(?:${windowsHome}${slash}(${userName}(?: ${userName}){1,2}(?=[\\/]))|(?:${windowsHome}|${unixHome})${slash}(${userName}))`,
   'gu',
@@ -44,10 +44,10 @@ export function findHomes(text: string): Span[] {
     const isWord =
       /^[a-z]+$/i.test(name) &&
       (name.length < 5 || commonWords.has(name.toLowerCase()) || /^(?:admin|developer|deploy|build|guest)/i.test(name))
-    const isPlace =
+    const isPlace = (): boolean =>
       text[span.end] === '@' ||
       /(?:(?:home|Users)[\\/-]+|USER(?:NAME)?=|~|[rwx-]{9}\S? +\d+ +(?:\S+ +)?|uid=\d+\()$/.test(before(text, span.start, 50))
-    return isWordAt(text, span) && (!isWord || isPlace)
+    return isWordAt(text, span) && (!isWord || isPlace())
   })
   return [...spans, ...repeats]
 }
