@@ -18,6 +18,8 @@ export interface Blobs {
    * Returns the count.
    */
   sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, shouldContinue?: () => boolean): Promise<number>
+  /** In a cluster, makes the unfinished deletions of the account's former holders fail. Call it before using a blob. */
+  takeOver?(account: Did): Promise<void>
   /** Bytes on disk of one account. */
   used(account: Did): Promise<number>
 }

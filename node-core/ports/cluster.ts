@@ -1,5 +1,6 @@
 /** Coordination between the processes of a cluster. Adapter: `adapters/storage-postgres/leases.ts`. Error: `unavailable`. */
 import { VivimError } from '../contract/errors.ts'
+import type { Did } from '../contract/ids.ts'
 
 /** One process holds an account at a time, and only its writes to that account are accepted. */
 export interface Leases extends AsyncDisposable {
@@ -19,6 +20,9 @@ export interface Leases extends AsyncDisposable {
   /** Runs `work` in one process at a time. */
   exclusively<T>(work: () => Promise<T>): Promise<T>
 }
+
+/** The milliseconds left of this process's lease of an account. Error: `unavailable` if it has expired or is another's. */
+export type LeaseCheck = (account: Did) => Promise<number>
 
 /** Thrown on opening an account that another process holds. */
 export class HeldElsewhere extends VivimError {

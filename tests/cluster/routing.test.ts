@@ -1,13 +1,23 @@
 /** Two processes on one database. Ada's account is held by the first and Bo's by the second; each is reached through the other. */
 import { generateKeyPairSync, sign } from 'node:crypto'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { request } from 'node:https'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import type { MessagePort } from 'node:worker_threads'
 import { afterAll, beforeEach, expect, it, vi } from 'vitest'
+import { openFsBlobs } from '../../node-core/adapters/blobs-fs/blobs.ts'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
+import { expose } from '../../node-core/app/workers/rpc.ts'
+import { startImporter } from '../../node-core/app/workers/spawn.ts'
+import type { WriterThread } from '../../node-core/app/workers/writer.ts'
 import { readEvents } from '../../node-core/contract/http/request.ts'
+import { keyedHash } from '../../node-core/crypto/seal.ts'
 import { proofBytes } from '../../node-core/features/sessions/proofs.ts'
 import { freePort } from '../../resources/cluster/service.ts'
+import { inPieces } from '../acceptance/blobs.ts'
 import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { openLive } from '../kit/nodes/live.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
@@ -157,6 +167,42 @@ it('accepts forwarded requests only from processes with the master key', async (
   })
   await expect(stranger).rejects.toThrow(/bad record mac|decrypt|ECONNRESET|socket/i)
   expect((await fetch(`${one.url}/api/v1/accounts`, { headers })).status).toBe(401)
+})
+
+it('cancels the unfinished file deletions of an account’s former holder when it opens the account', async () => {
+  const account = await one.context.host.create()
+  const { id } = await one.context.blobs.put(account.did, inPieces(Uint8Array.of(1)))
+  const paused = await openFsBlobs({
+    directory: settings.blobsDirectory,
+    keys: () => ({ seal: account.blobs, name: keyedHash(account.names) }),
+    random: systemRandom,
+    async lease() {
+      await one.context.host.close(account.did)
+      await two.context.host.open(account.did)
+      return 1000
+    },
+  })
+  await expect(paused.delete(account.did, id)).rejects.toMatchObject({ code: 'unavailable' })
+  expect(await two.context.blobs.size(account.did, id)).toBe(1)
+  await two.context.blobs.delete(account.did, id)
+  expect(await two.context.blobs.size(account.did, id)).toBeUndefined()
+})
+
+it('keeps an import thread without the lease from deleting a file that exceeds the quota', async () => {
+  const account = await one.context.host.create()
+  await sql(settings.databaseUrl, 'UPDATE account SET quota = 100 WHERE id = $1', [account.id])
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-export-'))
+  const parts = [{ content_type: 'image_asset_pointer', asset_pointer: 'sediment://file_01' }]
+  const conversations = [conversation([raw('a', { content_type: 'multimodal_text', parts })])]
+  await writeFile(join(folder.path, 'conversations.json'), JSON.stringify(conversations))
+  await writeFile(join(folder.path, 'file_01-picture.png'), Buffer.alloc(100))
+
+  const shared = { url: settings.databaseUrl, holder: 'former', leaseMs: 1000, blobs: settings.blobsDirectory }
+  const writer = { connect: async (port: MessagePort) => expose(port, { write: async () => {} }) } as WriterThread
+  const run = { account, import: systemRandom(16), input: { paths: [folder.path] }, onFormat() {}, onProgress() {} }
+  const { done } = startImporter({ dataDirectory: folder.path, shared }, account, writer, run, () => {})
+  await expect(done).rejects.toMatchObject({ code: 'unavailable' })
+  expect(await one.context.blobs.used(account.did)).toBeGreaterThan(100)
 })
 
 it('closes an idle account, and serves fresh data when it returns from another process', async () => {

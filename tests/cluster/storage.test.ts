@@ -6,13 +6,12 @@ import pg from 'pg'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openPostgresKeychain } from '../../node-core/adapters/keychain-postgres/keychain.ts'
+import { leaseCheck } from '../../node-core/adapters/storage-postgres/lease-check.ts'
 import { openLeases } from '../../node-core/adapters/storage-postgres/leases.ts'
 import { replaceParameters } from '../../node-core/adapters/storage-postgres/statements.ts'
 import { openPostgresStorage, type PostgresOptions } from '../../node-core/adapters/storage-postgres/storage.ts'
-import { fenceBlobs } from '../../node-core/app/cluster/fenced-blobs.ts'
 import { migrations as productMigrations } from '../../node-core/app/migrations.ts'
-import type { BlobId, Did } from '../../node-core/contract/ids.ts'
-import type { Blobs } from '../../node-core/ports/blobs.ts'
+import type { Did } from '../../node-core/contract/ids.ts'
 import type { Migration, Query } from '../../node-core/ports/storage.ts'
 import { keychainAcceptance } from '../acceptance/keychain.ts'
 import { storageAcceptance } from '../acceptance/storage.ts'
@@ -98,45 +97,42 @@ describe('leases', () => {
     expect(await one.storage.all('SELECT * FROM item')).toEqual([{ account: 7, n: 1 }])
   })
 
-  it('cover the account’s row, its keys and the deletion of its files, but not its quota', async () => {
+  /** Two processes, of which the first holds an account that has replaced its device `old` with `laptop`. */
+  async function withAccount() {
     const url = await emptySchema()
-    const table = 'CREATE TABLE account (id INTEGER PRIMARY KEY, did TEXT, device TEXT, files INTEGER, quota INTEGER) STRICT'
-    const options = { migrations: [{ version: 1, name: 'account', sql: table }] }
+    const tables = `CREATE TABLE account (id INTEGER PRIMARY KEY, did TEXT, device TEXT, quota INTEGER) STRICT;
+      CREATE TABLE device (account INTEGER, did TEXT) STRICT`
+    const options = { migrations: [{ version: 1, name: 'account', sql: tables }] }
     const [one, two] = [await member(url, 'one', options), await member(url, 'two', options)]
     await one.leases.acquire(7)
-    await one.run("INSERT INTO account VALUES (7, 'ada', 'laptop', 0, 0)")
-    await one.run("INSERT INTO keychain_entry VALUES ('device:laptop', 'a')")
-    await two.run("INSERT INTO keychain_entry VALUES ('device:new', 'a')")
-    await two.run('UPDATE account SET quota = 5')
+    await one.run("INSERT INTO account VALUES (7, 'ada', 'laptop', 0)")
+    await one.run("INSERT INTO device VALUES (7, 'old')")
+    return { url, one, two }
+  }
+  const setKey = (name: string): string =>
+    `INSERT INTO keychain_entry VALUES ('${name}', 'a') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`
 
-    const deleted: string[] = []
-    const files = {
-      delete: async () => deleted.push('one file'),
-      sweep: async (...call: Parameters<Blobs['sweep']>) => call[3]?.() && deleted.push('swept'),
-    } as unknown as Blobs
-    const blobsOf = ({ storage }: typeof one, isValid = true) =>
-      fenceBlobs(
-        files,
-        ([query]) => storage.transaction((tx) => tx.run(query?.sql ?? '', query?.parameters)),
-        () => isValid,
-      )
-    const [did, id] = ['ada' as Did, 'file' as BlobId]
-    await expect(blobsOf(two).delete(did, id)).rejects.toMatchObject(fenced)
-    for (const blobs of [blobsOf(two), blobsOf(one, false)])
-      await expect(blobs.sweep(did, new Set(), 0)).rejects.toMatchObject(fenced)
-    await blobsOf(one).delete(did, id)
-    await blobsOf(one).sweep(did, new Set(), 0)
-    expect(deleted).toEqual(['one file', 'swept'])
-
+  it('cover the account’s row and the keys of its current and former devices, but not its quota', async () => {
+    const { one, two } = await withAccount()
+    for (const text of [setKey('device:new'), setKey('node:laptop'), 'UPDATE account SET quota = 5']) await two.run(text)
+    const entries = ['device:laptop', 'device:old', 'node:laptop', 'tls:laptop', 'tls:old']
     for (const text of [
-      "INSERT INTO keychain_entry VALUES ('device:laptop', 'b') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed",
-      'DELETE FROM keychain_entry',
+      ...entries.flatMap((name) => [setKey(name), `DELETE FROM keychain_entry WHERE name = '${name}'`]),
       "UPDATE account SET device = 'phone'",
       'DELETE FROM account',
     ]) {
       await expect(two.run(text), text).rejects.toMatchObject(fenced)
       await one.run(text)
     }
+  })
+
+  it('report their remaining time to the holder only, until they expire', async () => {
+    const { url, one, two } = await withAccount()
+    const ada = 'ada' as Did
+    expect(await leaseCheck(one.storage, 'one')(ada)).toSatisfy((left: number) => left > 400_000 && left <= 600_000)
+    await expect(leaseCheck(two.storage, 'two')(ada)).rejects.toMatchObject(fenced)
+    await expire(url, 'one')
+    await expect(leaseCheck(one.storage, 'one')(ada)).rejects.toMatchObject(fenced)
   })
 
   it('are checked for each account of a transaction', async () => {

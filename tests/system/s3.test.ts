@@ -1,5 +1,6 @@
 /** The S3 blob store, on SeaweedFS. */
 import { createSecretKey, randomBytes } from 'node:crypto'
+import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, expect, it } from 'vitest'
 import { openS3Blobs, type S3BlobsOptions } from '../../node-core/adapters/blobs-s3/blobs.ts'
 import { openBucket } from '../../node-core/adapters/blobs-s3/bucket.ts'
@@ -61,6 +62,22 @@ it('stores no plaintext, detects a modified object and repairs it on the next pu
   await expect(readAll(blobs.read(alice, id))).rejects.toMatchObject({ code: 'storage-corrupt' })
   await blobs.put(alice, inPieces(bytes))
   expect(await readAll(blobs.read(alice, id))).toEqual(bytes)
+})
+
+it('refuses a deletion that arrives after the lease has ended, and accepts one before', async () => {
+  let lease = async () => 600_000
+  const blobs = open({ lease: () => lease() })
+  const put = async (byte: number) => (await blobs.put(alice, inPieces(Uint8Array.of(byte)))).id
+  const [first, second] = [await put(1), await put(2)]
+  await blobs.delete(alice, first)
+  expect(await blobs.size(alice, first)).toBeUndefined()
+
+  // The process pauses just after it learned that its lease has one second left.
+  lease = () => setTimeout(1100, 1000)
+  const late = [blobs.delete(alice, second), blobs.sweep(alice, new Set(), Infinity)]
+  const refused = { reason: { code: 'unavailable', cause: { message: expect.stringContaining('DELETE with 403') } } }
+  expect(await Promise.allSettled(late)).toMatchObject([refused, refused])
+  expect(await blobs.size(alice, second)).toBe(1)
 })
 
 it('reports wrong credentials as an outage, not as a missing blob', async () => {

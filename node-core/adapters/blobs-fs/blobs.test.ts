@@ -49,6 +49,32 @@ const corrupt = { code: 'storage-corrupt' }
 
 blobsAcceptance('FsBlobs', () => openIn(fresh()))
 
+describe.for(['delete', 'sweep'] as const)('FsBlobs in a cluster: %s', (method) => {
+  /** Stores a blob, then removes it through a process whose lease check is `lease`. */
+  async function removeWith(lease: (next: Blobs) => Promise<unknown>) {
+    const options = { directory: fresh(), keys, random: randomBytes }
+    const next = await openFsBlobs({ ...options, lease: async () => 1000 })
+    const former = await openFsBlobs({ ...options, lease: () => lease(next).then(() => 1000) })
+    const { id } = await former.put(alice, inPieces(Uint8Array.of(1)))
+    const removing = method === 'delete' ? former.delete(alice, id) : former.sweep(alice, new Set(), Infinity)
+    const error = await removing.then(() => undefined).catch(({ code }: VivimError) => code)
+    return { error, size: await next.size(alice, id), files: (await filesIn(options.directory)).length }
+  }
+  const kept = { error: 'unavailable', size: 1, files: 1 }
+
+  it('removes the file while the lease is held, even if another account changes hands', async () => {
+    expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
+  })
+
+  it('keeps the file without the lease', async () => {
+    expect(await removeWith(() => Promise.reject(new VivimError('unavailable')))).toEqual(kept)
+  })
+
+  it('keeps the file if the account is taken over after the lease was checked', async () => {
+    expect(await removeWith(async (next) => await next.takeOver?.(alice))).toEqual(kept)
+  })
+})
+
 describe('FsBlobs', () => {
   it('resets a file’s age when it is stored again, so a sweep keeps it', async () => {
     const directory = fresh()

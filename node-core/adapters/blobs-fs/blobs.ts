@@ -1,12 +1,12 @@
 /**
  * Stores blobs as encrypted files at `<directory>/<account>/<aa>/<name>`. Account and name are keyed hashes, and `aa` is the
- * name's prefix. Writes are staged in `<directory>/incoming`.
+ * name's prefix. Writes are staged in `<directory>/incoming`, and a cluster's deletions in `<directory>/deleting`.
  * Invariant: files under an account are complete and fsynced; a crash leaves partial files only in `incoming`. The id is
  * computed from the content on write and authenticated as associated data on read.
  */
 import { createHash, type Hash } from 'node:crypto'
 import { open, readdir, rm, stat, utimes } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf, digestOfBlob } from '../../crypto/blob-id.ts'
@@ -14,12 +14,14 @@ import { FrameReader, sealedSize, sealFrames } from '../../crypto/frames.ts'
 import type { SealerKeys } from '../../crypto/seal.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
+import type { LeaseCheck } from '../../ports/cluster.ts'
 import type { KeyedHash } from '../../ports/sealer.ts'
 import { abortable } from '../abortable.ts'
 import { diskError, isMissing, makeFolder, syncFolder } from '../durable-file.ts'
 import { openRandomAccess } from '../random-access-file.ts'
 import { rename } from '../rename.ts'
 import { gather } from './gather.ts'
+import { fencedRemoval, type Removal, removeFolder, unfencedRemoval } from './removal.ts'
 
 /** Keys that encrypt and name an account's blobs. */
 export interface BlobKeys {
@@ -31,21 +33,21 @@ export interface FsBlobsOptions {
   /** Throws for an unknown account. */
   readonly keys: (account: Did) => BlobKeys
   readonly random: RandomBytes
-  /** Other processes write to the directory too, so only partial files that are a day old are removed. */
-  readonly shared?: boolean
+  /** Set in a cluster, where deletions need the account's lease and only partial files that are a day old are removed. */
+  readonly lease?: LeaseCheck | undefined
 }
 
 /** Opens or creates the directory and removes partial files left by a crash. */
-export async function openFsBlobs({ directory, keys, random, shared }: FsBlobsOptions): Promise<Blobs> {
+export async function openFsBlobs({ directory, keys, random, lease }: FsBlobsOptions): Promise<Blobs> {
   const incoming = join(directory, 'incoming')
-  if (!shared) await rm(incoming, { recursive: true, force: true })
+  if (!lease) await rm(incoming, { recursive: true, force: true })
   await makeFolder(incoming)
   const now = (await stat(incoming)).mtimeMs
   for (const name of await readdir(incoming)) {
     const written = (await stat(join(incoming, name)).catch(() => undefined))?.mtimeMs ?? now
     if (now - written > 86_400_000) await rm(join(incoming, name), { force: true })
   }
-  return new FsBlobs(directory, incoming, keys, random)
+  return new FsBlobs(directory, incoming, keys, random, lease)
 }
 
 /** Blobs up to this size are hashed in memory first, so duplicates are not rewritten. */
@@ -56,12 +58,14 @@ class FsBlobs implements Blobs {
   readonly #incoming: string
   readonly #keys: (account: Did) => BlobKeys
   readonly #random: RandomBytes
+  readonly #lease: LeaseCheck | undefined
 
-  constructor(directory: string, incoming: string, keys: (account: Did) => BlobKeys, random: RandomBytes) {
+  constructor(directory: string, incoming: string, keys: (account: Did) => BlobKeys, random: RandomBytes, lease?: LeaseCheck) {
     this.#directory = directory
     this.#incoming = incoming
     this.#keys = keys
     this.#random = random
+    this.#lease = lease
   }
 
   async put(
@@ -155,8 +159,9 @@ class FsBlobs implements Blobs {
 
   async delete(account: Did, id: BlobId): Promise<void> {
     const path = this.#path(account, id)
+    await using removal = await this.#removal(account)
     try {
-      await rm(path)
+      await removal.remove(path)
       await syncFolder(dirname(path))
     } catch (error) {
       if (!isMissing(error)) throw error
@@ -168,6 +173,7 @@ class FsBlobs implements Blobs {
     const kept = new Set<string>()
     for (const id of keep) kept.add(nameOf(keys, digestOfBlob(id)))
     const folder = this.#folder(account)
+    await using removal = await this.#removal(account)
     let removed = 0
     for (const part of await namesIn(folder)) {
       let here = 0
@@ -177,13 +183,17 @@ class FsBlobs implements Blobs {
         const put = await stat(path).catch(unlessMissing)
         if (!put || put.mtimeMs >= before) continue
         if (!shouldContinue()) return removed
-        await rm(path, { force: true })
+        await removal.remove(path)
         here++
       }
       if (here > 0) await syncFolder(join(folder, part))
       removed += here
     }
     return removed
+  }
+
+  async takeOver(account: Did): Promise<void> {
+    if (this.#lease) await removeFolder(this.#bins(account))
   }
 
   async used(account: Did): Promise<number> {
@@ -231,6 +241,14 @@ class FsBlobs implements Blobs {
     }
   }
 
+  async #removal(account: Did): Promise<Removal> {
+    const lease = this.#lease
+    return lease ? await fencedRemoval(join(this.#bins(account), hex(this.#random(16))), () => lease(account)) : unfencedRemoval
+  }
+
+  #bins(account: Did): string {
+    return join(this.#directory, 'deleting', basename(this.#folder(account)))
+  }
   #folder(account: Did): string {
     return join(this.#directory, hex(this.#keys(account).name('blobs', account)).slice(0, 16))
   }

@@ -12,16 +12,19 @@ import { blobIdOf, digestOfBlob } from '../../crypto/blob-id.ts'
 import { FrameReader, type RandomAccess, sealFrames } from '../../crypto/frames.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
+import type { LeaseCheck } from '../../ports/cluster.ts'
 import { abortable } from '../abortable.ts'
 import { associatedData, type BlobKeys, damaged, nameOf } from '../blobs-fs/blobs.ts'
 import { gather } from '../blobs-fs/gather.ts'
 import { diskError } from '../durable-file.ts'
-import { type Bucket, type BucketOptions, openBucket } from './bucket.ts'
+import { type Bucket, type BucketOptions, openBucket, type Validity } from './bucket.ts'
 
 export interface S3BlobsOptions extends BucketOptions {
   /** Throws for an unknown account. */
   readonly keys: (account: Did) => BlobKeys
   readonly random: RandomBytes
+  /** If set, deletions need the account's lease. */
+  readonly lease?: LeaseCheck | undefined
 }
 
 const MAX_BUFFERED_BYTES = 1024 * 1024
@@ -31,12 +34,21 @@ const READ_AHEAD_BYTES = 2 * 1024 * 1024
 /** Storing a blob again encrypts it under a new file key. A reader that notices opens it again, up to this often. */
 const MAX_REOPENS = 3
 
-export function openS3Blobs({ keys, random, ...options }: S3BlobsOptions): Blobs {
+export function openS3Blobs({ keys, random, lease, ...options }: S3BlobsOptions): Blobs {
   const bucket = openBucket(options)
   const prefixOf = (account: Did): string => `${Buffer.from(keys(account).name('blobs', account)).toString('hex', 0, 8)}/`
   function locate(account: Did, id: BlobId): { key: string; place: string } {
     const name = nameOf(keys(account), digestOfBlob(id))
     return { key: `${prefixOf(account)}${name.slice(0, 2)}/${name}`, place: associatedData(name) }
+  }
+
+  /** Makes a deletion expire before the lease does. S3's clock is read first, so a pause only shortens the time left. */
+  async function validityOf(account: Did, key: string): Promise<Validity | undefined> {
+    if (!lease) return undefined
+    const from = await bucket.now(key)
+    const seconds = Math.floor((await lease(account)) / 1000)
+    if (seconds < 1) throw new VivimError('unavailable', 'The account’s lease ends too soon to delete a file.')
+    return { from, seconds }
   }
 
   /** Runs `use` on the open blob, and again if the object was replaced meanwhile. */
@@ -96,17 +108,21 @@ export function openS3Blobs({ keys, random, ...options }: S3BlobsOptions): Blobs
         yield piece
       }
     },
-    delete: async (account, id) => await bucket.delete(locate(account, id).key),
+    async delete(account, id) {
+      const { key } = locate(account, id)
+      await bucket.delete(key, await validityOf(account, key))
+    },
     async sweep(account, keep, before, shouldContinue = () => true) {
       const kept = new Set([...keep].map((id) => locate(account, id).key))
       let removed = 0
       for await (const { key, modified } of bucket.list(prefixOf(account))) {
         if (kept.has(key) || !(modified < before)) continue
         if (!shouldContinue()) break
+        const validity = await validityOf(account, key)
         // The blob may have been stored again since it was listed.
         const current = await bucket.stat(key)
         if (!current || !(current.modified < before)) continue
-        await bucket.delete(key)
+        await bucket.delete(key, validity)
         removed++
       }
       return removed

@@ -16,6 +16,12 @@ export interface BucketOptions {
 
 export type Bucket = ReturnType<typeof openBucket>
 
+/** How long S3 accepts a request: for `seconds` after `from`, both by its own clock. */
+export interface Validity {
+  readonly from: Date
+  readonly seconds: number
+}
+
 interface S3Request {
   readonly query?: Record<string, string>
   readonly headers?: Record<string, string>
@@ -23,6 +29,8 @@ interface S3Request {
   readonly signal?: AbortSignal | undefined
   /** Error statuses that the caller handles. */
   readonly expected?: readonly number[]
+  /** Signs the URL instead of a header, as of this time. */
+  readonly presignedAt?: Date
 }
 
 const PART_BYTES = 8 * 1024 * 1024
@@ -37,13 +45,15 @@ export function openBucket({ url, pageSize = 1000, ...credentials }: BucketOptio
   const client = new AwsClient({ ...credentials, service: 's3', retries: 3 })
   const base = url.replace(/\/$/, '')
 
-  async function send(method: string, key: string, { query, headers = {}, body, signal, expected = [] }: S3Request = {}) {
+  async function send(method: string, key: string, request: S3Request = {}) {
+    const { query, headers = {}, body, signal, expected = [], presignedAt } = request
     try {
       const response = await client.fetch(`${base}/${key}${query ? `?${new URLSearchParams(query)}` : ''}`, {
         method,
         headers,
         body: (body as Uint8Array<ArrayBuffer> | string | undefined) ?? null,
         redirect: 'manual',
+        aws: presignedAt ? { signQuery: true, datetime: presignedAt.toISOString().replaceAll(/[:-]|\.\d+/g, '') } : {},
         signal: AbortSignal.any([AbortSignal.timeout(TIMEOUT_MS), ...(signal ? [signal] : [])]),
       })
       const bytes = new Uint8Array(await response.arrayBuffer())
@@ -96,7 +106,16 @@ export function openBucket({ url, pageSize = 1000, ...credentials }: BucketOptio
       const content = status === 416 ? new Uint8Array(0) : status === 206 ? bytes : bytes.subarray(start, start + length)
       return { bytes: content, size, version: headers.get('etag') }
     },
-    delete: async (key: string): Promise<void> => void (await send('DELETE', key, { expected: [404] })),
+    /** The service's time, rounded down to a second, from its answer about `key`. */
+    async now(key: string): Promise<Date> {
+      const now = new Date((await send('HEAD', key, { expected: [404] })).headers.get('date') ?? '')
+      if (Number.isNaN(now.getTime())) throw new VivimError('unavailable', 'The file store’s answer has no Date header.')
+      return now
+    },
+    async delete(key: string, validity?: Validity): Promise<void> {
+      const limit = validity && { presignedAt: validity.from, query: { 'X-Amz-Expires': String(validity.seconds) } }
+      await send('DELETE', key, { expected: [404], ...limit })
+    },
     async *list(prefix: string): AsyncGenerator<{ key: string; size: number; modified: number }> {
       for (let next: Record<string, string> | undefined = {}; next; ) {
         const query: Record<string, string> = { 'list-type': '2', 'max-keys': String(pageSize), prefix, ...next }

@@ -119,24 +119,33 @@ export function createFence(table: string, derived: boolean): string {
 export const selectAccountColumns = `SELECT attname AS name FROM pg_attribute
   WHERE attrelid = to_regclass('account') AND attnum > 0 AND NOT attisdropped AND attname <> 'quota'`
 
-/** Fences an account's own row, and the keychain entry of its current device. Neither table has an `account` column. */
+/**
+ * Fences an account's own row, and the keychain entries named `KIND:DEVICE` for its current and former devices. Neither table
+ * has an `account` column. An entry is not fenced before its new device is recorded or after its account is removed, because
+ * no other process uses it then. Any process may create a missing node key while it starts, but may not replace one.
+ */
 export const createAccountFence = (columns: readonly string[]): string => `
 CREATE FUNCTION fence_account() RETURNS trigger LANGUAGE plpgsql AS $$
 DECLARE
-  owner BIGINT;
+  owners BIGINT[];
+  entry_device TEXT COLLATE "C";
 BEGIN
   IF TG_TABLE_NAME = 'account' THEN
-    owner := OLD.id;
-  ELSE
-    SELECT id INTO owner FROM account WHERE device = substring(coalesce(NEW.name, OLD.name) FROM '^device:(.+)') COLLATE "C";
+    owners := ARRAY[OLD.id];
+  ELSIF TG_OP <> 'INSERT' OR NEW.name NOT LIKE 'node:%' THEN
+    entry_device := substring(coalesce(NEW.name, OLD.name) FROM '^[^:]+:(.+)');
+    owners := coalesce(
+      (SELECT array_agg(id) FROM account WHERE account.device = entry_device),
+      (SELECT array_agg(account) FROM device WHERE did = entry_device));
   END IF;
-  PERFORM FROM account_lease WHERE id = owner AND holder = current_setting('vivim.holder') FOR SHARE;
-  IF owner IS NOT NULL AND NOT FOUND THEN
-    RAISE 'this process does not hold the lease of account %', owner USING ERRCODE = '${FENCED}';
+  PERFORM FROM account_lease WHERE id = ANY (owners) AND holder = current_setting('vivim.holder') FOR SHARE;
+  IF owners IS NOT NULL AND NOT FOUND THEN
+    RAISE 'this process does not hold the lease of account %', owners[1] USING ERRCODE = '${FENCED}';
   END IF;
   RETURN NULL;
 END $$;
 CREATE INDEX IF NOT EXISTS account_by_device ON account (device);
+CREATE INDEX IF NOT EXISTS device_by_did ON device (did);
 CREATE TRIGGER fence_account AFTER UPDATE OF ${columns.map((name) => `"${name}"`)} OR DELETE ON account
   FOR EACH ROW EXECUTE FUNCTION fence_account();
 CREATE TRIGGER fence_account AFTER INSERT OR UPDATE OR DELETE ON keychain_entry FOR EACH ROW EXECUTE FUNCTION fence_account();`

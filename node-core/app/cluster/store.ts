@@ -83,6 +83,7 @@ async function connect(config: Config, shared: SharedStore, derive: (purpose: st
 
   return {
     shared,
+    primary,
     keychain,
     leases,
     membership,

@@ -3,24 +3,25 @@ import type { Did } from '../../contract/ids.ts'
 import { withSmallBlobs } from '../../features/files/small-blobs.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Blobs } from '../../ports/blobs.ts'
-import { fenceBlobs } from '../cluster/fenced-blobs.ts'
 import { openBlobs, openStaging } from './files.ts'
 import type { OpenedStore } from './store.ts'
 
 export interface AccountFiles {
   readonly blobs: Blobs
+  /** Cancels the unfinished deletions of the account's former holders in a cluster. */
+  takeOver(did: Did): Promise<void>
   /** Deletes the blobs and staged uploads of a closed account. */
   deleteAll(account: OpenAccount): Promise<void>
 }
 
 export async function openAccountFiles(store: OpenedStore): Promise<AccountFiles> {
-  const { config, reader, writer, random, accountOf, cluster } = store
+  const { config, reader, random, accountOf, cluster } = store
   /** Closed accounts whose files are being deleted. */
   const deleting = new Map<Did, OpenAccount>()
-  const stored = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster?.shared)
-  const blobs = cluster ? fenceBlobs(stored, (queries) => writer.write(queries), cluster.membership.isValid) : stored
+  const blobs = await openBlobs(config.dataDirectory, (did) => deleting.get(did) ?? accountOf(did), random, cluster)
   return {
     blobs: withSmallBlobs(blobs, store),
+    takeOver: async (did) => await blobs.takeOver?.(did),
     async deleteAll(account) {
       deleting.set(account.did, account)
       try {

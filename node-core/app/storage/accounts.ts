@@ -71,6 +71,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   async function admit(account: OpenAccount): Promise<OpenAccount> {
     keyring.open(account)
     try {
+      await files.takeOver(account.did)
       for (const feature of hooks) await feature.prepareAccount?.(account)
       await start(account)
       store.announceOpen(account.id)

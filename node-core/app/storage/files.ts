@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { openFsBlobs } from '../../adapters/blobs-fs/blobs.ts'
 import { openRandomAccess } from '../../adapters/random-access-file.ts'
+import { leaseCheck } from '../../adapters/storage-postgres/lease-check.ts'
 import type { Did } from '../../contract/ids.ts'
 import { FrameReader, sealFrames } from '../../crypto/frames.ts'
 import { keyedHash } from '../../crypto/seal.ts'
@@ -9,28 +10,28 @@ import type { OpenAccount } from '../../features/identity/keyring.ts'
 import { createStaging, type Staging } from '../../features/imports/staging.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
+import type { Reader } from '../../ports/storage.ts'
 import type { SharedStore } from './database.ts'
 
 export const blobsDirectory = (dataDirectory: string): string => join(dataDirectory, 'blobs')
 export const stagingDirectory = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
+/** In a cluster, only the process that holds an account can delete its blobs. */
 export async function openBlobs(
   dataDirectory: string,
   find: (did: Did) => OpenAccount,
   random: RandomBytes,
-  shared?: SharedStore,
+  cluster?: { shared: SharedStore; primary: Reader },
 ): Promise<Blobs> {
   const keys = (did: Did) => {
     const account = find(did)
     return { seal: account.blobs, name: keyedHash(account.names) }
   }
-  if (shared?.bucket) return (await import('../../adapters/blobs-s3/blobs.ts')).openS3Blobs({ ...shared.bucket, keys, random })
-  return await openFsBlobs({
-    directory: shared?.blobs ?? blobsDirectory(dataDirectory),
-    shared: shared !== undefined,
-    random,
-    keys,
-  })
+  if (!cluster) return await openFsBlobs({ directory: blobsDirectory(dataDirectory), keys, random })
+  const { bucket, blobs: directory, holder } = cluster.shared
+  const lease = leaseCheck(cluster.primary, holder)
+  if (bucket) return (await import('../../adapters/blobs-s3/blobs.ts')).openS3Blobs({ ...bucket, keys, random, lease })
+  return await openFsBlobs({ directory, keys, random, lease })
 }
 
 /** Staged files are encrypted with the account's blob key, with their name as associated data. */

@@ -56,7 +56,7 @@ async function run(): Promise<RunReport> {
   keyring.open(account)
   const staging = openStaging(dataDirectory, account, systemRandom)
   await using reader = await openReader(dataDirectory, shared)
-  const blobs = await openBlobs(dataDirectory, () => account, systemRandom, shared)
+  const blobs = await openBlobs(dataDirectory, () => account, systemRandom, shared && { shared, primary: reader })
   const inputs = await openInput(data.input)
   await using source = await openSource(inputs, staging.spool, undefined, cancelling.signal)
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.

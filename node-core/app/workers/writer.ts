@@ -59,7 +59,8 @@ async function openStorage(): Promise<{ storage: Storage; projections: Projectio
 const opened = (async (): Promise<Writer> => {
   const { storage, projections } = await openStorage()
   const accounts = new Map<Did, OpenAccount>()
-  const blobs = await openBlobs(dataDirectory, (did) => accounts.get(did) as OpenAccount, systemRandom, shared)
+  const cluster = shared && { shared, primary: storage }
+  const blobs = await openBlobs(dataDirectory, (did) => accounts.get(did) as OpenAccount, systemRandom, cluster)
   const core = createWriter({
     storage,
     projections,
