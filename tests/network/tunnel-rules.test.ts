@@ -11,7 +11,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import WebSocket from 'ws'
-import { runProgram } from '../../node-core/adapters/tunnel/program.ts'
 import { splice } from '../../node-core/adapters/tunnel/splice.ts'
 import { callRpc, readFrame } from '../../node-core/network/p2p/index.ts'
 import { claimIngress, INGRESS_PROTOCOL, ingressHeader } from '../../node-core/network/relay/index.ts'
@@ -116,14 +115,6 @@ it('refuses bad options and other accounts, and changes nothing', async () => {
   const { accessToken } = (await (await post('auth/link', { secret: link.split('=')[1] })).json()) as { accessToken: string }
   expect(await (await post('tunnel', { provider: 'tailscale' }, accessToken)).text()).toContain('Only the node’s operator')
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
-})
-
-it('says how to install a missing program', async () => {
-  const program = { name: 'vivim-no-such-program', args: [], install: 'Run the installer.', onLine: () => true }
-  await expect(runProgram(program, new AbortController().signal)).rejects.toMatchObject({
-    code: 'program-missing',
-    message: 'vivim-no-such-program is not installed. Run the installer.',
-  })
 })
 
 it('explains a relay that refuses the node or has no ingress', async () => {

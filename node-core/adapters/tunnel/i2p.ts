@@ -75,6 +75,7 @@ export const i2pProvider =
           args: Object.entries(options).map(([name, value]) => `--${name}=${value}`),
           install: 'Run “apt install i2pd” or “brew install i2pd”, or get it from https://i2pd.website.',
           onLine: (line) => !/\/(debug|info|warn|none) /.test(line),
+          advice: () => `Check the settings in ${conf}, and that your i2pd is up to date.`,
         },
         signal,
       )

@@ -15,11 +15,10 @@ export interface Program {
   readonly install: string
   /** Called for each line of output. Returns true if the line may explain a later exit. */
   onLine(line: string): boolean
-  /** Added to the message after an exit. */
-  advice?(lastLine: string): string
+  /** The remedy, which ends the message after an exit. */
+  advice(lastLine: string): string
 }
 
-const NOT_FOUND = 127
 const KILL_AFTER_MS = 5000
 
 /**
@@ -36,7 +35,8 @@ export async function runProgram(program: Program, signal: AbortSignal): Promise
   if (signal.aborted) return
   const { name, args, install, onLine, advice } = program
   const env = { ...process.env, ...program.env }
-  const path = locateProgram(name) ?? name
+  const path = locateProgram(name)
+  if (!path) throw new TunnelError('program-missing', `${name} is not installed. ${install}`)
   // On Windows, libuv puts children in a job object that ends with the parent.
   const child =
     process.platform === 'win32'
@@ -58,8 +58,11 @@ export async function runProgram(program: Program, signal: AbortSignal): Promise
     child.kill()
     setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref()
   })
-  const [code] = await once(child, 'close').catch(() => [NOT_FOUND])
+  const [code, killedBy] = await once(child, 'close').catch((error: Error) => {
+    lastLine = error.message
+    return []
+  })
   if (signal.aborted) return
-  if (code === NOT_FOUND) throw new TunnelError('program-missing', `${name} is not installed. ${install}`)
-  throw new TunnelError('connection', [`${name} stopped.`, lastLine, advice?.(lastLine)].filter(Boolean).join(' '))
+  const cause = lastLine || (killedBy ? `It got the signal ${killedBy}` : `Its exit code was ${code}`)
+  throw new TunnelError('connection', `${name} stopped. ${cause.replace(/\.?$/, '.')} ${advice(lastLine)}`)
 }

@@ -31,11 +31,9 @@ export const sshProvider: TunnelProvider = ({ settings, endpoint, signal, connec
         return !/^(debug\d|OpenSSH_|Authenticated to|Transferred:|Bytes per second)/.test(line)
       },
       advice: (line) =>
-        /Host key|Permission denied/.test(line)
-          ? `Make sure that “ssh ${target}” works in a terminal without asking anything.`
-          : line.includes('forwarding failed')
-            ? 'The port is in use on the server, or this user may not open it.'
-            : '',
+        line.includes('forwarding failed')
+          ? 'The port is in use on the server, or this user may not open it. Choose another with --remote-port.'
+          : `Make sure that “ssh ${target}” works in a terminal without asking anything.`,
     },
     signal,
   )

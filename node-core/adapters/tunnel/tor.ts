@@ -35,8 +35,10 @@ export const torProvider =
             const [, port] = /Socks listener listening on port (\d+)/.exec(line) ?? []
             if (port) proxies.setOwn('tor', Number(port))
             if (line.includes('Bootstrapped 100%')) connected(`http://${readFileSync(join(service, 'hostname'), 'utf8').trim()}`)
-            return line.includes('[warn]')
+            // After a warning that gives the cause, the final error only refers to it.
+            return !/\[(notice|info|debug)\]|see warnings above/.test(line)
           },
+          advice: () => `Check the settings in ${torrc}, and that your Tor is up to date.`,
         },
         signal,
       )
