@@ -73,7 +73,7 @@ export interface Peer {
   readonly id: string
   /** Aborted when the peer stops. */
   readonly stopped: AbortSignal
-  /** Transports whose native module did not load. */
+  /** Transports whose native module did not load or could not open a socket. */
   readonly missingTransports: readonly string[]
   readonly dht: Dht
   readonly gossip: Gossip

@@ -1,4 +1,5 @@
 /** Assembles js-libp2p: transports, services and limits. */
+
 import crypto from 'node:crypto'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
@@ -21,6 +22,7 @@ import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
+import { optionalTransport } from './optional-transport.ts'
 import { supportsWebRtc } from './webrtc-support.ts'
 
 /** The part of libp2p's transport manager that is needed to dial in parallel and to listen after startup. */
@@ -50,7 +52,8 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   const wants = (name: string): boolean => !confined || listen.some((address) => address.includes(name))
   if (wants('/quic-v1')) {
     try {
-      transports.push((await import('@chainsafe/libp2p-quic')).quic())
+      const { quic } = await import('@chainsafe/libp2p-quic')
+      transports.push(optionalTransport(quic(), () => missing.push('QUIC')))
     } catch {
       missing.push('QUIC')
     }

@@ -58,8 +58,8 @@ export function diagnose({
       finding(
         'transport-missing',
         'warning',
-        `${missingTransports.join(' and ')} could not be loaded.`,
-        `${loadRemedies[process.platform] ?? 'Reinstall VIVIM.'} Other transports still work.`,
+        `${missingTransports.join(' and ')} could not be started.`,
+        `${loadRemedies[process.platform] ?? 'Reinstall VIVIM.'} Check that it may use UDP. Other transports still work.`,
       ),
     mode === 'lan' &&
       finding('lan-only', 'info', 'Only your local network is used.', 'Choose internet mode to reach people elsewhere.'),
