@@ -108,9 +108,32 @@ describe('sessions', () => {
     expect(sessionFinders[program](host, '/a/b')?.path).toBe(paths[0])
     expect(sessionFinders[program](host, '/a')).toBeUndefined()
   })
+
+  it('ignores the case of the folder’s name on Windows only', async () => {
+    await writeSession('codex', history, deps('c:\\Work', 1))
+    await put('.gemini/projects.json', JSON.stringify({ projects: { 'c:\\work': 'work' } }))
+    await put('.gemini/tmp/work/chats/session-1.json', '{}')
+    for (const find of [sessionFinders.codex, sessionFinders['gemini-cli']]) {
+      expect(find({ ...host, platform: 'win32' }, 'C:\\Work')).toBeDefined()
+      expect(find(host, 'C:\\Work')).toBeUndefined()
+    }
+  })
 })
 
 describe('setup', () => {
+  it('writes a batch file in ASCII for a profile with accents, and switches to UTF-8 for other such paths', async () => {
+    const profile = 'C:\\Users\\Zoë'
+    async function batchFor(dataDirectory: string) {
+      const agentFolders = { ...host.agentFolders, home: profile }
+      const windows: AgentHost = { ...host, platform: 'win32', agentFolders, cliCommand: [`${profile}\\100%.exe`], dataDirectory }
+      return (await describeSetup(windows, 'command', undefined)).files[0]?.content
+    }
+    const plain = await batchFor(`${profile}\\data`)
+    expect(plain).toContain('"%USERPROFILE%\\100%%.exe"')
+    expect(plain).not.toMatch(/\P{ASCII}|chcp/u)
+    expect(await batchFor('D:\\Données')).toMatch(/^\p{ASCII}*chcp 65001.*D:\\Données.*chcp %VIVIM_CODE_PAGE%/su)
+  })
+
   it.each(setupTargets)('adds its entry to %s only once, and removes it on undo', async (target) => {
     const { files } = await applySetup(host, target, undefined, true)
     const read = () => Promise.all(files.map(({ path }) => readFile(path, 'utf8').catch(() => '')))

@@ -41,30 +41,38 @@ const headOf = (path: string, bytes: number): string =>
     }
   }) ?? ''
 
+/** Windows ignores case in paths, and programs differ even in how they write the drive letter. */
+const normalized = ({ platform }: AgentHost, folder: string): string => (platform === 'win32' ? folder.toLowerCase() : folder)
+
 /** Whether the file's first `cwd` is the folder. Subagents' sessions do not count. */
-function startedIn({ path }: SessionFile, folder: string): boolean {
+function startedIn(host: AgentHost, { path }: SessionFile, folder: string): boolean {
   for (const bytes of [2048, buffer.length]) {
     const head = headOf(path, bytes)
     const cwd = /"cwd": ?("(?:[^"\\]|\\.)*")/.exec(head)?.[1]
-    if (cwd) return parseOrUndefined(cwd) === folder && !head.includes('"source":{"subagent"')
+    if (!cwd) continue
+    const isSame = normalized(host, String(parseOrUndefined(cwd))) === normalized(host, folder)
+    return isSame && !head.includes('"source":{"subagent"')
   }
   return false
 }
 
 /** Gemini CLI names a project's folder by a short name in `projects.json`, or by the path's hash. */
-function geminiChats({ agentFolders: { gemini } }: AgentHost, folder: string): SessionFile | undefined {
+function geminiChats(host: AgentHost, folder: string): SessionFile | undefined {
+  const { gemini } = host.agentFolders
   const projects = parseOrUndefined(unlessFailed(() => readFileSync(join(gemini, 'projects.json'), 'utf8')))
   return newestFirst(
-    join(gemini, 'tmp', textAt(projects, 'projects', folder) ?? hash('sha256', folder), 'chats'),
+    join(gemini, 'tmp', textAt(projects, 'projects', normalized(host, folder)) ?? hash('sha256', folder), 'chats'),
     /^session-.*\.jsonl?$/,
   )[0]
 }
 
 export const sessionFinders = {
   'codex': (host: AgentHost, folder: string) =>
-    newestFirst(join(host.agentFolders.codex, 'sessions'), /^rollout-.*\.jsonl$/, true).find((file) => startedIn(file, folder)),
+    newestFirst(join(host.agentFolders.codex, 'sessions'), /^rollout-.*\.jsonl$/, true).find((file) =>
+      startedIn(host, file, folder),
+    ),
   // Different paths can have the same project folder.
   'claude-code': (host: AgentHost, folder: string) =>
-    newestFirst(claudeProjectOf(host, folder), /^(?!agent-).*\.jsonl$/).find((file) => startedIn(file, folder)),
+    newestFirst(claudeProjectOf(host, folder), /^(?!agent-).*\.jsonl$/).find((file) => startedIn(host, file, folder)),
   'gemini-cli': geminiChats,
 } satisfies Record<string, (host: AgentHost, folder: string) => SessionFile | undefined>
