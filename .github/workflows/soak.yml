@@ -22,3 +22,16 @@ jobs:
           init-shell: none
       - run: sh resources/scripts/ci-debian.sh
       - run: npm run test:soak
+
+  wine:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends iproute2 libnss3-tools
+      - run: sudo sh resources/scripts/wine-debian.sh
+      # Namespaces need root.
+      - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:soak tests/system/windows.test.ts
