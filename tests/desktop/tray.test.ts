@@ -9,6 +9,7 @@ import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { startSystemBus } from '../kit/desktop/system-bus.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
 let app: LaunchedApp
@@ -229,4 +230,28 @@ it('saves power on battery on Linux, where Electron does not report it', async (
   await expect.poll(state).toBe('held')
   bus.properties['OnBattery'] = false
   await expect.poll(state).toBe('watching')
+})
+
+it('shows the unread count in the tray and the title until the notifications are opened', async (test) => {
+  await requires(test, 'desktop')
+  await using friend = await socialNode({ handle: 'bo' })
+  await using own = await launchApp({
+    async prepare({ data }) {
+      await mkdir(data, { recursive: true, mode: 0o700 })
+      await writeFile(join(data, 'config.json'), JSON.stringify({ allowLoopbackPeers: true }))
+    },
+  })
+  const window = await own.firstWindow()
+  await window.locator('h1').first().waitFor()
+  const profile = await window.evaluate(async () => {
+    const request = { method: 'POST', body: '{"handle":"ada"}', headers: { 'content-type': 'application/json' } }
+    return await (await fetch('/api/v1/profile', request)).json()
+  })
+  await friend.call('people.follow', { who: profile.handle })
+  const toolTip = async () => (await own.drive.trays())[0]?.toolTip
+  await expect.poll(toolTip).toMatch(/^VIVIM \(1\)/)
+  await expect.poll(() => window.title()).toMatch(/^\(1\) /)
+  await own.drive.clickTrayMenu(0, ['unread'])
+  await expect.poll(toolTip).toMatch(/^VIVIM ·/)
+  expect(await window.title()).not.toContain('(')
 })

@@ -43,4 +43,17 @@ it('edits the policy of a share without adding the messages written since', asyn
     policy: { public: true },
     content: { units: [{ text: 'Meant to be shared' }] },
   })
+
+  // A long preview scrolls by itself, and leaves no empty space below the dialog's buttons.
+  const { id } = await call('library.capture', { text: 'Step\n\n```sh\nls\n```\n\n- [x] done\n\n$$x^2$$\n\n'.repeat(20) })
+  await page.goto(`${node.origin}/c/${id}`)
+  await press(page, 'Share')
+  await dialog.getByRole('region').getByText('Step').last().waitFor()
+  const spaceBelow = () =>
+    dialog.evaluate((element) => {
+      element.scrollTo(0, element.scrollHeight)
+      const footer = element.querySelector(':scope > div:last-of-type')
+      return element.getBoundingClientRect().bottom - (footer?.getBoundingClientRect().bottom ?? 0)
+    })
+  expect(await spaceBelow()).toBeLessThan(4)
 })

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
+import { zipOf } from '../kit/exports/zip.ts'
 import { requires } from '../kit/requires.ts'
 import { shortExport } from '../screens/conversations.ts'
 
@@ -201,4 +202,19 @@ it('returns to the same place in a long feed, and says why a revoked post is gon
   // The next post takes the place of the revoked one.
   const next = cy.page.getByRole('article').filter({ hasText: 'Number 2.' })
   await expect.poll(async () => Math.abs(((await next.boundingBox())?.y ?? 0) - (top ?? 0))).toBeLessThan(150)
+})
+
+it('names the author of a post that was saved without names on its messages', async () => {
+  const savedFrom = { post: 'gone', author: (await ada.call('profile.get', {})).profile?.id, handle: ada.address }
+  const messages = [{ id: 'm0', parent: null, role: 'user', parts: [{ type: 'text', text: 'Which tram?' }] }]
+  const counts = { conversations: 1, documents: 0, messages: 1, notes: 0, blobs: 0 }
+  const path = join(bo.machine.folder, 'saved.zip')
+  const files = {
+    'vivim-export.json': { format: 'vivim-export', version: 1, exported: 0, counts, incomplete: [] },
+    'conversations/a.json': { source: 'vivim', key: 'a', title: 'Trams', messages, extra: { savedFrom } },
+  }
+  await writeFile(path, await zipOf(files))
+  await bo.machine.done(['import', path])
+  await bo.page.goto(`${bo.node.origin}/c/${(await bo.call('conversations.list', {})).items[0]?.id}`)
+  await bo.page.locator('article').filter({ hasText: 'Which tram?' }).getByText('Ada', { exact: true }).waitFor()
 })

@@ -65,7 +65,9 @@ export const socialScenes: readonly Scene[] = [
   behind('chat-arabic', '/messages', 'tram stop', 'Is now a good time', arabic),
   acted('social-search', 'social', '/search', async (page) => {
     await main(page).getByRole('searchbox').or(main(page).getByRole('combobox')).first().fill('tram')
-    await page.locator('[data-social] mark').first().waitFor()
+    await main(page)
+      .getByText(/^\d+ results$/)
+      .waitFor()
   }),
   whole(screen('social-network', 'social', '/settings/network')),
   ...[0, 1, 2, 3].map((step) =>
