@@ -62,6 +62,14 @@ function PartList({ conversation, source, change }: Props) {
   const all = messages.flatMap(({ parts }) => parts)
   return (
     <>
+      <div className={css.row}>
+        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [conversation], omit: [] })}>
+          {text('redaction.parts.all')}
+        </Button>
+        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [], omit: [] })}>
+          {text('redaction.parts.none')}
+        </Button>
+      </div>
       <div className={own.list}>
         {messages.map(({ head, parts }) => {
           const ticked = parts.filter((part) => isTicked(source, part)).map(({ id }) => id)
@@ -89,14 +97,6 @@ function PartList({ conversation, source, change }: Props) {
           )
         })}
         {more && <Button onClick={more}>{text('social.more')}</Button>}
-      </div>
-      <div className={css.row}>
-        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [conversation], omit: [] })}>
-          {text('redaction.parts.all')}
-        </Button>
-        <Button kind="quiet" className={css.minor} onClick={() => change({ items: [], omit: [] })}>
-          {text('redaction.parts.none')}
-        </Button>
       </div>
     </>
   )
