@@ -2,8 +2,8 @@ import { decode, encode as reference } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
+import { anyValue } from '../../tests/kit/store/arbitrary-cbor.ts'
 import { cidOf, digestOf } from './cid.ts'
-import { anyValue } from './dag-cbor.fixture.ts'
 import { encode } from './dag-cbor.ts'
 
 const value = anyValue()
