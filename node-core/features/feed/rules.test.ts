@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
-import { mentionsHandle, mergePages, type PageSource } from './rules.ts'
+import { mergePages, type PageSource } from './merge-pages.ts'
+import { mentionsHandle } from './rules.ts'
 
 it('pages through merged lists in order, with nothing lost or repeated at equal times', async () => {
   type Item = { at: number; id: string }

@@ -11,7 +11,8 @@ import type { FeatureContext } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type Entry, type RecordBatch } from '../records/index.ts'
 import { createDecrypted } from './decrypted.ts'
-import { isExpired, mergePages, type PageSource, tagsOf } from './rules.ts'
+import { mergePages, type PageSource } from './merge-pages.ts'
+import { isExpired, tagsOf } from './rules.ts'
 
 const entry = z.object({
   post: storedPost,

@@ -15,7 +15,6 @@ export interface Prepared extends Disposable {
   readonly images: readonly Image[]
   readonly phrases: readonly string[]
 }
-export type World = Awaited<ReturnType<typeof startWorld>>
 
 /** A folder in memory, if the system has one, makes each commit cheap. */
 const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'vivim-simulator-'))
