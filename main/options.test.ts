@@ -30,7 +30,7 @@ it('converts the options back to arguments', () => {
   expect(argumentsOf({})).toEqual([])
 })
 
-it('rejects invalid values', () => {
+it('rejects command-line options with invalid values', () => {
   for (const port of ['65536', '-1', '1e3', 'x', ''])
     expect(() => optionsOf([`--port=${port}`], folder), port).toThrow(RangeError)
   expect(() => optionsOf(['--data='], folder)).toThrow(RangeError)

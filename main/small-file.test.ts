@@ -34,7 +34,7 @@ it('throws and keeps the old content when the new content cannot be written', ()
   expect(readFileSync(path, 'utf8')).toBe('old')
 })
 
-it('continues when window state and preferences cannot be saved', () => {
+it('does not throw when the window state and preferences cannot be saved', () => {
   writeWindows(nowhere, { zoom: 1, windows: [defaultWindowState] })
   expect(readWindows(nowhere).zoom).toBe(0)
   const choices = createComputerSettings(nowhere)
@@ -44,7 +44,7 @@ it('continues when window state and preferences cannot be saved', () => {
   expect([choices.now.toldOfTray, reported]).toEqual([true, 1])
 })
 
-it('does not report a failure for a stored key when the list of names cannot be saved', async () => {
+it('reports a key as stored even when the list of key names cannot be saved', async () => {
   const keychain = new MemoryKeychain()
   const server = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
   expect(await server.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})

@@ -19,7 +19,7 @@ it('reads each type of setting from a variable', () => {
   expect(new Set([...names, 'VIVIM_DATA', 'VIVIM_PASSPHRASE_FILE']).size).toBe(names.length + 2)
 })
 
-it('ranks variables below options and above the file', () => {
+it('prefers command-line options to environment variables, and variables to the settings file', () => {
   writeFileSync(join(data, 'config.json'), '{"port":1,"logRequests":true}')
   expect(readConfig({ data }, { VIVIM_PORT: '2', VIVIM_LOG_REQUESTS: 'false' })).toMatchObject({ port: 2, logRequests: false })
   expect(readConfig({ data, port: 3 }, { VIVIM_PORT: '2' }).port).toBe(3)
@@ -27,7 +27,7 @@ it('ranks variables below options and above the file', () => {
   expect(() => readConfig({ data }, { VIVIM_PORT: 'high' })).toThrow('In VIVIM_PORT')
 })
 
-it('accepts secrets only as files', () => {
+it('accepts secret settings only as file paths, not as values in variables', () => {
   const token = 'a-token-of-enough-length'
   writeFileSync(join(data, 'token'), `${token}\n`)
   expect(readConfig({ data }, { VIVIM_METRICS_TOKEN_FILE: join(data, 'token') }).metricsToken).toBe(token)

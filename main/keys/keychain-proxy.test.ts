@@ -74,7 +74,7 @@ it('does not acknowledge a write that the keychain failed to keep', async () => 
   })
 })
 
-it('treats a damaged list of names as empty', () => {
+it('treats a damaged list of stored secret names as empty', () => {
   const file = newFile()
   for (const text of ['', '{', '[]', '{"":[1]}']) {
     writeFileSync(file, text)

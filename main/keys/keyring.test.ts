@@ -122,7 +122,7 @@ it('also asks for the passphrase when the node has failed to start', async () =>
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('answers pending requests when the node exits, and restarts an abandoned node on unlock', async () => {
+it('answers pending key requests when the node exits, and restarts a node that was given up on when the user unlocks', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -141,7 +141,7 @@ it('answers pending requests when the node exits, and restarts an abandoned node
   expect(nodes.length).toBe(started + 1)
 })
 
-it('requires the same check for a full lock as for a window lock, before starting the node', async () => {
+it('checks the user’s identity to lift a full lock, as for a window lock, before it starts the node', async () => {
   const answers: (Error | undefined)[] = []
   let asked = 0
   const { keyring, nodes, last, ready, unlock, handlers } = await stage(async () => {
@@ -165,7 +165,7 @@ it('requires the same check for a full lock as for a window lock, before startin
   expect([asked, keyring.locks.state.is, nodes.length]).toEqual([2, 'open', 2])
 })
 
-it('keeps a new lock in place when it engages while an earlier one is being unlocked', async () => {
+it('keeps the app locked when it is locked again during an unlock', async () => {
   let answer = () => {}
   const { keyring, last, ready, unlock } = await stage(() => new Promise((resolve) => (answer = resolve)))
   await ready('os')

@@ -26,7 +26,7 @@ function stage(held: StartKeys['held'] = []) {
 }
 const inFile = { type: 'keys-place', place: { backend: 'file', name: 'passphrase file' } } as const
 
-it('supplies secrets for a start and then zeroes them, and supplies the recovery phrase only once', async () => {
+it('zeroes the secrets after passing them to a starting node, and passes the recovery phrase only once', async () => {
   const secret = Uint8Array.of(1, 2, 3)
   const { keys, answer } = stage([{ entry: 'device:a', secret }])
   keys.recover('all my words', 'long enough')
@@ -42,7 +42,7 @@ it('supplies secrets for a start and then zeroes them, and supplies the recovery
   expect(keys.recovering).toBe(false)
 })
 
-it('forgets a wrong passphrase, and forgets everything on request', async () => {
+it('forgets a wrong passphrase, and forgets every held secret on request', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()

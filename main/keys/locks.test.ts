@@ -26,7 +26,7 @@ function stage(mayStop: () => Promise<boolean> | undefined = () => undefined) {
   return { locks, done, end: () => ended?.() }
 }
 
-it('locks the windows once, and unlocks them again', () => {
+it('ignores a second request to lock the windows, and unlocks them again', () => {
   const { locks, done } = stage()
   const seen: string[] = []
   const off = locks.on(({ is }) => void seen.push(is))
@@ -41,7 +41,7 @@ it('locks the windows once, and unlocks them again', () => {
   expect(seen).toEqual(['windows', 'open'])
 })
 
-it('stays unlocked when the user chooses to let the node finish its work', async () => {
+it('does not lock the app when the user declines to interrupt the node’s running work', async () => {
   const { locks, done } = stage(async () => false)
   await locks.lockEverything()
   expect([locks.state.is, done]).toEqual(['open', []])

@@ -140,7 +140,7 @@ it('can start from a damaged library, and stays on that screen until the phrase 
   expect(restore.state).toBeUndefined()
 })
 
-it('shows no message after it is cancelled', async () => {
+it('shows no message after a restore is cancelled', async () => {
   const { restore, did, started, say } = stage()
   await started()
   void restore.handlers['restore.cancel'](undefined, asker)

@@ -13,7 +13,7 @@ const facts: KeysFacts = {
 }
 const failed = (code: ErrorCode): KeysFacts['node'] => ({ state: 'failed', error: new VivimError(code), again: false })
 
-it('shows the library when nothing blocks it', () => {
+it('shows the library when no lock, restore or node error is active', () => {
   expect(stateOf(facts)).toEqual({ is: 'open' })
   expect(stateOf({ ...facts, node: { state: 'starting' } })).toEqual({ is: 'opening' })
 })

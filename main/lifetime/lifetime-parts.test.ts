@@ -29,7 +29,7 @@ describe('after the last window closes', () => {
   })
 })
 
-it('the app keeps running after a quick capture window, regardless of the setting', () => {
+it('keeps the app running when a quick capture window closes, whatever the setting for closing windows', () => {
   for (const whenClosed of ['auto', 'stay', 'quit'] as const)
     expect(afterLastWindow({ platform: 'linux', tray: false, ordinary: false, whenClosed })).toBe('stay')
 })

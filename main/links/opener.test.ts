@@ -40,7 +40,7 @@ function stage() {
 }
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-it('passes paths to the node once it is ready, and matches each reply to its request', async () => {
+it('passes opened file paths to the node once it is ready, and matches each reply to its request', async () => {
   const { open, output, ready, answer, subscribers, listeners } = stage()
   const one = open(['/a'])
   const two = open(['/b'])
@@ -59,7 +59,7 @@ it('passes paths to the node once it is ready, and matches each reply to its req
   expect(subscribers.size + listeners.size).toBe(0)
 })
 
-it('stops waiting when the node exits', async () => {
+it('stops waiting for a file to be opened when the node exits', async () => {
   const { open, ready, become } = stage()
   const opened = open(['/a'])
   ready()
@@ -68,7 +68,7 @@ it('stops waiting when the node exits', async () => {
   await expect(opened).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('waits for a node that the user must unlock first, even if it is stopped again', async () => {
+it('keeps opened files waiting until the user unlocks the node, even if it is stopped again', async () => {
   const listeners = new Set<(state: NodeState) => void>()
   const become = (state: NodeState) => {
     for (const listener of [...listeners]) listener(state)

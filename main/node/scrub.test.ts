@@ -22,7 +22,7 @@ it('keeps the program’s frames in a stack trace, and removes personal data', (
   ])
 })
 
-it('keeps only the node’s own log messages, and an error’s name, code and locations', () => {
+it('keeps only the node’s own log messages, and an error’s name, code and locations, in a crash report', () => {
   const entry = {
     level: 50,
     msg: 'merging the search index',
@@ -41,7 +41,7 @@ it('keeps only the node’s own log messages, and an error’s name, code and lo
   ])
 })
 
-it('keeps the runtime’s exit reason, and only the last lines', () => {
+it('keeps the runtime’s exit reason, and only the last lines of output, in a crash report', () => {
   const heap = '<--- Last few GCs --->\nFATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory\n'
   expect(scrub(heap)).toEqual(['FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory'])
   const many = Array.from({ length: 100 }, (_, n) => `    at f (/x/out/node/a.js:${n}:1)`).join('\n')
@@ -49,7 +49,7 @@ it('keeps the runtime’s exit reason, and only the last lines', () => {
   expect(scrub(many).at(-1)).toContain(':99:1')
 })
 
-it('removes every marker word from the output, whatever text surrounds it', () => {
+it('removes planted private words from a crash report, whatever text surrounds them', () => {
   const planted = 'Quetzalcoatl'
   const around = [
     (word: string) => word,

@@ -43,7 +43,7 @@ it('shows the badge on Windows as a dot on every taskbar button, including later
   expect(windows.map(({ marked }) => marked)).toEqual(['', ''])
 })
 
-it('draws the dot round: opaque in the middle, nothing in the corners', () => {
+it('draws the badge as a circle: opaque in the middle, transparent in the corners', () => {
   const bitmap = dotBitmap(16)
   expect(bitmap).toHaveLength(16 * 16 * 4)
   const opacityAt = (x: number, y: number) => bitmap[(y * 16 + x) * 4 + 3]

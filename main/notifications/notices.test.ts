@@ -19,7 +19,7 @@ it('notifies once when an import ends, and combines several into one notificatio
   expect(noticesOf(nothing, quick)).toMatchObject([{ kind: 'import-done', count: 2, conversations: 4, path: '/import' }])
 })
 
-it('does not notify when a watched session grows', () => {
+it('shows no notification when a watched agent session is imported again with new messages', () => {
   const session = { ...run('a', 'done'), format: 'claude-code' }
   const kindsOf = (one: NodeSnapshot['imports'][number]) =>
     noticesOf(nothing, { ...nothing, imports: [one] }).map(({ kind }) => kind)

@@ -35,7 +35,7 @@ it('saves changes from several windows in order, and notifies the windows', () =
   expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ language: 'de', theme: 'dark' })
 })
 
-it('rejects malformed values', () => {
+it('rejects malformed preference values', () => {
   const { input } = shellMethods['preferences.save']
   for (const other of [{ theme: 'light' }, 'no JSON', '[1]', '{"a":{"b":1}}', `{"a":"${'x'.repeat(2001)}"}`, undefined])
     expect(input.safeParse(other).success).toBe(false)

@@ -25,7 +25,7 @@ it('accepts calls only from the app’s own page, not from frames inside it', as
   }
 })
 
-it('returns the method’s result', async () => {
+it('returns the result of a desktop method to the calling page', async () => {
   expect(await dispatchShellCall(handlers, page, 'preferences.load', undefined)).toEqual({ value: null })
   expect(await dispatchShellCall(handlers, page, 'preferences.save', '{"theme":"dark"}')).toEqual({ value: undefined })
   expect(saved).toEqual(['{"theme":"dark"}'])

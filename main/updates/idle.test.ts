@@ -18,7 +18,7 @@ function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
   }
 }
 
-it('is idle only with no window, no user activity and no import', async () => {
+it('treats the app as idle only with no window, no user activity and no import', async () => {
   const alone: IdleDeps = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
   expect(await isIdle(alone)).toBe(true)
   expect(await isIdle({ ...alone, windowOpen: () => true })).toBe(false)
@@ -36,6 +36,6 @@ it.each([
   [{ lock: { is: 'closed' } }, false],
   [{ paused: true }, false],
   [{ typed: true }, false],
-] as const)('decides whether a restart preserves the state %o: %s', (change, expected) => {
+] as const)('decides whether an update can restart the app without losing the state %o: %s', (change, expected) => {
   expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
 })

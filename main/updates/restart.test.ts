@@ -11,14 +11,14 @@ const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
   takeRestartArguments(path, { platform, args: own, now })
 
-it('passes arguments to the next start only', () => {
+it('passes the saved arguments only to the first start after an update', () => {
   expect(take(1)).toEqual([])
   saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)
   expect(take(61_000)).toEqual([])
 })
 
-it('passes no arguments to a manual start, which would then show no window', () => {
+it('passes no saved arguments to a manual start, which would then show no window', () => {
   for (const platform of ['linux', 'win32'] as const) {
     saveRestartArguments(path, args, 1000)
     expect(take(61_000, ['--lang=de'], platform)).toEqual([])
@@ -28,7 +28,7 @@ it('passes no arguments to a manual start, which would then show no window', () 
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
-it('passes no arguments to a much later start, or when the file is damaged', () => {
+it('passes no saved arguments to a much later start, or when their file is damaged', () => {
   saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])

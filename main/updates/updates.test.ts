@@ -176,7 +176,7 @@ it('does not relaunch on a later quit when the user cancelled the restart', asyn
   expect(done.at(-1)).toBe('install')
 })
 
-it('restarts when asked', async () => {
+it('restarts to install an update when the user asks', async () => {
   const { updates, done, pass } = stage()
   updates.handlers['updates.restart'](undefined, from)
   expect(done).toEqual([])
@@ -218,7 +218,7 @@ it('discards the update when the user disables updates or changes channel, even 
   expect(ready.done).not.toContain('install')
 })
 
-it('admits that an update will still be installed when the system has already staged it', async () => {
+it('reports that an update will still be installed when the system has already staged it', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)
@@ -245,7 +245,7 @@ it('does nothing when updates are managed externally', async () => {
   expect(done).toEqual([])
 })
 
-it('is off when no valid settings were saved', () => {
+it('disables update checks when no valid settings were saved', () => {
   const file = join(folder, 'damaged.json')
   for (const text of ['', '{', '{"on":"yes"}']) {
     writeFileSync(file, text)

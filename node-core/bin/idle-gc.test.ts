@@ -13,7 +13,7 @@ it('collects garbage only when idle, and again only after the heap has grown', (
   expect(resting.next({ busy: 0.001, held: mebibytes(40) })).toBe(true)
 })
 
-it('shrinks the heap', () => {
+it('shrinks the heap when it collects garbage', () => {
   let garbage: unknown[] | undefined = Array.from({ length: 1_000_000 }, (_, n) => ({ n }))
   const before = process.memoryUsage().heapTotal
   expect(garbage).toHaveLength(1_000_000)
@@ -21,7 +21,7 @@ it('shrinks the heap', () => {
   expect(before - collect()).toBeGreaterThan(mebibytes(20))
 })
 
-it('measures load by CPU time', () => {
+it('decides whether the process is idle from its CPU time', () => {
   let user = 1e6
   const load = createLoadMeter(() => ({ user, system: 0 }))
   user += 2.5e6

@@ -22,7 +22,7 @@ function setup() {
   return { scheduler, logged, pass, times, record }
 }
 
-it('runs a key once more, and not in parallel, when it is requested during a run', async () => {
+it('runs a task once more, and not in parallel, when it is requested during a run', async () => {
   const { scheduler, pass } = setup()
   const gate = Promise.withResolvers<void>()
   const work = vi.fn(() => gate.promise)
@@ -36,7 +36,7 @@ it('runs a key once more, and not in parallel, when it is requested during a run
   expect(work).toHaveBeenCalledTimes(2)
 })
 
-it('runs a key at the earliest of its scheduled times', async () => {
+it('runs a task at the earliest of its scheduled times', async () => {
   const { scheduler, pass, times, record } = setup()
   for (const delay of [500, 200, 800]) scheduler.later('a', delay, record)
   await pass(1000)
@@ -73,7 +73,7 @@ it('becomes idle after batched work and the work that it starts in other scopes,
   expect(times).toEqual([0])
 })
 
-it('does not run or retry a cancelled key', async () => {
+it('does not run or retry a cancelled task', async () => {
   const { scheduler, pass, times, record } = setup()
   scheduler.later('a', 100, record)
   scheduler.cancel('a')

@@ -218,7 +218,7 @@ describe('a root key succession', () => {
   })
 })
 
-it('gives the same result for any event order', () => {
+it('authorizes the same devices whatever the order of the events', () => {
   const step = fc.record({
     what: fc.constantFrom('grant', 'write', 'revoke', 'succeed'),
     by: fc.nat(9),

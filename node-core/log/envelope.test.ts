@@ -56,7 +56,7 @@ describe('parseEnvelope', () => {
     expect(Buffer.compare(signEnvelope(parsed.envelope, device).bytes, sound.bytes)).toBe(0)
   })
 
-  it('accepts only the canonical encoding, for any change to the bytes', () => {
+  it('rejects mutated bytes unless they are still a canonical encoding', () => {
     const bytes = fc.oneof(
       fc.record({ at: fc.nat(sound.bytes.length - 1), to: fc.nat(255) }).map(({ at, to }) => {
         const other = Uint8Array.from(sound.bytes)

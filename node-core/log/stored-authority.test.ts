@@ -103,7 +103,7 @@ describe('a store', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('voids the stored event at the cutoff when the revocation names a different event id', async () => {
+  it('invalidates the last permitted event too when a revocation names a different id for it', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

@@ -11,7 +11,7 @@ it.each([
     '<task-notification>\n<status>done</status>\n</task-notification>\nRead the output file to retrieve the result: /tmp/a',
     'output',
   ],
-])('finds no user text in %j', (text, kind) => {
+])('finds no user text in the agent-injected message %j', (text, kind) => {
   expect(withoutInjected(text)).toBe('')
   expect(findInjected(text)[0]?.kind).toBe(kind)
 })
@@ -22,7 +22,7 @@ it.each([
   ['<USER_REQUEST>Fix it</USER_REQUEST><ADDITIONAL_METADATA>11:00</ADDITIONAL_METADATA>', 'Fix it'],
   ['<command-message>go</command-message>\n<command-name>/go</command-name>\n<command-args></command-args>', '/go'],
   ['# Context from my IDE setup:\n\n## Open tabs:\n- pay.csv\n\n## My request for Codex:\nFix it', 'Fix it'],
-])('keeps only the prompt of %j', (text, own) => expect(withoutInjected(text)).toBe(own))
+])('strips agent-injected text from %j, leaving the prompt', (text, own) => expect(withoutInjected(text)).toBe(own))
 
 it.each([
   'What does <system-reminder>x</system-reminder> mean?',

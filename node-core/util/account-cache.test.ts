@@ -14,7 +14,7 @@ it('loads only the missing keys, once for concurrent readers', async () => {
   expect(load.mock.calls).toEqual([[['a', 'b']], [['c']]])
 })
 
-it.each(['delete', 'clear'] as const)('does not keep a value that was loading during a %s', async (outdate) => {
+it.each(['delete', 'clear'] as const)('does not cache a value that was loading during a %s', async (outdate) => {
   const { cache } = cacheOf()
   const slow = Promise.withResolvers<string>()
   const early = cache.get(1, 'a', () => slow.promise)
@@ -24,7 +24,7 @@ it.each(['delete', 'clear'] as const)('does not keep a value that was loading du
   expect([await early, await late, await cache.get(1, 'a', async () => 'again')]).toEqual(['old', 'new', 'new'])
 })
 
-it('clears one account and leaves the others', async () => {
+it('clears one account’s cached values and keeps the other accounts’', async () => {
   const { cache } = cacheOf()
   const read = (value: string) => Promise.all([1, 2].map((account) => cache.get(account, 'a', async () => value + account)))
   await read('old')
@@ -32,13 +32,13 @@ it('clears one account and leaves the others', async () => {
   expect(await read('new')).toEqual(['new1', 'old2'])
 })
 
-it('does not keep a failure', async () => {
+it('does not cache a failed load', async () => {
   const { cache } = cacheOf()
   await expect(cache.getMany(1, ['a', 'b'], () => Promise.reject(new Error('busy')))).rejects.toThrow('busy')
   expect(await cache.get(1, 'b', async () => 'B')).toBe('B')
 })
 
-it('evicts the oldest values beyond its size, and keeps none that is too large', async () => {
+it('evicts the oldest values when the cache is full, and caches no value that is too large', async () => {
   const { cache } = cacheOf(10_000)
   for (let n = 0; n < 10; n++) await cache.get(1, `${n}`, async () => 'x'.repeat(2000))
   await cache.get(1, 'large', async () => 'x'.repeat(3000))

@@ -10,13 +10,13 @@ async function overflowed(overflow: 'end' | 'drop-oldest' | 'fail') {
   return values
 }
 
-it('ends, drops the oldest value or fails on overflow, as chosen', async () => {
+it('ends, drops the oldest value or fails when the queue overflows, as configured', async () => {
   expect(await overflowed('end')).toEqual([0, 1, 2])
   expect(await overflowed('drop-oldest')).toEqual([2, 3])
   await expect(overflowed('fail')).rejects.toMatchObject({ code: 'connection-behind' })
 })
 
-it('wakes a waiting reader for a value and for an abort', async () => {
+it('wakes a waiting reader when a value arrives or its signal aborts', async () => {
   const queue = createAsyncQueue<number>(2, 'end')
   const stop = new AbortController()
   const reader = queue.read(stop.signal)

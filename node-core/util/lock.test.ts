@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it } from 'vitest'
 import { createLock, createLocks } from './lock.ts'
 
-it('runs work in order, continues after a failure and then becomes idle', async () => {
+it('runs locked work in order, continues after a failure and then becomes idle', async () => {
   const lock = createLock()
   const steps: string[] = []
   const failing = lock(async () => {
@@ -25,7 +25,7 @@ it('runs waiting work in the async context of its caller', async () => {
   expect(await Promise.all(seen)).toEqual(['a', 'b'])
 })
 
-it('makes work wait only for work with the same key', async () => {
+it('serializes work with the same key, and runs work with other keys concurrently', async () => {
   const locked = createLocks()
   const held = Promise.withResolvers<void>()
   const steps: string[] = []

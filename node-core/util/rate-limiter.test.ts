@@ -21,7 +21,7 @@ it('refuses new keys only to the account that has used 10,000 of them', () => {
   expect(allow('quiet', 'new image')).toBe(true)
 })
 
-it('forgets the oldest owner instead of refusing a new one when it is full', () => {
+it('forgets the oldest account’s counts instead of refusing a new account when the limiter is full', () => {
   const allow = createRateLimiter(stopped, 1)
   for (let owner = 0; owner < 10_000; owner++) allow(`${owner}`)
   expect([allow('0'), allow('new'), allow('1'), allow('0')]).toEqual([false, true, false, true])

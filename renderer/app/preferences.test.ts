@@ -21,7 +21,7 @@ function browserOf(count: number) {
   )
 }
 
-it('applies another tab’s changes without overwriting them', async () => {
+it('applies another tab’s preference changes without overwriting them', async () => {
   const [one, two] = await Promise.all(browserOf(2).map(loadPreferences))
   if (!one || !two) throw new Error('a page is missing')
   one.change({ language: 'de' })

@@ -15,7 +15,7 @@ function receive(size: number, ...messages: (string | number)[]) {
   return [...outcomes, ...replies]
 }
 
-it('accepts exactly the announced size', () => {
+it('accepts a transferred file only at exactly the announced size', () => {
   expect(receive(5, 2, 3, 'eof')).toEqual([5, 'done'])
   expect(receive(0, 'eof')).toEqual([0, 'done'])
   expect(receive(5, 2, 'eof')).toEqual(['failed'])
@@ -23,6 +23,6 @@ it('accepts exactly the announced size', () => {
   expect(receive(5, 5, 'other')).toEqual(['failed'])
 })
 
-it('removes paths and direction overrides from a name', () => {
+it('removes paths and text direction overrides from a transferred file’s name', () => {
   expect(safeFileName('../a\\b\u202Efdp.exe')).toBe('.._a_b_fdp.exe')
 })

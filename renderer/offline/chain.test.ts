@@ -63,7 +63,7 @@ describe('events that a page signs', () => {
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('reference each cause only once', async () => {
+  it('do not repeat a dependency that the previous event already named', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,

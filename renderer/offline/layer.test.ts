@@ -113,7 +113,7 @@ const write = (text: string) => layer.client.call(notes['notes.create'], { text 
 const written = async () => (await store.call('notes.list', { limit: 50 })).items.map(({ text }) => text)
 const allSent = () => figures?.away === false && figures.waiting === 0
 
-it('sends changes made during a successful cache refresh', async () => {
+it('sends offline changes that were made during a cache refresh', async () => {
   const continues = Promise.withResolvers<void>()
   meanwhile = (name) => (name === 'conversations.list' ? continues.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
@@ -143,7 +143,7 @@ it('sends changes at once when they are signed just after a reconnection', async
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
 })
 
-it('resumes from its saved position after its own and others’ changes, without starting over', async () => {
+it('resumes syncing from its saved position after local and remote changes, without starting over', async () => {
   expect(asked).toContain('sync.heads')
   meanwhile = gone
   await write('Mine')
@@ -159,7 +159,7 @@ it('resumes from its saved position after its own and others’ changes, without
   expect((await written()).sort()).toEqual(['Another’s', 'Mine'])
 })
 
-it('writes without waiting for an unresponsive node', async () => {
+it('saves a change locally without waiting for an unresponsive node', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (_, signal) => new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
@@ -175,7 +175,7 @@ it('writes without waiting for an unresponsive node', async () => {
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('writes promptly when the node stops responding during an exchange', async () => {
+it('saves a change locally without delay when the node stops responding during a sync', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (name, signal) =>
@@ -198,7 +198,7 @@ it('writes promptly when the node stops responding during an exchange', async ()
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('checks for changed notes after an interrupted exchange or another tab’s exchange', async () => {
+it('fetches the notes again after an interrupted sync or another tab’s sync', async () => {
   const brought = async () => {
     asked = []
     layer.retry()

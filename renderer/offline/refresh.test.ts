@@ -87,7 +87,7 @@ async function reopen() {
   await open()
 }
 
-it('treats the node as offline when it opens a note and then stops responding', async () => {
+it('treats the node as offline when it stops responding while a note is fetched', async () => {
   await store.call('notes.create', { target: store.idOf(one), text: 'new' })
   await meet()
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

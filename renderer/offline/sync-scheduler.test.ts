@@ -26,7 +26,7 @@ function tried(fail = false) {
   return { attempts, inProgress, asked, pass, ends }
 }
 
-it('backs off after each failed attempt, until there is a sign that the node is reachable', async () => {
+it('backs off after each failed sync, until there is a sign that the node is reachable', async () => {
   const { attempts, inProgress, pass } = tried(true)
   attempts.soon()
   await pass(100)
@@ -37,7 +37,7 @@ it('backs off after each failed attempt, until there is a sign that the node is 
   attempts.close()
 })
 
-it('starts at the earliest requested time, regardless of later requests', async () => {
+it('starts a sync at the earliest requested time, regardless of later requests', async () => {
   const { attempts, inProgress, pass, ends } = tried()
   attempts.now()
   await pass(0)
@@ -53,7 +53,7 @@ it('starts at the earliest requested time, regardless of later requests', async 
   expect(inProgress).toEqual([0, 3])
 })
 
-it('runs again after the current attempt when requested during it, whatever its outcome', async () => {
+it('syncs again when requested during a sync, whether that one succeeds or fails', async () => {
   for (const done of [true, false]) {
     const { attempts, inProgress, asked, pass, ends } = tried()
     attempts.now()
@@ -71,7 +71,7 @@ it('runs again after the current attempt when requested during it, whatever its 
   }
 })
 
-it('waits for a pause in writing, and does not abort the running attempt', async () => {
+it('delays a sync until writing pauses, and does not abort the running sync', async () => {
   const { attempts, inProgress, asked, pass, ends } = tried()
   for (let n = 0; n < 5; n++) {
     attempts.whenQuiet()
@@ -88,7 +88,7 @@ it('waits for a pause in writing, and does not abort the running attempt', async
   expect(inProgress).toEqual([3, 9])
 })
 
-it('starts no attempt after it is closed', async () => {
+it('starts no sync after the scheduler is closed', async () => {
   const { attempts, inProgress, pass, ends } = tried()
   attempts.now()
   await pass(0)

@@ -1,7 +1,7 @@
 /// <reference path="./assets.d.ts" />
 /**
- * The sample: a tiny export of this product's own format, put together from conversations that are written here. Each
- * shows a part of the reader. The page takes it in like any other export, and out again by undoing that import.
+ * The sample: a small VIVIM export, built from the conversations in this folder. Each one shows a feature of the reader.
+ * The UI imports it like any other export, and removes it by undoing that import.
  */
 import {
   type ExportedPersonal,
@@ -43,7 +43,7 @@ const personal: Readonly<Record<string, ExportedPersonal>> = {
   },
 }
 
-/** Notes that came with the sample: they go with it, as no import’s undoing takes a person’s notes. */
+/** The sample’s notes. Undoing an import never deletes notes, so removing the sample deletes these separately. */
 export const sampleNotes = Object.values(personal).flatMap(({ notes }) => notes.map(({ id }) => id))
 
 export interface SampleFile {

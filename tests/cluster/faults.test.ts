@@ -141,7 +141,7 @@ it('moves the accounts of a killed node, and resumes their WebSocket clients', a
   await cluster.proxy.healthy('nodes', 3)
 })
 
-it('takes over from a paused holder, which writes nothing stale when it resumes', async () => {
+it('takes over an account from a paused process, which writes nothing stale when it resumes', async () => {
   const paused = await holderOf(author)
   paused.service.pause()
   // These wait in the paused process's socket buffers.
@@ -162,7 +162,7 @@ it('keeps writing while Redis is down, and notifies again once it is back', asyn
   await shareArrives('After Redis restarted')
 })
 
-it('answers 503 with Retry-After while the primary is dead, and carries on with the promoted replica', async () => {
+it('answers 503 with Retry-After while the primary database is down, and resumes with the promoted replica', async () => {
   await cluster.postgres.primary.service.kill()
   for (const user of users) {
     const response = await send(cluster.url, 'notes.create', { text: 'refused' }, user.token)

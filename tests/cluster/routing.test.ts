@@ -132,7 +132,7 @@ it('keeps handles unique across processes, and frees a changed one', async () =>
   await newUser(one, two, 'cy')
 })
 
-it('files reports with the operator, wherever the reporter is held', async () => {
+it('delivers a report to the operator, whichever process holds the reporter’s account', async () => {
   await ada.call(one.url, 'reports.create', { who: bo.did })
   await bo.call(two.url, 'reports.create', { who: ada.did })
   const operator = await signIn(one.url, (await two.node.signInUrl('')) ?? '')

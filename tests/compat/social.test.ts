@@ -87,19 +87,19 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
     expect([...ada.errors, ...bo.errors]).toEqual([])
   })
 
-  it('accepts its delivery envelope', async () => {
+  it('accepts a delivery envelope that the release wrote', async () => {
     await using bo = await upgradedNodes()('bo')
     expect(await feedIds(bo)).not.toContain(made.envelopePost)
     await bo.delivery.receive(unzipped('envelope.json.gz'))
     expect(await bo.call('feed.thread', { id: made.envelopePost })).toMatchObject({ post: { text: 'In transit' } })
   })
 
-  it('parses its invite link and verifies the contact card', () => {
+  it('parses an invite link that the release wrote, and verifies its contact card', () => {
     const card = verifyCard(cardInInvite(invite).bytes, Date.now())
     expect(card).toMatchObject({ account: made.ada.did, urls: [made.ada.origin] })
   })
 
-  it('opens its share package, and still serves the link', async () => {
+  it('opens a share package that the release wrote, and still serves the link', async () => {
     await using ada = await upgradedNodes()('ada')
     const served = await (await fetch(`${ada.url}/s/${made.linkPost}/package`)).bytes()
     for (const bytes of [readFileSync(fixture('share-package.bin')), served]) {

@@ -121,7 +121,7 @@ it('leaves a windowless app running when the capture window closes, unless that 
   }
 })
 
-it('locks without a prompt, and shows the typed text again only after unlocking', async () => {
+it('locks the capture window without a prompt, and shows the typed text again only after unlocking', async () => {
   await app.drive.clickMenu(['menu-go', 'notes'])
   const note = page.getByRole('textbox', { name: 'Your note' })
   await note.fill('half a note')

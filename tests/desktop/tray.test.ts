@@ -163,7 +163,7 @@ it('has settings for startup, closing and crash reports', async (test) => {
   expect(await reports()).toEqual([])
 })
 
-it('sleeps and wakes, and quits with its store closed', async (test) => {
+it('handles system sleep and wake, and closes the store on quit', async (test) => {
   await requires(test, 'desktop')
   await app.drive.power('suspend')
   await app.drive.power('resume')

@@ -91,7 +91,7 @@ it('captures from five sites in Chromium, shares with a friend, and explains eac
   expect((await capture(chatUrls.claude)).text).toContain('VIVIM is not running')
 })
 
-it('pairs and captures in Firefox', { timeout: 240_000 }, async (context) => {
+it('pairs the browser extension and captures a conversation in Firefox', { timeout: 240_000 }, async (context) => {
   await requires(context, 'firefox')
   await using cleanup = new AsyncDisposableStack()
   const sites = cleanup.use(await chatSites())

@@ -6,7 +6,9 @@ import { press } from '../kit/browser/social-browser.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('invites, signs up, recovers and suspends in the browser', { timeout: 240_000 }, async (context) => {
+it('lets an operator invite and suspend a hosted user, who signs up and recovers the account, in the browser', {
+  timeout: 240_000,
+}, async (context) => {
   await requires(context, 'chromium')
   await using machine = await newMachine()
   await using browser = await launchChromium()

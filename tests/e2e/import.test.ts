@@ -144,7 +144,7 @@ describe('an import', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('does not notify when a watched session grows', async () => {
+  it('shows no notification when a watched agent session gains messages', async () => {
     // Two imports end at one moment, in a page of its own that saw both under way.
     await using other = await page.context().newPage()
     let state = 'importing'

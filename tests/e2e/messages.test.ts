@@ -92,7 +92,7 @@ it('replies, reacts, edits, finds and deletes a message', async () => {
   await shows(ada, 'This message was deleted.')
 })
 
-it('sends files and library content, none of it readable on the wire', async () => {
+it('sends files and library content in a chat, none of it readable on the wire', async () => {
   const buffer = Buffer.from('marmalade recipe')
   const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }
   await ada.page
@@ -121,7 +121,7 @@ it('sends files and library content, none of it readable on the wire', async () 
   expect(ada.traffic() + bo.traffic()).not.toMatch(/marmalade|Lisbon|recipe/)
 })
 
-it('runs a group from a page, a paired phone and the command line', async () => {
+it('manages a group chat from a browser, a paired phone and the command line', async () => {
   await press(ada.page, 'New chat')
   await press(ada.page, 'New group')
   await ada.page.getByLabel('Group name').fill('Picnic')

@@ -7,7 +7,9 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('saves shared text, continues it in Codex, and sets Codex up', { timeout: 180_000 }, async (context) => {
+it('imports shared text, continues the conversation in Codex, and adds VIVIM to Codex’s settings', {
+  timeout: 180_000,
+}, async (context) => {
   await requires(context, 'chromium')
   await using machine = await newMachine()
   const { link, origin } = await machine.serve()

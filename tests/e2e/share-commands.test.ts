@@ -39,7 +39,7 @@ it('shares with a circle on another node from the command line', async () => {
   await expect.poll(async () => (await bo.run('feed')).items).toEqual([])
 })
 
-it('redacts chosen words and accepted finds, and offers to revoke the shares of a deleted conversation', async (test) => {
+it('redacts chosen words and accepted possible secrets, and offers to revoke the shares of a deleted conversation', async (test) => {
   await requires(test, 'terminal')
   await using machine = await newMachine()
   await using _node = await machine.serve([])

@@ -51,7 +51,7 @@ async function opensBoth({ goto, evaluate }: Tab) {
   await expect.poll(() => evaluate(drawn)).toBe('Tides · VIVIM,128,true,true')
 }
 
-it('opens offline in Chromium, also without script, and requests nothing', async (context) => {
+it('opens a share file offline in Chromium, also without JavaScript, and makes no request', async (context) => {
   await requires(context, 'chromium')
   await using browser = await launchChromium()
   const page = await browser.newPage({ offline: true, viewport: { width: 390, height: 844 } })
@@ -96,7 +96,7 @@ it('shows a sub-agent’s steps and a whole file path on a phone, in a file and 
 it.for([
   ['firefox', firefox],
   ['webkit', webkit],
-] as const)('opens in %s', async ([name, start], context) => {
+] as const)('opens a share file in %s', async ([name, start], context) => {
   if (!soak) leaveOut(context, 'runs in the soak suite')
   await requires(context, name)
   await using cleanup = new AsyncDisposableStack()

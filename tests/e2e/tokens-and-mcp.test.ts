@@ -57,7 +57,7 @@ it('gives the reason for refusing a wrong, expired, revoked or under-scoped toke
   expect((await node.call('tokens.list', {})).items).toEqual([])
 })
 
-it('keeps the raw log, which holds keys, from tokens', async () => {
+it('refuses API tokens access to the raw event log, which holds keys', async () => {
   const { token } = await node.call('tokens.create', { name: 'reader' })
   expect(await rest(token, '/api/v1/sync', {})).toMatch(/^403/)
   const socket = new WebSocket(`${node.url}/ws`, { headers: bearer(token) })
@@ -100,7 +100,7 @@ it('confines an assistant to its tags, pages long text, only drafts shares, and 
   )
 })
 
-it('marks a post saved from someone else', async () => {
+it('marks a post saved from someone else as theirs in MCP search results', async () => {
   const friend = await socialNode({ handle: 'bo' })
   onTestFinished(() => friend.close())
   await node.call('people.follow', { who: friend.address })
@@ -126,7 +126,7 @@ it('serves stdio read-only without locking the store, and stores no token secret
 })
 
 it.each(['server-initialize', 'ping', 'tools-list', 'dns-rebinding-protection'])(
-  'passes the conformance scenario %s',
+  'passes the MCP conformance scenario %s',
   async (scenario) => {
     const { token } = await node.call('tokens.create', { name: scenario, scopes: ['write'] })
     // The suite cannot send a token. This proxy adds one, and replaces only its own address in the headers.

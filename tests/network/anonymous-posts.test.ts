@@ -113,7 +113,7 @@ it('delivers an anonymous post to every member through a relay or Tor, without a
   expect(tor.connections.filter(({ user }) => user === connection?.user)).toHaveLength(1)
 })
 
-it('refuses a proof that was moved to another post', async () => {
+it('refuses a membership proof that was copied to another anonymous post', async () => {
   const credential = await credentialOf(bob)
   const submission = await submissionBy(bob, credential, credential.epoch, 'Proved')
   await expect(submit({ ...submission, text: 'Moved' })).rejects.toMatchObject({ code: 'proof-invalid' })
@@ -122,7 +122,7 @@ it('refuses a proof that was moved to another post', async () => {
   expect((await textsAt(owner))[0]).toBe('Proved')
 })
 
-it('includes nothing about the author or the credential in a proof', async () => {
+it('includes nothing about the author or their credential in a membership proof', async () => {
   const credential = await credentialOf(bob)
   const make = async () => Buffer.from((await submissionBy(bob, credential, credential.epoch, 'Same')).proof)
   const [first, second] = [await make(), await make()]
@@ -130,7 +130,7 @@ it('includes nothing about the author or the credential in a proof', async () =>
   for (let at = 0; at + 8 <= first.length; at++) expect(known.includes(first.subarray(at, at + 8))).toBe(false)
 })
 
-it('lets only the owner delete a post, and ignores a replay of it', async () => {
+it('lets only the circle’s owner delete an anonymous post, and ignores a replay of the post', async () => {
   const credential = await credentialOf(bob)
   const submission = await submissionBy(bob, credential, credential.epoch, 'Unkind')
   await submit(submission)
@@ -142,7 +142,7 @@ it('lets only the owner delete a post, and ignores a replay of it', async () => 
   for (const node of [owner, carol]) expect(await textsAt(node)).not.toContain('Unkind')
 })
 
-it('refuses the proof of a removed member, and gives a viewer no credential', async () => {
+it('refuses an anonymous post from a removed member, and gives a viewer no posting credential', async () => {
   const viewers = await credentialOf(dan)
   await owner.call('circles.set-role', { circle, who: dan.did, role: 'viewer' })
   await ready(owner, bob, carol)
@@ -164,7 +164,7 @@ it('refuses the proof of a removed member, and gives a viewer no credential', as
   expect((await textsAt(owner)).slice(0, 3)).toEqual(['From the owner', 'Still a member', 'Proved'])
 })
 
-it('limits the proofs that it checks, and does not count those of outsiders', async () => {
+it('rate-limits membership proof checks, and does not count proofs from outsiders', async () => {
   const junk = { salt: toBase32(randomBytes(16)), text: 'Junk', proof: new Uint8Array(1) }
   const codeOf = (key?: string) =>
     submit(junk, key).then(
@@ -193,7 +193,7 @@ it('lets a restricted relay forward an anonymous post only from or to one of its
   expect([await forward(sender, member), await forward(member, recipient)]).toEqual([null, null])
 })
 
-it('refuses posts once the setting is off', async () => {
+it('refuses anonymous posts once the circle turns them off', async () => {
   const credential = await credentialOf(bob)
   await owner.call('circles.edit', { circle, anonymous: false })
   await expect(submit(await submissionBy(bob, credential, credential.epoch, 'Late'))).rejects.toMatchObject({
@@ -201,7 +201,7 @@ it('refuses posts once the setting is off', async () => {
   })
 })
 
-it('shows the owner’s node only its own relay and a message of fixed size, and reports when it is offline', async () => {
+it('hides the author’s address and the post’s size from the owner’s node, and reports when that node is offline', async () => {
   await dan.call('network.configure', { relays: [ownersRelay.address] })
   await owner.call('circles.edit', { circle, anonymous: true })
   await ready(bob, dan)

@@ -93,7 +93,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect(await feedIds(cy)).not.toContain(excepting)
   })
 
-  it('repairs a member who restores a backup from before a key rotation', async () => {
+  it('sends the current circle key to a member who restores a backup from before a key rotation', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(ada)
@@ -145,7 +145,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect(await bo.texts(chat)).toEqual(['before'])
   })
 
-  it('lets the user send to a circle whose members do not answer', async () => {
+  it('holds a circle post after a restore while members do not answer, and sends it when the user chooses to', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(owner)
@@ -160,7 +160,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     await eventually(() => feedIds(ada)).toEqual([post])
   })
 
-  it('returns posts, replies, own shares and revocations after a restore', async () => {
+  it('recovers posts, replies, own shares and revocations from contacts after a restore', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     await befriend(ada, bo)
     const circle = await circleOf(bo, ada)
@@ -183,7 +183,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     await eventually(async () => (await feedIds(bo)).sort()).toEqual(theirs.sort())
   })
 
-  it('returns the profile, follows, circles and their posts after recovery from the phrase', async () => {
+  it('recovers the profile, follows, circles and their posts from contacts after recovery from the phrase', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     await befriend(ada, bo)
     await ada.call('profile.set', { name: 'Ada Lovelace' })

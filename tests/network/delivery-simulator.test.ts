@@ -13,6 +13,6 @@ beforeAll(async () => {
 afterAll(() => prepared[Symbol.dispose]())
 
 it.each(Array.from({ length: schedules }, (_, n) => first + n))(
-  'converges, keeps outsiders out and undoes no revocation with DELIVERY_SEED=%i',
+  'converges in a simulated network without leaking to outsiders or undoing a revocation (DELIVERY_SEED=%i)',
   (seed) => runSchedule(prepared, seed),
 )

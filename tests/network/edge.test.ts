@@ -85,7 +85,7 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   expect((await read(`${edge.url}/@alice/${revoked}`)).status).toBe(404)
 })
 
-it('runs beside a relay, and explains a missing origin and a role that it cannot have', async () => {
+it('runs an edge together with a relay, and reports a missing origin or an incompatible role', async () => {
   await using machine = await newMachine()
   const both = await serveRole(machine, 'relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
   expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])

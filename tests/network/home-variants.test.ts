@@ -108,7 +108,7 @@ it('lets a reachable friend relay and hold messages for its friends only', async
   await eventually(() => eve.call('network.status', {})).toMatchObject({ relays: [{ state: 'refused', mailbox: false }] })
 })
 
-it('does not count a global IPv6 address as reachable until someone has come in through it', async () => {
+it('treats a global IPv6 address as reachable only after an inbound connection on it', async () => {
   await using internet = newInternet()
   const host = internet.publicHost()
   await using ada = await nodeOn(host, 'ada', ['--network', 'internet', '--p2p-listen', `/ip6/${host.address6}/tcp/4001`])

@@ -29,7 +29,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('announces a member’s new card on the circle’s topic', async () => {
+it('announces a member’s new contact card on the circle’s gossip topic', async () => {
   using learn = vi.spyOn(alice.delivery, 'learn')
   // Any change restarts the peer, here on a new port.
   await bob.call('network.configure', { listed: true })

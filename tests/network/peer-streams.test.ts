@@ -30,7 +30,7 @@ it.each([
   ['tcp', '/ip4/127.0.0.1/tcp/0'],
   ['websocket', '/ip4/127.0.0.1/tcp/0/ws'],
   ['quic', '/ip4/127.0.0.1/udp/0/quic-v1'],
-])('carries a 1 MiB call over %s', async (transport, address) => {
+])('carries a 1 MiB peer request over %s', async (transport, address) => {
   await using a = await barePeer({ listen: [address] })
   await using b = await barePeer({ listen: [address] })
   await serveRpc(a, echo, (body) => body)

@@ -42,7 +42,7 @@ it.for([
     await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
 })
 
-it('gives a stream only the sync routes, and none of loopback’s privileges', async () => {
+it('serves only the sync routes over a libp2p stream, without loopback privileges', async () => {
   await using node = await peerNode('alice')
   await using stranger = await barePeer()
   const [address = ''] = (await node.call('network.status', {})).addresses

@@ -47,7 +47,7 @@ it('limits a mailbox per sender, per mailbox and in total, and frees room on col
   await eventually(() => send(other, owner)).toBe('stored')
 })
 
-it('keeps mail across a restart without learning the accounts, and a full mailbox loses nothing', async () => {
+it('keeps a relay’s mailboxes across a restart without learning the accounts, and loses nothing when one is full', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
   await using alice = await peerNode('alice')
   await using bob = await peerNode('bob', { relays: [relay.address] })
@@ -104,7 +104,7 @@ it('does not download a refused message again each time a new one arrives', asyn
   expect(received.slice(3)).toContain('from the future')
 })
 
-it('serves only the peers on its access list, but lets anyone reach them', async () => {
+it('relays only for the peers on the access list, but lets anyone reach them', async () => {
   const { privateKey: key } = generateKeyPairSync('ed25519')
   await using relay = await loopbackRelay({ relayAllow: [peerIdOf(didOf(key))] })
   await using member = await barePeer({ key })
@@ -118,7 +118,7 @@ it('serves only the peers on its access list, but lets anyone reach them', async
   expect((await fetch(`${relay.url}/readyz`)).status).toBe(200)
 })
 
-it('lists an account only at its own node’s request, and is reconnected to after a restart', async () => {
+it('lists an account on a relay only at its own node’s request, and reconnects after the relay restarts', async () => {
   await using relay = await loopbackRelay({ relayDirectory: true })
   await using alice = await peerNode('alice')
   await using stranger = await barePeer()
@@ -166,7 +166,7 @@ it('does not let a stale, altered or foreign DHT record replace the current one'
   for (const value of [current, stale, altered, await cardOf(mallory)]) expect(await storedAfter(value)).toEqual(current)
 })
 
-it('opens no connection in mode off, and reports an address that is in use', async () => {
+it('opens no connection when networking is off, and reports a listen address that is in use', async () => {
   await using relay = await loopbackRelay()
   await using off = await peerNode('alice', { network: 'off', relays: [relay.address], bootstrap: [relay.address] })
   expect(await off.call('network.status', {})).toMatchObject({ state: 'off', chosen: true, peers: 0, addresses: [] })

@@ -79,33 +79,36 @@ async function showFallbacks(current: ProcessNode, old: ProcessNode, chat: strin
     ])
 }
 
-it.for(Object.entries(transports))('follows, shares, replies, revokes and chats over %s', async ([, flags], context) => {
-  await requires(context, 'release')
-  await using old = await releasedNode('old', flags)
-  await using current = await processNode(await newMachine(), 'current', flags)
+it.for(Object.entries(transports))(
+  'follows, shares, replies, revokes and chats with a node of the last release over %s',
+  async ([, flags], context) => {
+    await requires(context, 'release')
+    await using old = await releasedNode('old', flags)
+    await using current = await processNode(await newMachine(), 'current', flags)
 
-  // The release must be able to read the invite that it is given.
-  await old.call('people.follow', { who: await current.invite() })
-  await current.call('people.follow', { who: await old.invite() })
-  const pairs = [
-    [old, current],
-    [current, old],
-  ] as const
-  for (const [one, other] of pairs) {
+    // The release must be able to read the invite that it is given.
+    await old.call('people.follow', { who: await current.invite() })
+    await current.call('people.follow', { who: await old.invite() })
+    const pairs = [
+      [old, current],
+      [current, old],
+    ] as const
+    for (const [one, other] of pairs) {
+      await expect
+        .poll(() => one.call('people.get', { person: other.did }))
+        .toMatchObject({ following: 'accepted', follower: 'accepted' })
+    }
+    for (const [one, other] of pairs) {
+      await shareInCircle(one, other)
+      await showFallbacks(current, old, await chatInGroup(one, other))
+    }
+    // The release cannot reconcile, which is no fault. Its acknowledgements count as receipts.
+    expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
+    expect((await current.call('reconcile.status', {})).problems).toEqual([])
     await expect
-      .poll(() => one.call('people.get', { person: other.did }))
-      .toMatchObject({ following: 'accepted', follower: 'accepted' })
-  }
-  for (const [one, other] of pairs) {
-    await shareInCircle(one, other)
-    await showFallbacks(current, old, await chatInGroup(one, other))
-  }
-  // The release cannot reconcile, which is no fault. Its acknowledgements count as receipts.
-  expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
-  expect((await current.call('reconcile.status', {})).problems).toEqual([])
-  await expect
-    .poll(async () => new Set((await messagesOf(current)).flatMap(({ delivery }) => delivery?.state ?? [])))
-    .toEqual(new Set(['delivered']))
-  for (const node of [old, current])
-    await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
-})
+      .poll(async () => new Set((await messagesOf(current)).flatMap(({ delivery }) => delivery?.state ?? [])))
+      .toEqual(new Set(['delivered']))
+    for (const node of [old, current])
+      await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
+  },
+)

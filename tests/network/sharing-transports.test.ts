@@ -17,39 +17,42 @@ const transports: Record<string, Start> = {
   libp2p: async (handle) => alone(await peerNode(handle)),
 }
 
-it.each(Object.entries(transports))('shares with consent, replies and withdraws over the %s transport', async (_name, start) => {
-  await using cleanup = new AsyncDisposableStack()
-  const nodes: SocialNode[] = []
-  async function user(handle: string) {
-    const [node, { call }] = await start(handle, nodes[0])
-    if (!nodes.includes(node)) nodes.push(cleanup.use(node))
-    return { call, link: (await call('delivery.invite', {})).link }
-  }
-  const [ada, bo, cy] = [await user('ada'), await user('bo'), await user('cy')]
-  async function delivered<T>(action: Promise<T>): Promise<T> {
-    const result = await action
-    await settled(...nodes)
-    return result
-  }
-  const feedOfBo = async () => (await bo.call('feed.list', {})).items.map(({ text }) => text)
+it.each(Object.entries(transports))(
+  'asks for consent, shares, replies and withdraws consent over the %s transport',
+  async (_name, start) => {
+    await using cleanup = new AsyncDisposableStack()
+    const nodes: SocialNode[] = []
+    async function user(handle: string) {
+      const [node, { call }] = await start(handle, nodes[0])
+      if (!nodes.includes(node)) nodes.push(cleanup.use(node))
+      return { call, link: (await call('delivery.invite', {})).link }
+    }
+    const [ada, bo, cy] = [await user('ada'), await user('bo'), await user('cy')]
+    async function delivered<T>(action: Promise<T>): Promise<T> {
+      const result = await action
+      await settled(...nodes)
+      return result
+    }
+    const feedOfBo = async () => (await bo.call('feed.list', {})).items.map(({ text }) => text)
 
-  const { id: circle } = await ada.call('circles.create', { name: 'Friends' })
-  await delivered(ada.call('circles.invite', { circle, who: bo.link }))
-  await delivered(bo.call('circles.accept', { circle }))
-  const { id } = await delivered(
-    ada.call('shares.create', { comment: 'Joint work', stakeholders: [cy.link], policy: { circles: [circle] } }),
-  )
-  expect(await feedOfBo()).toEqual([])
-  await delivered(cy.call('consents.answer', { share: id, answer: 'granted' }))
-  expect(await feedOfBo()).toEqual(['Joint work'])
+    const { id: circle } = await ada.call('circles.create', { name: 'Friends' })
+    await delivered(ada.call('circles.invite', { circle, who: bo.link }))
+    await delivered(bo.call('circles.accept', { circle }))
+    const { id } = await delivered(
+      ada.call('shares.create', { comment: 'Joint work', stakeholders: [cy.link], policy: { circles: [circle] } }),
+    )
+    expect(await feedOfBo()).toEqual([])
+    await delivered(cy.call('consents.answer', { share: id, answer: 'granted' }))
+    expect(await feedOfBo()).toEqual(['Joint work'])
 
-  await delivered(bo.call('feed.reply', { id, text: 'Well done' }))
-  await delivered(bo.call('feed.like', { id }))
-  expect(await ada.call('feed.thread', { id })).toMatchObject({ post: { likes: 1 }, replies: [{ text: 'Well done' }] })
-  await delivered(ada.call('shares.edit', { share: id, policy: { permissions: { save: false } } }))
-  await expect(bo.call('feed.save', { id })).rejects.toMatchObject({ code: 'forbidden' })
+    await delivered(bo.call('feed.reply', { id, text: 'Well done' }))
+    await delivered(bo.call('feed.like', { id }))
+    expect(await ada.call('feed.thread', { id })).toMatchObject({ post: { likes: 1 }, replies: [{ text: 'Well done' }] })
+    await delivered(ada.call('shares.edit', { share: id, policy: { permissions: { save: false } } }))
+    await expect(bo.call('feed.save', { id })).rejects.toMatchObject({ code: 'forbidden' })
 
-  await delivered(cy.call('consents.answer', { share: id, answer: 'withdrawn' }))
-  expect(await feedOfBo()).toEqual([])
-  expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
-})
+    await delivered(cy.call('consents.answer', { share: id, answer: 'withdrawn' }))
+    expect(await feedOfBo()).toEqual([])
+    expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
+  },
+)

@@ -92,7 +92,7 @@ it('federates from a temporary address only on request, and from a permanent one
   expect(node.errors).toEqual([])
 })
 
-it('refuses bad options and other accounts, and changes nothing', async () => {
+it('refuses invalid tunnel options and requests from other accounts, and changes nothing', async () => {
   await using node = await socialNode()
   const url = 'https://vivim.example.org'
   for (const choice of [
@@ -117,7 +117,7 @@ it('refuses bad options and other accounts, and changes nothing', async () => {
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
 })
 
-it('explains a relay that refuses the node or has no ingress', async () => {
+it('reports why a tunnel fails when the relay refuses the node or has no ingress', async () => {
   const ingress = { ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0 }
   await using closed = await loopbackRelay({ ...ingress, relayAllow: [`12D3KooW${'A'.repeat(44)}`] })
   await using plain = await loopbackRelay()

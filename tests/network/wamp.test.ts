@@ -26,7 +26,7 @@ afterAll(async () => {
   expect(ada.errors).toEqual([])
 })
 
-it.each(['JSONSerializer', 'MsgpackSerializer'])('works with the autobahn client and its %s', async (name) => {
+it.each(['JSONSerializer', 'MsgpackSerializer'])('serves WAMP to the autobahn client with its %s', async (name) => {
   const serializer = new autobahn.serializer[name]()
   const connection = new autobahn.Connection({
     url,
@@ -56,7 +56,7 @@ it.each(['JSONSerializer', 'MsgpackSerializer'])('works with the autobahn client
 })
 
 it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))(
-  'works with the wampy client and its %s',
+  'serves WAMP to the wampy client with its %s',
   async (_, Serializer) => {
     const wampy = new Wampy(url, {
       realm: 'vivim',

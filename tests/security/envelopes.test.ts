@@ -61,13 +61,13 @@ it('handles a message once, even if copies race or arrive after a restart', asyn
   expect(node.received).toEqual(['secret words'])
 })
 
-it('hides the content, its type and its exact size', async () => {
+it('hides a message’s content, type and exact size in its envelope', async () => {
   const [short, long] = [await envelope(), await envelope(sender, { body: toCbor('x'.repeat(800)) })]
   expect(JSON.stringify(short) + fromText(short.object.content.slice(10))).not.toMatch(/secret words|test\.text/)
   expect(short.object.content.length).toBe(long.object.content.length)
 })
 
-it('refuses forgeries, stores nothing of them and fetches nothing for them', async () => {
+it('refuses forged envelopes without storing or fetching anything', async () => {
   const before = await rowCounts()
   const [valid, other] = [await envelope(), stranger()]
   const forgeries = {
@@ -92,7 +92,7 @@ it('refuses forgeries, stores nothing of them and fetches nothing for them', asy
   expect([await rowCounts(), node.received, web.dialed]).toEqual([before, [], []])
 })
 
-it('refuses malformed and oversized input', async () => {
+it('refuses malformed and oversized envelopes', async () => {
   for (const body of ['', '{', '[]', 'null', `{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`])
     expect(await post(body)).toBe('400 bad-request')
   expect(await post('{}', 'text/plain')).toBe('415 unsupported-media-type')

@@ -26,7 +26,7 @@ async function expectRefused(session: Session, headers = {}) {
     expect(await session(`POST first-run/${route}`, body, headers), route).toMatchObject({ code: 'forbidden' })
 }
 
-it('asks each session for the passphrase before it counts as the owner’s', async () => {
+it('asks each session for the passphrase before showing it the recovery phrase', async () => {
   const session = await browserSession(node)
   expect(await session('POST first-run/state', {})).toEqual({ state: 'needs-passphrase' })
   expect(await session('POST first-run/proof', { passphrase: 'wrong' })).toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -42,7 +42,7 @@ it('does not let a session create a link that counts as proof of ownership', asy
 })
 
 it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { host: 'vivim.example' }])(
-  'refuses a proven session through a proxy or under the public name: %o',
+  'refuses an owner’s session that arrives through a proxy or under the public host name: %o',
   async (headers) => {
     const session = await browserSession(node, { proof: true })
     expect(await session('POST first-run/state', {}, headers)).toEqual({ state: 'elsewhere' })
@@ -51,7 +51,7 @@ it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { h
   },
 )
 
-it('refuses an API token, even with the passphrase', async () => {
+it('refuses first-run requests from an API token, even with the passphrase', async () => {
   const session = callOver(node.url, (await node.call('tokens.create', { name: 'script', scopes: ['write', 'share'] })).token)
   expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'forbidden' })
   await expectRefused(session)
@@ -69,7 +69,7 @@ it('lists folders, and schedules backups outside the data directory only', async
   expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
 })
 
-it('clears the warning on confirmation, and never shows the phrase again', async () => {
+it('clears the warning when the recovery phrase is confirmed, and never shows the phrase again', async () => {
   const session = await browserSession(node, { proof: true })
   await session('POST first-run/phrase/confirm', await session('POST first-run/phrase', {}))
   expect((await node.call('status.get', {})).warnings).toEqual([])

@@ -41,7 +41,7 @@ it('closes an account, and opens it again with its data and sessions', async () 
   expect(node.errors).toEqual([])
 })
 
-it('is no longer the home node of an account that is looked up while it closes', async () => {
+it('stops acting as an account’s home node after closing it, even if it is looked up while it closes', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await node.client(did).call('profile.set', { handle: 'closing' })

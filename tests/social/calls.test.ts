@@ -55,7 +55,7 @@ it('carries an offer, an answer, candidates and the end over WebSocket', async (
   await expect.poll(missedCalls).toBe(0)
 })
 
-it('rings a device that connects late, resumes after the last event, and keeps only unanswered calls as missed', async () => {
+it('rings a device that connects late, resumes call events after a reconnection, and records only unanswered calls as missed', async () => {
   const id = await ring(ada, bo)
   using late = await liveOf(bo, ['signal'])
   const { payload, eventId } = await late.next()
@@ -71,7 +71,7 @@ it('rings a device that connects late, resumes after the last event, and keeps o
   expect(await missedCalls()).toBe(1)
 })
 
-it('keeps a line for each call in the chat of both people', async () => {
+it('adds an entry for each call to both people’s chat', async () => {
   await settled(ada, bo)
   for (const [node, outgoing] of [
     [ada, true],
@@ -84,7 +84,7 @@ it('keeps a line for each call in the chat of both people', async () => {
     ])
 })
 
-it('refuses fingerprints that the sender did not sign for this call', async () => {
+it('refuses DTLS fingerprints that the sender did not sign for this call', async () => {
   const id = newId()
   const offer = async (proof: Promise<Uint8Array>, sent = sdp) =>
     codeOf(ada.delivery.request(ada.did, bo.did, offerRequest, { id, kind: 'audio', file: null, sdp: sent, proof: await proof }))
@@ -118,7 +118,7 @@ it.each([
   ['an oversized description', { sdp: sdp + 'a=x\r\n'.repeat(10_000) }],
   ['a transfer without a file', { kind: 'file' as const }],
   ['an oversized file', { kind: 'file' as const, file: { name: 'a', size: 2 ** 31 } }],
-])('refuses an offer with %s', async (_, fields) => {
+])('refuses a call offer with %s', async (_, fields) => {
   expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, ...fields }))).toBe('bad-request')
 })
 

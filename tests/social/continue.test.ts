@@ -38,14 +38,17 @@ async function continued(post: string, program: (typeof continuingPrograms)[numb
   return conversation
 }
 
-it.each(continuingPrograms)('links a session of %s to its source, and credits a public post', async (program) => {
-  const post = await received({ public: true })
-  const share = await bo.call('shares.create', { items: [await continued(post, program)], policy: { public: true } })
-  const { content } = await bo.call('shares.get', { share: share.id })
-  expect(content).toMatchObject({ quote: { id: post, author: ada.did }, units: [{ text: 'Walnuts ripen in October.' }] })
-})
+it.each(continuingPrograms)(
+  'links a continued %s session to its source post, and credits the post if it is public',
+  async (program) => {
+    const post = await received({ public: true })
+    const share = await bo.call('shares.create', { items: [await continued(post, program)], policy: { public: true } })
+    const { content } = await bo.call('shares.get', { share: share.id })
+    expect(content).toMatchObject({ quote: { id: post, author: ada.did }, units: [{ text: 'Walnuts ripen in October.' }] })
+  },
+)
 
-it('does not reveal the author of a private post', async () => {
+it('does not reveal the author of a private post when its continuation is shared', async () => {
   const post = await received({ people: [bo.did], permissions: { quote: true } })
   const { content } = await bo.call('shares.preview', { items: [await continued(post, 'codex')], include: ['system'] })
   expect(content.quote).toBeUndefined()

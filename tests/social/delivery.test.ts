@@ -19,7 +19,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('delivers in order, locally and over HTTP, and lets the recipient answer', async () => {
+it('delivers messages in order, locally and over HTTP, and lets the recipient answer', async () => {
   const texts = Array.from({ length: 40 }, (_, n) => `text ${n}`)
   await Promise.all(texts.map((one) => alice.send(one, bob.did, alice.did)))
   await settled(alice)
@@ -53,7 +53,7 @@ it('lets other streams and urgent messages overtake one that the recipient canno
   expect(bob.received.slice(2)).toEqual(['stuck', 'behind it'])
 })
 
-it('reports a parked message as pending until the recipient can decrypt it', async () => {
+it('reports a message as pending while the recipient holds it without the key to decrypt it', async () => {
   const locked = defineMessage('test.locked', text.schema, { tracked: true })
   let hasKey = false
   bob.delivery.on(locked, ({ body }) => {
@@ -95,7 +95,7 @@ it('carries requests up to the size limit, and returns a handler’s error', asy
   await expect(alice.send('x'.repeat(200 * 1024), bob.did)).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('binds statements to their kind, and wrapped keys to their associated data', async () => {
+it('rejects a signed statement as another message type, and a wrapped key with other associated data', async () => {
   const statement = await alice.delivery.sign(alice.did, text, 'agreed')
   expect(await bob.delivery.verify(bob.did, text, statement)).toMatchObject({ from: alice.did, body: 'agreed' })
   const altered = Buffer.from(statement)

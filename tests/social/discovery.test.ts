@@ -148,7 +148,7 @@ it('limits each client behind a proxy and each sending host, but not this machin
   expect([(await get('192.0.2.1')).status, await accept('https://other.example/users/1')]).toEqual([200, 'ok'])
 })
 
-it('diagnoses each fault, with a remedy', async () => {
+it('diagnoses each federation fault, and suggests a remedy', async () => {
   const faults = async (host: string) =>
     (await node.call('delivery.diagnose', { host })).checks.filter(({ remedy }) => remedy).map(({ name }) => name)
   await node.call('domains.set', { domain: 'blocked.example', rule: 'block' })

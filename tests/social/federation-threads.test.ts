@@ -167,7 +167,7 @@ it('replies to an unlisted post as unlisted, with its content warning as plain t
   })
 })
 
-it('is discoverable and indexable only after opting in', async () => {
+it('marks an account as discoverable and indexable only after the user opts in', async () => {
   expect(await getJson(me)).toMatchObject({ discoverable: false, indexable: false })
   await node.call('profile.set', { discoverable: true })
   expect(await getJson(me)).toMatchObject({ discoverable: true, indexable: false })

@@ -206,7 +206,7 @@ describe('actions', () => {
     expect(await noticesAbout(alice, id)).toContain('quote')
   })
 
-  it('attributes no invented quote to another person', async () => {
+  it('never shows forged quote text as verified or under another person’s name', async () => {
     const original = await publish(bob, 'What Bob said')
     async function shown(id: string, author: string) {
       const post = publicPost(bob.did, 'Look')
@@ -262,7 +262,7 @@ describe('actions', () => {
 })
 
 // Last, because it moves the clock.
-it('hides and then erases an expired post without a message from its author', async () => {
+it('hides an expired post, and later erases it, even if its author sends no deletion', async () => {
   const before = await rowsOf(bob)
   const post = publicPost(alice.did, 'Brief', { audience: 'direct', expires: Date.now() + 60_000 })
   await send(alice, bob, postPublish, post)

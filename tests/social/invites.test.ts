@@ -16,7 +16,7 @@ function parse(link: string) {
 }
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
 
-it('makes both people follow each other and joins the circle, even if both approve their followers', async () => {
+it('makes both people follow each other and joins the circle when an invite is accepted, even if both approve followers', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   for (const node of [ada, bo]) await node.call('profile.set', { approveFollowers: true })
@@ -76,7 +76,7 @@ it('gives each kind of bad invite its own error, and changes nothing', async () 
   expect((await ada.call('invites.list', {})).items.map(({ state }) => state).sort()).toEqual(['open', 'revoked', 'used'])
 })
 
-it('does not accept another account’s card for the DID in a link', async () => {
+it('rejects an invite when the contact card belongs to another account than the link names', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   const { shortLink: link } = await ada.call('delivery.invite', {})
@@ -88,7 +88,7 @@ it('does not accept another account’s card for the DID in a link', async () =>
   expect(await cy.call('people.follow', { who: link })).toMatchObject({ id: ada.did })
 })
 
-it('waits for an inviter who is offline, across a restart', async () => {
+it('completes an invite once the offline inviter returns, even across a restart', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   const { link } = await ada.call('invites.create', {})
@@ -101,7 +101,7 @@ it('waits for an inviter who is offline, across a restart', async () => {
   expect((await bo.call('invites.connections', {})).items).toMatchObject([{ id: ada.did, state: 'connected' }])
 })
 
-it('links to a page that names the inviter when the node has a public URL', async () => {
+it('links an invite to a page that names the inviter when the node has a public URL', async () => {
   await using ada = await socialNode({ handle: 'ada', settings: { publicUrl: 'https://ada.example.org' } })
   await ada.call('profile.set', { name: 'Ada <b>' })
   const { link } = await ada.call('invites.create', {})
@@ -112,7 +112,7 @@ it('links to a page that names the inviter when the node has a public URL', asyn
   expect((await fetch(`${ada.url}/invite/nobody`)).status).toBe(404)
 })
 
-it('does not call a node reachable that has only a private address', async () => {
+it('reports a node with only a private address as not reachable from the internet', async () => {
   const settings = { allowLoopbackPeers: false, p2pListen: ['/ip4/127.0.0.1/tcp/0'] }
   await using ada = await socialNode({ handle: 'ada', settings })
   expect(await ada.call('network.status', {})).toMatchObject({ reach: 'lan' })

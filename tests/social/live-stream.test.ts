@@ -53,7 +53,7 @@ it('serves ten note editors on one stream, and ends a group of subscriptions at 
   await expect(live.subscribe('tab.3', 'notes.follow', { note })).resolves.toEqual({})
 })
 
-it('sends a watched JSON result again when it changes', async () => {
+it('sends a watched query’s result again when it changes', async () => {
   using live = await open()
   await live.subscribe('tokens', 'tokens.list')
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [] } } })
@@ -61,7 +61,7 @@ it('sends a watched JSON result again when it changes', async () => {
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [{ name: 'test' }] } } })
 })
 
-it('refuses writes, downloads, closed streams and API tokens', async () => {
+it('refuses write methods, downloads, closed streams and API tokens on the live stream', async () => {
   using live = await open()
   for (const name of ['notes.create', 'export.get', 'live.stream'] as const)
     await expect(live.subscribe('a', name)).rejects.toMatchObject({ code: 'bad-request' })

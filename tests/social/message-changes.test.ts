@@ -38,7 +38,7 @@ it('quotes the answered message, and erases the quote and every edited version w
   expect(JSON.stringify(await bo.call('notifications.list', {}))).not.toContain('harbour')
 })
 
-it('keeps one reaction for each person, without a new line or unread count', async () => {
+it('keeps one reaction per person on a message, without adding a chat entry or an unread count', async () => {
   const message = await say('Done')
   await ada.call('chats.read', { chat })
   const lines = (await ada.messages()).length
@@ -52,7 +52,7 @@ it('keeps one reaction for each person, without a new line or unread count', asy
   await expect(bo.call('chats.react', { chat, message, emoji: 'ok' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('lets a reader delete only their own copy', async () => {
+it('lets a message’s recipient delete only their own copy', async () => {
   const message = await say('Mine')
   await expect(bo.call('chats.edit', { chat, message, text: 'Yours' })).rejects.toMatchObject({ code: 'forbidden' })
   await expect(bo.call('chats.delete-message', { chat, message, everyone: true })).rejects.toMatchObject({ code: 'forbidden' })
@@ -62,7 +62,7 @@ it('lets a reader delete only their own copy', async () => {
   expect(await seenBy(ada, message)).toMatchObject({ text: 'Mine' })
 })
 
-it('deletes the changes with their chat', async () => {
+it('deletes edits and reactions when their chat is deleted', async () => {
   await bo.call('chats.delete', { chat })
   expect(await stored(bo)).toBe('[]')
 })

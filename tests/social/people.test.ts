@@ -40,7 +40,7 @@ it('finds a profile by address or invite link, and serves its picture', async ()
   await expect(bob.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('shows an address only if its host confirms it', async () => {
+it('shows a person’s address only if its host confirms it', async () => {
   const claim = { handle: 'bob@bank.example', name: '\u202eBob', bio: '', updated: Date.now() + 1000 }
   await send(alice, bob, profileMessage, claim)
   expect(await view(bob, alice)).toMatchObject({ handle: 'bobbank.example', name: 'Bob' })
@@ -130,7 +130,7 @@ it('ends follows on a block and refuses new ones, but still honours a revocation
   expect([await feedIds(alice, { person: bob.did }), await requestsOf(alice)]).toEqual([[], []])
 })
 
-it('forwards a report only on request', async () => {
+it('forwards an abuse report only when the reporter asks for it', async () => {
   const { id } = await alice.call('reports.create', { who: bob.did, comment: 'kept here' })
   await alice.call('reports.create', { who: bob.did, comment: 'spam', forward: true })
   await settled(alice)
@@ -141,7 +141,7 @@ it('forwards a report only on request', async () => {
     ])
 })
 
-it('needs a profile with a handle that is free on the node', async () => {
+it('requires a profile before following, and a handle that is unused on the node', async () => {
   const second = alice.client((await alice.call('accounts.create', {})).did)
   await expect(second.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'profile-needed' })
   await expect(second.call('profile.set', { name: 'No handle' })).rejects.toMatchObject({ code: 'bad-request' })

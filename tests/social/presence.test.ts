@@ -29,7 +29,7 @@ const probe = (from: SocialNode, circle: string, counter = 1, status: 'available
   from.delivery.request(from.did, ada.did, announce, { counter, status, device: null, circles: [circle] })
 const skip = (milliseconds: number) => vi.spyOn(systemClock, 'now').mockImplementation(() => Date.now() + milliseconds)
 
-it('is shared with nobody by default, then only with the chosen circles', async () => {
+it('shares presence with nobody by default, and then only with the chosen circles', async () => {
   expect(await ada.call('presence.set', {})).toMatchObject({ online: true, status: 'available', circles: [] })
   expect(await probe(bo, work)).toBeNull()
 
@@ -45,7 +45,7 @@ it('is shared with nobody by default, then only with the chosen circles', async 
   expect(await ada.call('presence.settings', {})).toEqual({ status: 'available', circles: [work, family] })
 })
 
-it('streams changes over SSE and WebSocket, without writing to any log', async () => {
+it('streams presence changes over SSE and WebSocket, without writing to any log', async () => {
   const logs = [await logLength(ada), await logLength(bo)]
   const response = await fetch(`${bo.url}/api/v1/presence/stream`, { headers: { authorization: `Bearer ${await tokenOf(bo)}` } })
   using watcher = await liveOf(bo, ['presence'])
@@ -68,14 +68,14 @@ it('streams changes over SSE and WebSocket, without writing to any log', async (
   expect([await logLength(ada), await logLength(bo)]).toEqual(logs)
 })
 
-it('ignores an announcement with an older counter, and refuses one for a circle that the sender is not in', async () => {
+it('ignores a presence update with an older counter, and refuses one for a circle that the sender is not in', async () => {
   await probe(bo, work, 50, 'busy')
   await probe(bo, work, 49, 'available')
   expect(await seenBy(ada, bo)).toMatchObject({ status: 'busy', counter: 50 })
   await expect(probe(cy, work, 99)).rejects.toMatchObject({ code: 'forbidden' })
 })
 
-it('looks offline while invisible, also after a restart', async () => {
+it('shows an invisible user as offline, also after a restart', async () => {
   expect(await ada.call('presence.set', { status: 'invisible' })).toMatchObject({ status: 'invisible' })
   await expect.poll(() => seenBy(bo)).toMatchObject({ online: false, status: 'offline', device: null })
   const before = await seenBy(bo)
@@ -89,7 +89,7 @@ it('looks offline while invisible, also after a restart', async () => {
   await expect.poll(() => seenBy(bo)).toMatchObject({ online: true, device: 'desktop' })
 })
 
-it('expires without heartbeats, and streams the expiry', async () => {
+it('expires presence without heartbeats, and streams the expiry', async () => {
   await ada.call('presence.set', { status: 'away' })
   await expect.poll(() => seenBy(bo)).toMatchObject({ status: 'away' })
   const seen = Date.parse((await seenBy(bo)).lastSeen ?? '')
@@ -107,7 +107,7 @@ it('expires without heartbeats, and streams the expiry', async () => {
   expect((await watcher.nextOf('presence')).payload).toMatchObject({ online: false, lastSeen: new Date(seen).toISOString() })
 })
 
-it('does not reveal that a user came back invisible', async () => {
+it('sends no presence update when a user whose presence expired returns as invisible', async () => {
   await ada.call('presence.set', { status: 'available' })
   await expect.poll(() => seenBy(cy)).toMatchObject({ status: 'available' })
   const requests = vi.spyOn(ada.delivery, 'request')
@@ -118,7 +118,7 @@ it('does not reveal that a user came back invisible', async () => {
   expect(requests).toHaveBeenCalled()
 })
 
-it('goes offline when its WebSocket closes', async () => {
+it('shows a user as offline when their WebSocket closes', async () => {
   await ada.call('presence.set', { online: false })
   using own = await liveOf(ada)
   own.send('presence', { status: 'away' })
@@ -127,7 +127,7 @@ it('goes offline when its WebSocket closes', async () => {
   await expect.poll(() => seenBy(cy)).toMatchObject({ online: false })
 })
 
-it('is hidden from a removed member, and from someone who blocks the sender', async () => {
+it('hides presence from a removed member, and from someone who blocks the sender', async () => {
   await ada.call('presence.set', { status: 'available' })
   for (const viewer of [bo, cy]) await expect.poll(() => seenBy(viewer)).toMatchObject({ online: true })
   await ada.call('circles.remove', { circle: family, who: cy.did })

@@ -44,7 +44,7 @@ afterAll(async () => {
   expect(bo.errors).toEqual([])
 })
 
-it('sends content only on request, signed with the VAPID key and always of one size', async () => {
+it('includes content in a push only on request, signs it with the VAPID key and pads it to a fixed size', async () => {
   await say('Lunch?')
   await browser('POST push', input({ content: true }))
   await say('At one')
@@ -63,7 +63,7 @@ it('sends content only on request, signed with the VAPID key and always of one s
   )
 })
 
-it('announces calls and replies, but not likes', async () => {
+it('sends a push for calls and replies, but not for likes', async () => {
   const { id } = await bo.call('shares.create', { comment: 'Hello', policy: { public: true } })
   await settled(ada, bo)
   await ada.call('feed.like', { id })
@@ -75,7 +75,7 @@ it('announces calls and replies, but not likes', async () => {
   expect(service.received[1]?.headers.ttl).toBe('45')
 })
 
-it.each([404, 410])('drops a subscription that the service answers with %i', async (status) => {
+it.each([404, 410])('drops a push subscription when the push service answers %i', async (status) => {
   service.status = status
   await say('One')
   await say('Two')
@@ -83,7 +83,7 @@ it.each([404, 410])('drops a subscription that the service answers with %i', asy
   expect((await browser('GET push')).subscription).toBeNull()
 })
 
-it.each(['DELETE push', 'DELETE auth/session'])('sends nothing after %s', async (route) => {
+it.each(['DELETE push', 'DELETE auth/session'])('sends no push after %s', async (route) => {
   await browser(route)
   await say('Private')
   expect(service.received).toEqual([])

@@ -53,7 +53,7 @@ async function membersAt(node: SocialNode, circle: string): Promise<string[]> {
     .sort()
 }
 
-it('stores no new keys or members of a circle, applies its removals, and catches up once there is room', async () => {
+it('when over quota, stores no new circle keys or members, applies removals, and catches up once there is room', async () => {
   const circle = await circleOf(bo, 'Busy', [ada, cy, di])
   await settled(...all)
   const post = await publish(ada, 'For the circle', { circles: [circle] })
@@ -76,7 +76,7 @@ it('stores no new keys or members of a circle, applies its removals, and catches
   expect(await membersAt(ada, circle)).toEqual(['cy member'])
 })
 
-it('refuses an admin’s invitations and promotions, and applies demotions and removals', async () => {
+it('when over quota, refuses an admin’s invitations and promotions, but applies demotions and removals', async () => {
   const circle = await circleOf(ada, 'Owned', [bo, cy])
   await ada.call('circles.set-role', { circle, who: bo.did, role: 'admin' })
   const before = await fillQuota()
@@ -95,7 +95,7 @@ it('refuses an admin’s invitations and promotions, and applies demotions and r
   expect(await membersAt(ada, circle)).toEqual([])
 })
 
-it('stores no chat messages or renames, and applies a deletion and a removal that are sent after them', async () => {
+it('when over quota, stores no chat messages or renames, but applies a later deletion and removal', async () => {
   const { id: chat } = await bo.call('chats.create', { name: 'Trip', members: [ada.did, cy.did] })
   await settled(...all)
   const { id: message } = await bo.say(chat, 'Regrettable')
@@ -115,7 +115,7 @@ it('stores no chat messages or renames, and applies a deletion and a removal tha
   expect(await ada.call('chats.get', { chat })).toMatchObject({ name: 'Voyage', members: [{ id: bo.did }] })
 })
 
-it('applies a withdrawal of consent once, and stores no further answers', async () => {
+it('when over quota, applies a withdrawal of consent once, and stores no further answers', async () => {
   const share = await publish(ada, 'About Bo', { people: [cy.did] }, { stakeholders: [bo.did], rule: 'unanimous' })
   await bo.call('consents.answer', { share, answer: 'granted' })
   await fillQuota()
@@ -128,7 +128,7 @@ it('applies a withdrawal of consent once, and stores no further answers', async 
   expect((await ada.call('shares.get', { share })).history.map(({ answer }) => answer)).toEqual(['granted', 'withdrawn'])
 })
 
-it('applies a revocation and a reply’s deletion', async () => {
+it('when over quota, still applies a share’s revocation and a reply’s deletion', async () => {
   const [kept, revoked] = [
     await publish(bo, 'Kept', { people: [ada.did, cy.did] }),
     await publish(bo, 'Gone', { people: [ada.did] }),
@@ -145,7 +145,7 @@ it('applies a revocation and a reply’s deletion', async () => {
   expect(await feedIds(ada)).not.toContain(revoked)
 })
 
-it('applies a removal that is sent after more messages than can be parked', async () => {
+it('when over quota, applies a member’s removal that follows more messages than can be held for later', async () => {
   const circle = await circleOf(di, 'Flood', [ada])
   await fillQuota()
   const tasks = ada.context.scheduler.scope('test')

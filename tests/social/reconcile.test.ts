@@ -48,7 +48,7 @@ afterAll(async () => {
   expect([owner, ada].flatMap(({ errors }) => errors)).toEqual([])
 })
 
-it('rejects a post that its forwarder altered', async () => {
+it('rejects a post that was altered by the member who forwarded it', async () => {
   const [item] = page.items
   const body = decode<{ post: { content: { comment: string } } }>(item?.body ?? new Uint8Array())
   body.post.content.comment = 'Altered'
@@ -56,17 +56,17 @@ it('rejects a post that its forwarder altered', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('reports a forwarder that withholds what its summary lists', async () => {
+it('reports a forwarding member who lists a post in its summary but does not send it', async () => {
   expect(await problemsAfter({ items: [], more: false })).toEqual(['summary-invalid'])
 })
 
-it('accepts the genuine post from a forwarder, and reports a forwarder that sends it again', async () => {
+it('accepts an unaltered forwarded post, and reports a member who forwards it again', async () => {
   expect(await problemsAfter(page)).toEqual([])
   expect(await feedIds(ada)).toEqual([post])
   expect(await problemsAfter(page)).toEqual(['envelope-replayed'])
 })
 
-it('ignores a copy of a revoked post', async () => {
+it('ignores a forwarded copy of a revoked post', async () => {
   await owner.start()
   await owner.call('shares.revoke', { share: post })
   await settled(owner)
@@ -74,7 +74,7 @@ it('ignores a copy of a revoked post', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('rejects a huge summary and overlapping branches, and still delivers', async () => {
+it('rejects an oversized reconciliation summary and overlapping tree branches, and keeps delivering', async () => {
   answerWith(
     summaryRequest.type,
     Array.from({ length: 1001 }, (_, n) => ['items', `scope ${n}`, '']),

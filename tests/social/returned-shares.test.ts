@@ -17,7 +17,7 @@ async function start() {
   return { ...world, ada, bo, cy, phrase }
 }
 
-it('keeps out someone who returns the signed copy of a share that was sent to someone else', async () => {
+it('grants no access after a restore to someone who returns a signed share that was addressed to another person', async () => {
   await using world = await start()
   const { ada, bo, cy, wait, phrase } = world
   const backup = ada.image()
@@ -40,7 +40,7 @@ it('keeps out someone who returns the signed copy of a share that was sent to so
   expect((await ada.call('reconcile.status', {})).problems).toMatchObject([{ error: 'proof-invalid', person: { id: cy.did } }])
 })
 
-it('makes a public share private again when a member returns a later, private edition', async () => {
+it('makes a restored public share private again when a member returns its later, private version', async () => {
   await using world = await start()
   const { ada, bo, cy, wait, phrase } = world
   await cy.stop()

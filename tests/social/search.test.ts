@@ -111,7 +111,7 @@ it('searches only the library by default and for assistants', async () => {
   await expect(bo.call('search.find', { q: 'x', in: 'posts', starred: true })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('indexes stored data in the background after a start', async () => {
+it('adds stored social data to the search index in the background after a start', async () => {
   await settled(ada, bo)
   const { length } = await rows('record_text')
   await bo.context.writer.execute([{ sql: 'DELETE FROM record_text', parameters: [] }])

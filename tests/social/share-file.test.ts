@@ -25,7 +25,7 @@ const save = async (options = {}) => (await ada.call('shares.file', { items, ...
 const dataBlock = /(?<=data-signature="[^"]*">)[^<]+/
 const manifestOf = (html: string) => gunzipSync(Buffer.from(dataBlock.exec(html)?.[0] ?? '', 'base64')).toString()
 
-it('contains the previewed content and nothing redacted, loads no resources and runs no scripts', async () => {
+it('writes a share file with the previewed content and nothing redacted, which loads no resources and runs no scripts', async () => {
   const { content, digest } = await ada.call('shares.preview', { items })
   const html = await save({ digest })
   expect(readShareFile(html)).toMatchObject({ content, author: undefined, signer: undefined })
@@ -39,7 +39,7 @@ it('contains the previewed content and nothing redacted, loads no resources and 
   await expect(save({ digest: 'other' })).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('imports a signed file once, with its author and picture', async () => {
+it('imports a signed share file once, with its author and picture', async () => {
   const html = await save({ withName: true })
   for (const copy of [html, html.replaceAll('\n', '\r\n')]) await importInto(reader, 'tides.html', copy)
   const [conversation, ...others] = await conversationsOf(reader)
@@ -55,14 +55,14 @@ it('imports a signed file once, with its author and picture', async () => {
   await expect(reader.call('shares.file', { ...again, withName: true })).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('includes the invite and its addresses only on request', async () => {
+it('includes the invite and its addresses in a share file only on request', async () => {
   const html = await save({ withName: true })
   const signature = Buffer.from(/data-signature="([^"]+)/.exec(html)?.[1] ?? '', 'base64').toString('latin1')
   expect(html + manifestOf(html) + signature).not.toMatch(/127\.0\.0\.1|<a /)
   expect(await save({ withInvite: true })).toMatch(/<a href="[^"]+"[^>]*>Add \w+ as a friend/)
 })
 
-it('rejects a file whose page, data or signature was altered', async () => {
+it('rejects a share file whose page, data or signature was altered', async () => {
   const html = await save({ withName: true })
   expect(readShareFile(html)?.signer).toBe(ada.did)
   const signature = /data-signature="[^"]+"/
@@ -83,7 +83,7 @@ it('hides the title and author of an encrypted file, and says how to import it',
   expect(JSON.stringify(await importInto(reader, name, html))).toContain('Save an unencrypted copy')
 })
 
-it('keeps 20 turns of code and maths under 150 kB', async () => {
+it('keeps a share file with 20 turns of code and maths under 150 kB', async () => {
   const turns = Array.from({ length: 20 }, (_, n) => [`Question ${n}`, richAnswer(n)]).flat()
   await importInto(ada, 'long.zip', await exportOf('Long', turns))
   const long = (await conversationsOf(ada)).filter((id) => !items.includes(id))

@@ -66,7 +66,7 @@ it('sends exactly the preview: redacted, without system prompts or image metadat
   expect([file.includes('IDAT'), file.includes('GPS')]).toEqual([true, false])
 })
 
-it('admits members only: not visitors, followers, other accounts, or members after expiry', async () => {
+it('lets only members read a circle share: not visitors, followers, other accounts, or members after it expires', async () => {
   const id = await publish(ada, 'Members only', { circles: [await circleOf(ada, 'Access', [bo])] })
   expect([await waysIn(bo, id), await waysIn(cy, id), await reasonFor(cy, id)]).toEqual([3, 0, 'not-in-audience'])
   for (const path of [`/acu/${id}`, `/s/${id}/package`]) expect((await fetch(ada.url + path)).status).toBe(404)
@@ -108,7 +108,7 @@ it.each([false, true])('gives a new member earlier shares only with history on (
   expect([await has(bo, id), await waysIn(bo, id)]).toEqual([history, history ? 3 : 0])
 })
 
-it('enforces roles, and rotates a circle’s key when it is too old', async () => {
+it('lets circle admins invite but not viewers post, and rotates a circle’s key when it is too old', async () => {
   const circle = await circleOf(ada, 'Roles', [bo])
   const invite = () => bo.call('circles.invite', { circle, who: cy.address, role: 'viewer' })
   await expect(invite()).rejects.toMatchObject({ code: 'forbidden' })
@@ -137,13 +137,13 @@ it('withdraws the shares of a member who leaves', async () => {
   await expect.poll(() => has(ada, id)).toBe(false)
 })
 
-it('counts simultaneous views against the limit', async () => {
+it('counts simultaneous views against a share’s view limit', async () => {
   const id = await publish(ada, 'Twice', { link: true, maxViews: 2 })
   const responses = await Promise.all(Array.from({ length: 5 }, () => fetch(`${ada.url}/s/${id}/package`)))
   expect(responses.map(({ status }) => status).sort()).toEqual([200, 200, 404, 404, 404])
 })
 
-it('releases nothing before consent, and asks again when the content changes', async () => {
+it('delivers no share before consent is given, and asks again when the content changes', async () => {
   const share = await publish(ada, 'Joint work', { people: [bo.did] }, { stakeholders: [cy.did] })
   expect([await has(bo, share), await waysIn(bo, share)]).toEqual([false, 0])
   await cy.call('consents.answer', { share, answer: 'granted' })

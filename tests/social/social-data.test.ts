@@ -41,14 +41,14 @@ async function expectBobsData(node: SocialNode): Promise<void> {
     .toBeGreaterThan(0)
 }
 
-it('stores no post, reply, hashtag or name in the clear', async () => {
+it('stores no post, reply, hashtag or name unencrypted', async () => {
   const files = (await readdir(bob.data, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
   expect(files.length).toBeGreaterThan(1)
   for (const { parentPath, name } of files)
     expect(/marmalade/i.test(await readFile(join(parentPath, name), 'latin1')), name).toBe(false)
 })
 
-it('exports readable files without keys or posts that may not be saved', async () => {
+it('exports social data as readable files, leaving out keys and posts whose policy forbids saving', async () => {
   const { files } = await opened(await buffer((await bob.client().download('export.get', {})).bytes))
   const read = (path: string) => textOf(files.find((file) => file.path === `social/${path}`))
   expect(await read(`posts/${shared}.md`)).toMatch(/Alice Marmalade.*Private marmalade.*More marmalade/s)
@@ -61,7 +61,7 @@ it('exports readable files without keys or posts that may not be saved', async (
   for (const secret of [link?.split('#')[1] ?? '', '"key"', 'Not for keeping']) expect(everything).not.toContain(secret)
 })
 
-it('syncs to a second node, whose replies go out through the home node', async () => {
+it('syncs social data to a second node, whose replies go out through the home node', async () => {
   const { pairing, link } = await bob.call('pairings.create', {})
   const prompts = {
     wait: () => setTimeout(50),
@@ -83,7 +83,7 @@ it('syncs to a second node, whose replies go out through the home node', async (
   await expect.poll(() => feedIds(second), longPoll).not.toContain(later)
 })
 
-it('survives a backup and restore', async () => {
+it('keeps social data through a backup and restore', async () => {
   const { phrase } = await bob.call('account.phrase', {})
   const path = join(alice.data, 'backup')
   await writeFile(path, (await bob.client().download('backups.get', {})).bytes)

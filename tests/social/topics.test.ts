@@ -18,7 +18,7 @@ afterAll(async () => {
   expect([...ada.errors, ...bo.errors]).toEqual([])
 })
 
-it('sends a Create for each post, and resumes after a restart without the revoked ones', async () => {
+it('sends a Create activity for each post, and resumes after a restart without the revoked ones', async () => {
   using own = await liveOf(ada, ['activity'])
   using live = await liveOf(bo, ['activity'])
   const id = await publish(ada, 'First')
@@ -44,7 +44,7 @@ it('sends a Create for each post, and resumes after a restart without the revoke
   expect((await resumed.nextOf('event')).payload.data).toEqual({ gap: true })
 })
 
-it('authorizes each topic and message type, and stays open after an error', async () => {
+it('authorizes each WebSocket topic and message type, and keeps the connection open after an error', async () => {
   using live = await liveOf(bo, [], { token: await tokenOf(bo, ['read']) })
   const outcome = async (type: string, payload: unknown) => {
     live.send(type, payload, 1)
@@ -64,7 +64,7 @@ it('authorizes each topic and message type, and stays open after an error', asyn
   expect(await live.next()).toMatchObject({ type: 'event', payload: { topic: 'notifications.stream', event: 'changed' } })
 })
 
-it('keeps the accounts of one node apart, and stops after unsubscribe', async () => {
+it('sends a subscriber no events of other accounts on the node, and none after it unsubscribes', async () => {
   const { did: other } = await bo.call('accounts.create', { name: 'Other' })
   using live = await liveOf(bo, ['presence'])
   expect((await live.next()).payload.did).toBe(bo.did)

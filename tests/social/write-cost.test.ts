@@ -64,7 +64,7 @@ it('queues the messages to followers in the post’s own commit', async () => {
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('serves a short post’s package from its row, and sweeps the row only once the share is revoked', async () => {
+it('serves a short post’s package from the database, and deletes the row only once the share is revoked', async () => {
   const { blobs, reader, records, accountOf, keysOf } = ada.context
   const { id, link } = await post('Only with the link.', { link: true })
   const body = new Uint8Array(await (await fetch(`${ada.url}/s/${id}/package`)).arrayBuffer())

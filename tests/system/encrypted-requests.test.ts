@@ -45,7 +45,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-it('sends nothing under a key that the paired node did not sign', async () => {
+it('sends no encrypted request under a key that the paired node did not sign', async () => {
   const asked: unknown[] = []
   const swapping: Fetch = async (path) => {
     asked.push(path)

@@ -14,7 +14,7 @@ it('reports the keychain as unavailable when the native module is missing', asyn
   expect(classifyKeychainError(error)).toBe(process.platform === 'win32' ? 'runtime' : 'module')
 })
 
-it('names the Visual C++ runtime only on Windows', () => {
+it('suggests the Visual C++ runtime for a missing keychain module only on Windows', () => {
   const platforms = ['win32', 'darwin', 'linux'] as const
   const failures = platforms.map((platform) => classifyKeychainError(new Error(describeLoadFailure(platform))))
   expect(failures).toEqual(['runtime', 'module', 'module'])

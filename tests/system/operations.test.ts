@@ -45,7 +45,7 @@ it('logs and counts failures, without content or a sign-in link', async () => {
   expect(output).not.toMatch(/walnut|did:key|#link=/)
 })
 
-it('names the node in suggested commands, and creates no account to show a phrase', async (test) => {
+it('includes the data directory in suggested commands, and creates no account when asked to show a recovery phrase', async (test) => {
   await requires(test, 'terminal')
   expect((await http.json('status.get')).commandOptions).toBe(` --data ${machine.data}`)
   const awkward = "/srv/it's $HOME"

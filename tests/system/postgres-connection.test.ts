@@ -18,7 +18,7 @@ const open = (port: number) =>
     directory: tmpdir(),
   })
 
-it('names sslrootcert when the certificate is from a private authority', async (test) => {
+it('suggests sslrootcert when the database’s certificate is from a private authority', async (test) => {
   requiresPrograms(test, 'openssl')
   const args = 'req -x509 -newkey ed25519 -nodes -subj /CN=db -keyout - -out -'.split(' ')
   const pem = execFileSync('openssl', args, { stdio: 'pipe' })
@@ -35,7 +35,7 @@ it('names sslrootcert when the certificate is from a private authority', async (
   })
 })
 
-it('says that the connection was refused, without the address', async () => {
+it('reports a refused database connection without its address', async () => {
   const error = await open(await freePort()).catch((reason) => reason)
   expect(error.detail).toContain('The connection was refused')
   expect(error.detail).not.toContain('127.0.0.1')

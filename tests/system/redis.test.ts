@@ -37,7 +37,7 @@ pubSubSuite('Redis, between processes', async () => ({
 }))
 presenceSuite('Redis', async () => ({ ...(await open()).presence, put: (await open()).presence.put }))
 
-it('resumes after a restart, including subscriptions made during the outage', async () => {
+it('resumes Redis subscriptions after a restart, including those made during the outage', async () => {
   const [first, second] = [await open(), await open()]
   const { signal } = new AbortController()
   const received = new Set<unknown>()
@@ -81,7 +81,7 @@ it('stays subscribed to a topic that is left and immediately joined again', asyn
     .toBe(1)
 })
 
-it('stops waiting for a server that hangs, and uses it again afterwards', async () => {
+it('stops waiting for a Redis server that hangs, and uses it again afterwards', async () => {
   const { rateCounters } = await open()
   redis.service.pause()
   expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()
@@ -91,7 +91,7 @@ it('stops waiting for a server that hangs, and uses it again afterwards', async 
   await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, longPoll).toBe(2)
 })
 
-it('limits an address across processes, and in each process while Redis is down', async () => {
+it('rate-limits an address across processes, and in each process while Redis is down', async () => {
   async function serve() {
     const app = fastify()
     app.setErrorHandler((_error, _request, reply) => reply.code(429).send())
@@ -114,7 +114,7 @@ it('limits an address across processes, and in each process while Redis is down'
   await redis.service.start()
 })
 
-it('shares presence through a server in cluster mode', async () => {
+it('shares presence through a Redis server in cluster mode', async () => {
   await using server = await startRedis(['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())])
   const admin = await createClient({ url: server.url }).connect()
   await admin.sendCommand(['CLUSTER', 'ADDSLOTSRANGE', '0', '16383'])

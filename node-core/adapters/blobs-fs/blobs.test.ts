@@ -62,7 +62,7 @@ describe.for(['delete', 'sweep'] as const)('FsBlobs in a cluster: %s', (method) 
   }
   const kept = { error: 'unavailable', size: 1, files: 1 }
 
-  it('removes the file while the lease is held, even if another account changes hands', async () => {
+  it('removes the file while the lease is held, even if another account’s lease is taken over', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
   })
 

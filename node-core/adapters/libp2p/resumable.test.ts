@@ -66,7 +66,7 @@ it('delivers every byte once and in order, wherever the connections are cut', ()
     { numRuns: 25 },
   ))
 
-it('holds the writer back while the reader is paused', async () => {
+it('applies backpressure to the writer while the reader is paused', async () => {
   const accepted = Promise.withResolvers<Duplex>()
   using link = connect(accepted.resolve, () => 50_000)
   link.stream.end(Buffer.alloc(1 << 20))
@@ -76,7 +76,7 @@ it('holds the writer back while the reader is paused', async () => {
   expect(await buffer(reader)).toHaveLength(1 << 20)
 })
 
-it('passes on a reset without reconnecting', async () => {
+it('propagates a stream reset without reconnecting', async () => {
   using link = connect(
     (stream) => stream.destroy(),
     () => Infinity,
@@ -94,7 +94,7 @@ it('does not let another peer resume a stream', async () => {
   await expect(buffer(link.stream.end(Buffer.alloc(200_000)))).rejects.toMatchObject({ code: 'peer-unreachable' })
 })
 
-it('ends a stream whose sender ignores the window', async () => {
+it('ends a stream whose sender exceeds the flow-control window', async () => {
   const accepted = Promise.withResolvers<Duplex>()
   const [near, far] = limitedLink(Infinity)
   acceptResumable(new Map([['/echo', accepted.resolve]]), new AbortController().signal)(far, 'eve')

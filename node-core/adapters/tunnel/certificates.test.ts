@@ -11,7 +11,7 @@ import { createCertificates } from './certificates.ts'
 const HOST = 'node.local'
 const MINUTE = 60_000
 
-it('renews in time, backs off after failures, and keeps a valid certificate through them', async () => {
+it('renews a certificate before it expires, backs off after failures, and keeps using a valid one meanwhile', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-certificates-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const path = join(folder, 'certificate')

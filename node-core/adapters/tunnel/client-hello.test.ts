@@ -7,7 +7,7 @@ const helloOf = (options: { servername?: string; ALPNProtocols?: string[] }): Pr
   new Promise((resolve) => connect({ ...options, socket: new Duplex({ read() {}, write: resolve }) }))
 const record = (fragment: Buffer): Buffer => Buffer.from([22, 3, 1, fragment.length >> 8, fragment.length & 255, ...fragment])
 
-it('reads the name and protocols, also when the hello spans records or arrives in pieces', async () => {
+it('reads the server name and protocols of a TLS ClientHello, also when it spans records or arrives in pieces', async () => {
   const hello = await helloOf({ servername: 'Alice.Relay.test', ALPNProtocols: ['acme-tls/1', 'h2'] })
   const split = Buffer.concat([record(hello.subarray(5, 7)), record(hello.subarray(7))])
   for (const bytes of [hello, split]) {

@@ -11,11 +11,11 @@ it.each([
   ['tailscale', 'linux', finder, '/snap/bin/tailscale'],
   ['tailscale', 'win32', windows, 'C:\\Program Files\\tailscale\\tailscale.exe'],
   ['cloudflared', 'win32', windows, 'C:\\Program Files (x86)\\cloudflared\\cloudflared.exe'],
-] as const)('finds %s on %s outside the PATH', (name, platform, env, installed) => {
+] as const)('finds the program %s on %s in its usual folder outside the PATH', (name, platform, env, installed) => {
   expect(locateProgram(name, platform, env, (path) => path === installed)).toBe(installed)
 })
 
-it('prefers the PATH, and skips its relative folders', () => {
+it('prefers a program on the PATH, and skips the PATH’s relative folders', () => {
   expect(locateProgram('tor', 'linux', { PATH: ':.:bin:/opt/mine' }, () => true)).toBe('/opt/mine/tor')
   expect(locateProgram('tor', 'linux', finder, () => false)).toBeUndefined()
 })

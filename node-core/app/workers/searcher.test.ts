@@ -48,13 +48,13 @@ afterAll(async () => {
   expect(crashes).toEqual([])
 })
 
-it('starts its thread with the first search, which reads a message stored as a blob', { timeout: 60_000 }, async () => {
+it('starts the search thread on the first search, and finds a message stored as a blob', { timeout: 60_000 }, async () => {
   expect(threads).toBe(0)
   expect((await find('quince')).items[0]?.snippet.text).toMatch(/^quince filler/)
   expect(threads).toBe(1)
 })
 
-it('sees an edit on the next search', async () => {
+it('returns edited text in the next search', async () => {
   expect((await find('quince', { starred: true })).total).toBe(0)
   await store.call('conversations.edit', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }), starred: true })
   expect((await find('quince', { starred: true })).total).toBe(1)
@@ -68,12 +68,12 @@ it('passes on the error code of a failed search, and the reason of a cancelled o
   await expect(cancelled).rejects.toThrow('gone')
 })
 
-it('refuses searches beyond its limit', async () => {
+it('refuses a search when too many are pending', async () => {
   const results = await Promise.allSettled(Array.from({ length: 257 }, () => find('medlar')))
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })
 
-it('ends its thread when idle, and starts another for the next search', { timeout: 60_000 }, async () => {
+it('ends the search thread when idle, and starts another for the next search', { timeout: 60_000 }, async () => {
   whenIdle?.()
   await exit
   expect((await find('quince')).total).toBe(1)

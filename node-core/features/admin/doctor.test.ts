@@ -77,7 +77,7 @@ describe('the doctor', () => {
     await expect(verified(store, AbortSignal.abort())).rejects.toThrow()
   })
 
-  it('accepts a session’s request only when the node has a single account', async () => {
+  it('refuses repair and verification requests from a session when the node has several accounts', async () => {
     await using store = await testStore()
     const asked = { caller: 'session', capabilities: ['admin'], signal: new AbortController().signal } as const
     const alone = handlersOf(store)

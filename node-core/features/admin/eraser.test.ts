@@ -27,7 +27,7 @@ async function createAndDelete(store: TestStore) {
   await store.call('notes.delete', { note: id })
 }
 
-it('purges once for many deletions, and not again after a restart', async () => {
+it('purges deleted data once for many deletions, and not again after a restart', async () => {
   await using store = await testStore()
   const pass = start(store)
   expect(await pass()).toEqual([])

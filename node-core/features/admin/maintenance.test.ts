@@ -114,7 +114,7 @@ describe('the sweep of unused files', () => {
   })
 })
 
-it('plans a merge again if a rebuild cleared the index meanwhile', async () => {
+it('retries an index merge that conflicts with a rebuild', async () => {
   const { begin } = await opened()
   let calls = 0
   await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))

@@ -20,7 +20,7 @@ it('allows all work by default, and restricts it by power level and by the userâ
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('aborts disallowed work, and requests a poll only when waiting work is released', async () => {
+it('aborts background work that becomes disallowed, and requests a poll only when waiting work may resume', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)
@@ -41,7 +41,7 @@ it('aborts disallowed work, and requests a poll only when waiting work is releas
   expect(workPolicy.during('files').aborted).toBe(false)
 })
 
-it('releases a waiter when its signal aborts', async () => {
+it('stops waiting for permission to work when the signal aborts', async () => {
   const workPolicy = createWorkPolicy()
   workPolicy.set({ level: 'paused', sync: true })
   const stop = new AbortController()

@@ -57,7 +57,7 @@ const settled = {
   [join(aside, 'keychain.json')]: 'keys',
 }
 
-it('stages an account beside an unused store, and swaps it in at the next start', async () => {
+it('stages a restored account next to an unused store, and swaps it in at the next start', async () => {
   const before = newPhrase(random)
   await stageRestore(partsFor(before), undefined)
   await applyStagedRestore(data, keepKeys)
@@ -116,7 +116,7 @@ it('resumes after an interruption at any step', async () => {
   }
 })
 
-it('refuses to apply while the store is open, and applies once it is closed', async () => {
+it('refuses to apply a staged restore while the store is open, and applies it once the store is closed', async () => {
   await put({ ...arrived, ...old })
   const lock = await lockDirectory(data)
   await expect(applyStagedRestore(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })
@@ -140,7 +140,7 @@ it('saves the old keys first, and reports the old data’s folder until the user
   expect(await readRestoreNotice(data)).toBeUndefined()
 })
 
-it('can be cancelled even after the last byte is read', async () => {
+it('cancels a restore even after the last byte of the backup is read', async () => {
   const calledOff = new AbortController()
   const keychain = new MemoryKeychain()
   const parts = { ...partsFor(newPhrase(random)), keychain, signal: calledOff.signal }

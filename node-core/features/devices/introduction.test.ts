@@ -40,7 +40,7 @@ it('admits a device that presents a grant signed by the root', async () => {
   expect(given).toBe(1)
 })
 
-it('writes no event other than a grant signed by the root', async () => {
+it('stores no event from an unknown device except a grant signed by the root key', async () => {
   const [other, stranger] = [await otherDevice(store, 1), await otherDevice(store, 2)]
   const beginning = { seq: 1, prev: null }
   const [part] = other.grantPart

@@ -12,11 +12,11 @@ function stateOf(now: number, caller: object) {
   return handlers['first-run.state']({}, { session: 'session', direct: true, ...caller } as never)
 }
 
-it('accepts a sign-in link as proof for 30 minutes', async () => {
+it('treats a session from a sign-in link as the owner’s for 30 minutes', async () => {
   expect(await stateOf(29 * 60_000, {})).toEqual({ state: 'proven' })
   expect(await stateOf(30 * 60_000, {})).toEqual({ state: 'needs-link' })
 })
 
-it('refuses a paired device, even on the same computer', async () => {
+it('does not treat a paired device as the owner, even on the same computer', async () => {
   expect(await stateOf(0, { device: 'did:key:phone' })).toEqual({ state: 'elsewhere' })
 })

@@ -25,7 +25,7 @@ const report: Omit<ImportReport, 'warnings' | 'complete'> = {
   seconds: 1,
 }
 
-it('reports a finding’s location, reason code and message', () => {
+it('reports an import problem with its location, reason code and message', () => {
   expect(findingOf({ ref: 'a.json #1', reason: importReason('entry-large', { size: 9, limit: 5 }) })).toEqual({
     ref: 'a.json #1',
     reason: 'it has 9 bytes; the limit is 5',
@@ -36,7 +36,7 @@ it('reports a finding’s location, reason code and message', () => {
   expect(findingOf({ ref: 'x'.repeat(1000), reason: importReason('empty') }).ref).toHaveLength(301)
 })
 
-it('shows messages from earlier versions’ reports unchanged', () => {
+it('shows import reports from earlier versions with their messages unchanged', () => {
   expect(upgradeStoredReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
     ...report,
     warnings: [{ ref: '', reason: 'a.json: something was put right' }],

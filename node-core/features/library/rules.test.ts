@@ -67,7 +67,7 @@ function fold(all: readonly Contribution[]): ConversationState {
   for (const one of all) mergeContribution(state, one, (n) => stamps.get(n) as Stamp)
   return state
 }
-/** A state without what is local: ordinals, and the order in which things came. */
+/** A state without its node-specific parts: ordinals and arrival order. */
 const essence = (state: ConversationState) => ({
   registers: state.registers,
   blobs: state.blobs,

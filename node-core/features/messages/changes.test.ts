@@ -9,12 +9,12 @@ const target: StoredMessage = { id: 'm', chat: 'c', from: ada, key: '', time: 1,
 const edit = (time: number, text: string): StoredMessage => ({ ...target, time, text, change: { kind: 'edit', target: 'm' } })
 const deletion: StoredMessage = { ...target, time: 3, change: { kind: 'delete', target: 'm' } }
 
-it('ignores an edit or deletion from another member or another chat', () => {
+it('ignores a message edit or deletion that comes from another member or another chat', () => {
   for (const change of [edit(2, 'Second'), deletion])
     for (const other of [{ from: bo }, { chat: 'other' }]) expect(applyChange(target, { ...change, ...other })).toBe(target)
 })
 
-it('gives the same result in any order of arrival', () => {
+it('shows the same message whatever the order in which its changes arrive', () => {
   const edits = [edit(2, 'Second'), edit(4, 'Third')]
   for (const order of [edits, edits.toReversed()]) {
     expect(order.reduce(applyChange, target).text).toBe('Third')
@@ -22,7 +22,7 @@ it('gives the same result in any order of arrival', () => {
   }
 })
 
-it('shows the fallback text of an unknown kind of change', () => {
+it('shows the fallback text when a message change has an unknown kind', () => {
   const plain = { key: 'k', time: 1, files: [], text: 'Pinned a message' }
   expect(fromContent(content.parse({ ...plain, body: '', change: { kind: 'pin' } }))).toEqual(plain)
 })

@@ -215,7 +215,7 @@ describe('a note that is open at two nodes', () => {
   })
 })
 
-it('is relayed through an intermediate node without looping', async () => {
+it('relays a note’s edits through an intermediate node without looping', async () => {
   const { note, nodes } = await openNodes(3)
   const [one, two, three] = nodes as [Node, Node, Node]
   await two.follow(one)

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('makes two trees equal from the lowest shared epoch on, and copies nothing older', async () => {
+it('makes two reconciliation trees equal from the lowest shared epoch on, and copies no older item', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {

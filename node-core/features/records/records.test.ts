@@ -38,7 +38,7 @@ const storedDigests = async (store: TestStore, type: string) =>
     )
   ).map(({ digest }) => digest)
 
-it('pages by group, and erases replaced and deleted values', async () => {
+it('pages through records by group, and erases replaced and deleted values', async () => {
   await using store = await testStore()
   for (const n of [1, 2, 3, 5, 7]) await set(store, `k${n}`, n)
   await set(store, 'k1', 9)
@@ -52,7 +52,7 @@ it('pages by group, and erases replaced and deleted values', async () => {
   expect(await storedDigests(store, 'social.recorded')).toHaveLength(4)
 })
 
-it('serializes updates, and writes nothing of one that throws', async () => {
+it('runs record updates one at a time, and writes nothing when an update throws', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const increment = (fail: boolean) =>
@@ -123,7 +123,7 @@ it('stores the other updates of a shared commit if one of them is refused', asyn
   expect(await records.count(limits)).toBe(2)
 })
 
-it('keeps a cached result until its collection changes, or a commit does not say what changed', async () => {
+it('keeps a cached query until its collection changes, or until a commit does not list its changes', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   let loads = 0
@@ -152,7 +152,7 @@ it('commits operational rows together with the records, or neither', async () =>
   expect(await store.reader.all('SELECT name FROM delivery_seen')).toHaveLength(2)
 })
 
-it('merges concurrent versions, and lets a later write replace both', async () => {
+it('merges concurrent versions of a record, and lets a later write replace both', async () => {
   await using a = await testStore()
   await using b = await secondNode(a, 'b')
   await set(a, 'k', 1)
@@ -164,7 +164,7 @@ it('merges concurrent versions, and lets a later write replace both', async () =
   expect(await recordsOf(a).get(limits, 'k')).toEqual({ n: 8 })
 })
 
-it('converges under any schedule, and survives the rebuild of either projection', async () => {
+it('converges on the same records in any sync order, also after either projection is rebuilt', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'sync'), fc.constantFrom('x', 'y'), fc.option(fc.nat(9)))
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
@@ -229,7 +229,7 @@ it('applies a tombstone written by a later release, and accepts that release’s
   expect(await store.reader.all('SELECT id FROM conversation')).toEqual([])
 })
 
-it('rejects an update inside an update, and stays usable', async () => {
+it('rejects a record update nested in another, and accepts later updates', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const nested = records.update(async (batch) => {

@@ -22,13 +22,13 @@ it.each([
   ['e-mail', ['send an e-mail', 'email'], ['mail']],
   ['قلم', ['القلم'], []],
   ['hot tea OR "oat milk"', ['hot tea', 'hot oat milk'], ['hot milk', 'tea']],
-])('%s finds %j in order, and not %j', async (q, hits, others) => {
+])('finds for the query “%s” the texts %j in order, and not %j', async (q, hits, others) => {
   await using store = await testStore()
   await store.import([...others, ...hits.toReversed()].map((text) => chat(text)))
   expect(await find(store, q)).toEqual(hits)
 })
 
-it('offers the nearest matches on request, and says so', async () => {
+it('returns the nearest search matches on request, and marks them as approximate', async () => {
   await using store = await testStore()
   await store.import(['what was that', 'soup', 'leek soup'].map((text) => chat(text)))
   const q = 'what was that leek soup'

@@ -33,7 +33,7 @@ it.each([
   ['東京の天気はどうですか', ['明日の天気', '東京駅'], ['どうですか']],
   ['Where is max_size set?', ['max_size'], ['max', 'size']],
   ['Where is "the who" playing?', ['the who'], ['who is the one']],
-])('%s finds %j, and not %j', async (q, hits, others) => {
+])('finds for the question “%s” the texts %j, and not %j', async (q, hits, others) => {
   await using store = await testStore()
   await store.import([...others, ...hits].map((text) => chat(text, text)))
   expect((await texts(store, q)).sort()).toEqual(hits.toSorted())
@@ -63,7 +63,7 @@ it('ranks a conversation with the words in different messages above a better sin
   expect(items[0]?.conversation?.id).toBe(store.idOf(chat('spread')))
 })
 
-it('lists other conversations before further messages of the best, in the same order across pages', async () => {
+it('lists each matching conversation once before further messages of the best one, in the same order across pages', async () => {
   await using store = await testStore()
   const many = Array.from({ length: 6 }, (_, n) => `${n % 2 ? 'leek' : 'soup'} ${n}`)
   await store.import([chat('many', ...many), chat('one', 'leek pie'), ...['a', 'b', 'c'].map((text) => chat(text, text))])

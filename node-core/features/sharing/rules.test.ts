@@ -65,6 +65,6 @@ it.each([
   ['majority', ['granted', 'objected'], true],
   ['author', [null], true],
   ['author', ['granted', 'withdrawn'], false],
-] as const)('applies the %s rule to %j', (rule, answers, expected) => {
+] as const)('applies the consent rule %s to the answers %j', (rule, answers, expected) => {
   expect(hasConsent(rule, answers)).toBe(expected)
 })

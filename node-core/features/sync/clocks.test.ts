@@ -117,7 +117,7 @@ describe('events accepted from another device while the node’s clock was ahead
   })
 })
 
-it('still revoke a device everywhere while the revoking node’s clock is ahead', async () => {
+it('revokes a device on every node even when the revoking node’s clock is ahead', async () => {
   const phone = await otherDevice(first, 1)
   await first.writer.accept(1, [phone.grant], 'any')
   await sync()

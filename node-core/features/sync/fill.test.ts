@@ -415,7 +415,7 @@ describe('an import that is erased while another import includes the same conten
     await same()
   })
 
-  it('starts fresh when the content was hidden before it was imported again', async () => {
+  it('can be imported again with new content after it was hidden, and is found on both nodes', async () => {
     const id = await torn()
     await second.import([conversation('a', 'quince')])
     await erase(first)

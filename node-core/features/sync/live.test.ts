@@ -44,7 +44,7 @@ describe('sync over a live connection', () => {
         const { type, id, payload } = await live.next()
         expect([type, id]).toEqual(['sync', undefined])
         output.push(payload.events.length)
-        // what came is all that the node holds: it counts as the node's clock does
+        // The pushed events are all that the node holds, so their count matches its vector clock.
         const own = store.account.device
         const before = first.payload.vectorClock[own] ?? 0
         if (before + output.reduce((sum, one) => sum + one, 0) === payload.vectorClock[own] && !payload.more) break

@@ -106,7 +106,7 @@ describe('two nodes', () => {
       rejected: [],
     })
     expect(Buffer.from(merkleRoot, 'base64url').toString('hex')).toBe(await rootOf(first))
-    // what came as JSON goes back as JSON, and is known
+    // Events received as JSON can be sent back as JSON, and the node recognizes them.
     const back = await transport.ask('/api/v1/sync', {
       method: 'POST',
       token,

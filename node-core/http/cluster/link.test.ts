@@ -63,7 +63,7 @@ const claim = 'vivim-forwarding: {"local":true}'
 const inner = `GET /inner HTTP/1.1\r\nhost: localhost\r\n${claim}\r\n\r\n`
 const upgrade = ['connection: upgrade', 'upgrade: websocket']
 
-it('passes requests, upgrades and tasks, and replaces a client’s own forwarding header', async () => {
+it('forwards requests, upgrades and tasks between cluster processes, and replaces a client’s own forwarding header', async () => {
   await send('GET', [claim])
   await send('GET', upgrade, inner)
   await first.callTask(address, 'name', 'did:key:z' as Did, null)

@@ -45,7 +45,7 @@ it.for<[string, (parts: Uint8Array[]) => Uint8Array[]]>([
   await expect(bodyOf(keys, alter(await partsFor(await keys.current())))).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])('refuses the target %j', async (target) => {
+it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])('refuses an encrypted request for the URL %j', async (target) => {
   const keys = createRequestKeys(fakeClock())
   await expect(bodyOf(keys, await partsFor(await keys.current(), target))).rejects.toMatchObject({ code: 'bad-request' })
 })
@@ -61,7 +61,7 @@ it('still accepts the previous key after a rotation, until it expires', async ()
   await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('retires a key when its list of seen requests is full, so none can be replayed', async () => {
+it('replaces the request key when its replay list is full, and refuses further requests under the old key', async () => {
   const keys = createRequestKeys(fakeClock(), 2)
   const key = await keys.current()
   for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))

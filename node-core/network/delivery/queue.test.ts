@@ -62,7 +62,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
 }
 const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
 
-it('tries a failing host once per back-off period, and lets no address starve the others', async () => {
+it('tries a failing host once per back-off period, without delaying deliveries to other addresses', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead@a', 'one@a', 'one@b')
@@ -72,7 +72,7 @@ it('tries a failing host once per back-off period, and lets no address starve th
   expect(await pass(1000)).toEqual(['dead@a', 'one@a', 'two@a'])
 })
 
-it('gives up after two weeks, but not at the first failure after a long sleep', async () => {
+it('gives up on a delivery after two weeks, but not at the first failure after a long sleep', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead1@a', 'dead2@a')

@@ -38,7 +38,7 @@ function read(text: string) {
   return found && readShortInvite(found)
 }
 
-it('creates a link of at most 250 characters, and parses it out of a longer message', () =>
+it('creates an invite link of at most 250 characters, and parses it out of a longer message', () =>
   fc.assert(
     fc.property(invites, fc.boolean(), (invite, hasPage) => {
       const link = shortLink(invite, hasPage ? invite.urls.map((url) => `${url}/invite/ada`)[0] : undefined)

@@ -36,11 +36,11 @@ async function startsAfter(answers: TunnelStatus['reachability'][]): Promise<num
 }
 const failures = (count: number) => Array.from({ length: count }, () => 'unreachable' as const)
 
-it('restarts the provider when its address stops answering', async () => {
+it('restarts the tunnel provider when its public address stops answering', async () => {
   expect(await startsAfter(['reachable', ...failures(5), 'reachable'])).toEqual([0, 6])
 })
 
-it('keeps the provider through short outages', async () => {
+it('does not restart the tunnel provider during a short outage', async () => {
   expect(await startsAfter(['reachable', ...failures(4), 'reachable', ...failures(4)])).toEqual([0])
 })
 

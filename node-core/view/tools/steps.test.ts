@@ -33,9 +33,9 @@ it.each([
   ['Task', { description: 'Look', prompt: 'Find it' }, { kind: 'agent', task: 'Look', prompt: 'Find it' }],
   ['Edit', { file_path: 7 }, { kind: 'other' }],
   ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
-])('recognises %s', (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step))
+])('recognizes the tool call %s', (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step))
 
-it('accepts any input for any tool', () => {
+it('does not throw on any input for any tool', () => {
   const names = fc.constantFrom('Edit', 'apply_patch', 'shell', 'Read', 'TodoWrite', 'Task', 'Delete')
   const input = fc.dictionary(fc.constantFrom('path', 'edits', 'command', 'todos', 'paths', 'patch', 'prompt'), fc.jsonValue())
   fc.assert(
@@ -43,7 +43,7 @@ it('accepts any input for any tool', () => {
   )
 })
 
-it('pairs parallel results by id, and others in order', () => {
+it('pairs the results of parallel tool calls by id, and other results in order', () => {
   const [a, b, c, d] = [call('Read', {}, 'a'), call('Read', {}, 'b'), call('Read', {}), call('Read', {})]
   const pairs = pairResults([a, b, result('B', 'b'), result('A', 'a'), c, d, result('C'), result('D')])
   expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])

@@ -10,7 +10,7 @@ function addressBar(url: string) {
   return { bar, history: { state: null, replaceState }, location: bar.url }
 }
 
-it('removes the secret from the URL immediately, whatever its form', () => {
+it('removes the sign-in secret from the URL immediately, whatever its form', () => {
   for (const secret of ['s'.repeat(43), 'cut', '']) {
     const { bar, history, location } = addressBar(`http://127.0.0.1:4747/?x=1#link=${secret}`)
     expect(takeSecret(location, history)).toEqual({ link: secret })

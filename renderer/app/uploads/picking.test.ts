@@ -3,7 +3,7 @@ import { pickDropped, pickFiles, pickFolder } from './picking.ts'
 
 const file = (name: string, webkitRelativePath = '') => Object.assign(new File(['x'], name), { webkitRelativePath })
 
-it('makes each file a separate import, unless they are parts of one export', () => {
+it('makes each picked file a separate import, unless the files are parts of one export', () => {
   const several = pickFiles([file('a.zip'), file('b.json')])
   expect(several.map(({ name, folder, files }) => [name, folder, files.length])).toEqual([
     ['a.zip', false, 1],
@@ -15,7 +15,7 @@ it('makes each file a separate import, unless they are parts of one export', () 
   expect(parts[0]?.files).toHaveLength(3)
 })
 
-it('makes a folder one import, without its hidden files', () => {
+it('makes one import of a picked folder, without its hidden files', () => {
   const [picked, ...others] = pickFolder([
     file('1.jsonl', 'home/.claude/projects/1.jsonl'),
     file('config', 'home/.git/config'),

@@ -26,6 +26,6 @@ it('changes only the toggled part, and keeps the conversation’s order, from an
   )
 })
 
-it('omits an unticked message whole, so that its unlisted tool calls go too', () => {
+it('omits a deselected message entirely, including its tool calls that are not listed', () => {
   expect(withTicks({ items: [conversation] }, all, 'C-2' as MessageId, [])).toEqual({ items: ['C'], omit: ['C-2'] })
 })

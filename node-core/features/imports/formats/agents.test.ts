@@ -72,7 +72,7 @@ describe('Codex', () => {
     expect(report.messages.added).toBe(0)
   })
 
-  it('restores overwritten turns, and leaves each stored id on the message that it held', async () => {
+  it('restores turns that an earlier import overwrote, without changing the stored message ids', async () => {
     const stored = ['two', 'two!', 'three', 'three!']
     await storeAsIs({
       source: 'codex',

@@ -35,7 +35,7 @@ describe('keepLeftover', () => {
   })
 })
 
-it.each(Object.keys(exportFormats))('adds nothing to a fully imported export of %s', async (name) => {
+it.each(Object.keys(exportFormats))('stores no leftover fields when every field of a %s export is imported', async (name) => {
   const { source } = await makeExport(name, { seed: 1 })
   const read = await readAll(await detectFormat(source), source)
   const kept = read.conversations.flatMap(({ messages }) => messages.flatMap(({ extra }) => extra?.['raw'] ?? []))

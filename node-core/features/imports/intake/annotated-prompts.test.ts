@@ -17,7 +17,7 @@ const asReleased = (): Conversation => ({
   })),
 })
 
-it('keeps notes and tags on their text when later imports remove injected text', async () => {
+it('keeps notes and tags attached to a prompt when a later import removes agent-injected text from it', async () => {
   await using store = await testStore()
   await store.import([asReleased()])
   const conversation = toBase32(conversationIdFor(store.account.did, 'claude-code', 'one')) as ConversationId

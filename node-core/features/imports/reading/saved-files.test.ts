@@ -40,7 +40,9 @@ it.each([
   ['a.md', Buffer.from('\ufeffcafé €5', 'utf16le')],
   ['a.md', Buffer.from('café €5', 'utf16le').swap16()],
   ['a.md', Buffer.from('café \x805', 'latin1')],
-])('unpacks and reads %s (%#)', async (name, bytes) => expect(await read(name, bytes)).toEqual(['a.md: café €5']))
+])('unpacks or decodes the file %s to the same text (%#)', async (name, bytes) =>
+  expect(await read(name, bytes)).toEqual(['a.md: café €5']),
+)
 
 it.each([
   ['a path that leaves the archive', 'unsafe-name', await tar({ name: '../a' }), {}],
@@ -51,7 +53,9 @@ it.each([
   ['a truncated zstd', 'damaged', zstd.subarray(0, -2), {}],
   ['a truncated second zstd frame', 'damaged', Buffer.concat([zstd, zstd.subarray(0, -2)]), {}],
   ['other data after a zstd frame', 'damaged', Buffer.concat([zstd, Buffer.from('more text')]), {}],
-])('rejects %s', (_, code, bytes, limits) => expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }))
+])('rejects an archive with %s', (_, code, bytes, limits) =>
+  expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }),
+)
 
 it('skips a link in a tar archive', async () => {
   const files = await read('a', await tar({ name: 'link', type: 'symlink', linkname: 'b' }, { name: 'b' }))

@@ -164,7 +164,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('includes data that arrived during the deletion', async () => {
+  it('includes a revision that is imported while the deletion runs', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     const { append } = store.writer

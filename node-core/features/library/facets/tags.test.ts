@@ -17,7 +17,7 @@ async function filled(...given: Conversation[]): Promise<{ store: TestStore; ids
 }
 
 describe('a tag', () => {
-  it('is returned with its stored time', async () => {
+  it('has the same time when added and when listed, which never decreases when the clock is set back', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     store.clock.advance(1)

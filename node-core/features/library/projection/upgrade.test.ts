@@ -21,7 +21,7 @@ const migrate = (store: TestStore): Promise<void> =>
       .map((sql) => ({ sql, parameters: [] })),
   )
 
-it('reindexes in steps, and finds everything exactly once meanwhile', async () => {
+it('rebuilds the search index in steps after an upgrade, and finds everything exactly once meanwhile', async () => {
   await using store = await testStore()
   const total = async () => (await store.call('search.find', { q: 'fern' })).total
   await store.import(chats)
@@ -38,7 +38,7 @@ it('reindexes in steps, and finds everything exactly once meanwhile', async () =
   expect(totals.slice(2)).toEqual([100, 121])
 })
 
-it('replays the log if it holds a conversation that was never applied', async () => {
+it('replays the log after an upgrade if it holds a conversation that was never applied', async () => {
   await using store = await testStore()
   await store.import(chats.slice(0, 1))
   await store.writer.write([{ sql: 'DELETE FROM contribution', parameters: [] }])

@@ -17,7 +17,7 @@ function setUp() {
   return { state, load }
 }
 
-it.each(['actor', 'missing'])('fetches %s once a minute at most, however many ask', async (name) => {
+it.each(['actor', 'missing'])('fetches %s at most once a minute, however many requests need it', async (name) => {
   const { state, load } = setUp()
   await Promise.all([load(name), load(name)])
   await load(name, RECHECK_MS)
