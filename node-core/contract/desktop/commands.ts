@@ -39,7 +39,7 @@ export const commandTable = rows([
   { id: 'light', menu: 'view', group: 1, under: 'theme', by: 'page' },
   { id: 'dark', menu: 'view', group: 1, under: 'theme', by: 'page' },
   { id: 'system', menu: 'view', group: 1, under: 'theme', by: 'page' },
-  { id: 'speak', menu: 'view', group: 1, by: 'page' },
+  { id: 'language', menu: 'view', group: 1, by: 'page' },
   { id: 'zoom-in', menu: 'view', group: 2, by: 'app', keys: 'Mod+Plus' },
   { id: 'zoom-out', menu: 'view', group: 2, by: 'app', keys: 'Mod+-' },
   { id: 'zoom-reset', menu: 'view', group: 2, by: 'app', keys: 'Mod+0' },

@@ -62,7 +62,7 @@ export const commands: readonly Command[] = [
     act: setAppearance({ theme: 'system' }),
   },
   {
-    id: 'speak',
+    id: 'language',
     name: 'commands.language',
     group: 'look',
     words: 'commands.language.words',

@@ -14,7 +14,7 @@ it('matches commands by name prefix first, then by other words', () => {
   expect(match('sett')).toEqual({ named: ['settings'], others: [] })
   expect(match('dark').named).toEqual(['dark'])
   expect(match('colour')).toEqual({ named: [], others: ['light', 'dark', 'system'] })
-  expect(match('deutsch')).toEqual({ named: [], others: ['speak'] })
+  expect(match('deutsch')).toEqual({ named: [], others: ['language'] })
   expect(match('qqq')).toEqual({ named: [], others: [] })
   expect(match('').others).toContain('import')
 })
