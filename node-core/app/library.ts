@@ -7,6 +7,7 @@ import { doctorHandlers } from '../features/admin/doctor.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { rotateKeys } from '../features/identity/rotate.ts'
 import { changeStream } from '../features/library/changes.ts'
+import { facetLookup } from '../features/library/facets/facet-index.ts'
 import { blobHandlers } from '../features/library/files/handlers.ts'
 import { libraryHandlers } from '../features/library/handlers.ts'
 import { createLibrary } from '../features/library/reading/read.ts'
@@ -34,7 +35,7 @@ export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
   const searcher = createSearcher({
     data: { dataDirectory: store.config.dataDirectory, shared: store.cluster?.shared },
     generation,
-    readBlob,
+    host: { ...facetLookup(library.facets), readBlob },
     after: store.after,
     onCrash: store.failed('searching'),
   })

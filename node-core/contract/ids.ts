@@ -43,8 +43,20 @@ export const isBlobId = (text: string): text is BlobId => blobPattern.test(text)
 export const chainIdOf = (device: Did, first?: EventId): ChainId =>
   first === undefined ? device : (`${device}#${first}` as ChainId)
 
-/** Lower-case base32 without padding. */
-export const toBase32 = (bytes: Uint8Array): string => base32nopad.encode(bytes).toLowerCase()
+const BASE32 = 'abcdefghijklmnopqrstuvwxyz234567'
+
+/** Lower-case base32 without padding. A page can hold thousands of ids, and the library's encoder took half of its time. */
+export function toBase32(bytes: Uint8Array): string {
+  const codes: number[] = []
+  let buffer = 0
+  let bits = 0
+  for (const byte of bytes) {
+    buffer = (buffer << 8) | byte
+    for (bits += 8; bits >= 5; bits -= 5) codes.push(BASE32.charCodeAt((buffer >>> (bits - 5)) & 31))
+  }
+  if (bits > 0) codes.push(BASE32.charCodeAt((buffer << (5 - bits)) & 31))
+  return codes.length > 1000 ? codes.map((code) => String.fromCharCode(code)).join('') : String.fromCharCode(...codes)
+}
 /** The inverse of {@link toBase32}; throws on anything else. */
 export const fromBase32 = (text: string): Uint8Array => base32nopad.decode(text.toUpperCase())
 

@@ -4,6 +4,7 @@ import { systemRandom } from '../../adapters/clock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createKeyring, type OpenAccount } from '../../features/identity/keyring.ts'
+import type { FacetLookup } from '../../features/library/facets/facet-index.ts'
 import { createLibrary } from '../../features/library/reading/read.ts'
 import { createHitResolver } from '../../features/library/reading/search-results.ts'
 import { createFind, type FindInput, type FindOutput } from '../../features/search/find.ts'
@@ -29,8 +30,8 @@ export interface SearchThread {
   release(): Promise<void>
   close(): Promise<void>
 }
-/** What the thread asks of the main thread, which owns the blob store. */
-export interface SearchHost {
+/** What the thread asks of the main thread, which owns the blob store and keeps the facets between searches. */
+export interface SearchHost extends FacetLookup {
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }
 
@@ -50,7 +51,7 @@ const library = createLibrary({
 })
 const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
 let newest = 0
-const find = createFind({ indexOf: indexes.of, texts: createHitResolver(library, keyring.get, () => newest) })
+const find = createFind({ indexOf: indexes.of, texts: createHitResolver(library, host, keyring.get, () => newest) })
 const running = new Map<number, AbortController>()
 
 expose(port, {

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { openStore, temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { search } from '../../contract/api/search.ts'
+import { facetLookup } from '../../features/library/facets/facet-index.ts'
 import { createSearcher, type Searcher } from './searcher.ts'
 
 const folder = temporaryFolder()
@@ -30,7 +31,7 @@ beforeAll(async () => {
   searcher = createSearcher({
     data: { dataDirectory: folder.path, shared: undefined },
     generation: store.commits,
-    readBlob: store.readBlob,
+    host: { ...facetLookup(store.library.facets), readBlob: store.readBlob },
     after(_, work) {
       whenIdle = work
       return () => {
@@ -58,6 +59,11 @@ it('returns edited text in the next search', async () => {
   expect((await find('quince', { starred: true })).total).toBe(0)
   await store.call('conversations.edit', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }), starred: true })
   expect((await find('quince', { starred: true })).total).toBe(1)
+})
+
+it('finds and filters by a tag that was just added', async () => {
+  await store.call('tags.add', { target: store.idOf({ source: 'chatgpt', key: 'a' }), tag: 'orchard' })
+  expect([(await find('orchard')).total, (await find('quince tag:orchard')).total]).toEqual([1, 1])
 })
 
 it('passes on the error code of a failed search, and the reason of a cancelled one', async () => {

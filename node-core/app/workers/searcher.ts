@@ -12,7 +12,8 @@ const MAX_RUNNING = 256
 /** Young generation in MB. */
 const YOUNG = 16
 
-export interface SearcherDeps extends SearchHost {
+export interface SearcherDeps {
+  host: SearchHost
   data: SearchData
   generation(): number
   /** Calls `work` after a delay. Returns a function that cancels it. */
@@ -40,7 +41,7 @@ interface Started {
 /** For calls that fail only if the thread has ended, which has the same effect. */
 const ignore = (): void => {}
 
-export function createSearcher({ data, generation, readBlob, after, onCrash }: SearcherDeps): Searcher {
+export function createSearcher({ data, generation, host, after, onCrash }: SearcherDeps): Searcher {
   let started: Started | undefined
   let ending: Promise<unknown> = Promise.resolve()
   let cancelIdle: (() => void) | undefined
@@ -59,7 +60,7 @@ export function createSearcher({ data, generation, readBlob, after, onCrash }: S
     worker.once('exit', () => {
       if (started?.worker === worker) started = undefined
     })
-    expose(worker, { readBlob } satisfies SearchHost)
+    expose(worker, host)
     return { worker, thread: connect<SearchThread>(worker, exited), accounts: new Map() }
   }
 

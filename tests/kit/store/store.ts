@@ -20,6 +20,7 @@ import { createKeyring, type OpenAccount } from '../../../node-core/features/ide
 import type { ExportSource } from '../../../node-core/features/imports/formats/format.ts'
 import { createIntake, type IntakeDeps } from '../../../node-core/features/imports/intake/intake.ts'
 import { runImport } from '../../../node-core/features/imports/run.ts'
+import { facetLookup } from '../../../node-core/features/library/facets/facet-index.ts'
 import { libraryHandlers } from '../../../node-core/features/library/handlers.ts'
 import { conversationIdFor } from '../../../node-core/features/library/ids.ts'
 import { createLibrary } from '../../../node-core/features/library/reading/read.ts'
@@ -81,6 +82,7 @@ export async function testStore(options: TestStoreOptions = {}) {
   const append: Writer['append'] = (id, changes) => writer.append(id, changes)
   const texts = createHitResolver(
     library,
+    facetLookup(library.facets),
     (id) => keyring.get(id),
     () => commits,
   )

@@ -18,6 +18,18 @@ export interface FacetIndex {
   release(): void
 }
 
+/** What search needs of the index, as plain data that can be sent to its thread. */
+export interface FacetLookup {
+  having(account: number, kind: FacetKind, names: readonly string[]): Promise<Iterable<number>>
+  /** Every tag with the conversations that have it. */
+  tags(account: number): Promise<ReadonlyMap<string, readonly number[]>>
+}
+
+export const facetLookup = (index: FacetIndex): FacetLookup => ({
+  having: async (account, kind, names) => [...(await index.having(account, kind, names))],
+  tags: async (account) => new Map([...(await index.all(account)).tag].map(([tag, having]) => [tag, [...having]])),
+})
+
 interface AccountFacets {
   /** Log position of the latest change loaded. */
   changed: number

@@ -214,14 +214,18 @@ function buildPrepared(
   }
   const view = viewOf(state)
   context.collect?.()
-  const documents = [...documentsOf(place.local, changed, messages), ...retitle(state, titleBefore, dead, place.local, view)]
+  const titles = retitle(state, titleBefore, dead, place.local, view)
+  const row = rowOf(state, account, keys, view)
+  context.collect?.()
+  const documents = documentsOf(place.local, changed, messages)
+  documents.push(...titles)
   return {
     parts: parts.map((part) => part.value),
     documents,
     prepared: {
       ...place,
       import: context.import,
-      row: rowOf(state, account, keys, view),
+      row,
       contributions: parts.map((_, at) => ({ part: at, n: firstN + at, updated })),
       outcome: !shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged,
       added,

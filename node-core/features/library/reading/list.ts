@@ -3,7 +3,7 @@ import { type Source, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Cursor } from '../../../contract/ids.ts'
 import type { Query, Value } from '../../../ports/storage.ts'
-import type { FacetIndex } from '../facets/facet-index.ts'
+import type { FacetLookup } from '../facets/facet-index.ts'
 import { facetKinds } from '../facets/facets.ts'
 import type { StoredRow } from '../store/load.ts'
 import { states } from '../store/tables.ts'
@@ -53,7 +53,7 @@ function filtered(account: number, filters: Filters, chosen: readonly string[]):
 
 /** Query for one page, newest first. Fetches one extra row to detect a next page. */
 export async function listQuery(
-  facets: FacetIndex,
+  facets: Pick<FacetLookup, 'having'>,
   account: number,
   filters: Filters,
   order: 'updated' | 'created',
@@ -69,13 +69,13 @@ export async function listQuery(
 }
 
 /** Query for the local ids of all matching conversations. */
-export async function matchingIdsQuery(facets: FacetIndex, account: number, filters: Filters): Promise<Query> {
+export async function matchingIdsQuery(facets: Pick<FacetLookup, 'having'>, account: number, filters: Filters): Promise<Query> {
   const { sql, parameters } = filtered(account, filters, await facetMatches(facets, account, filters))
   return { sql: `SELECT c.id ${sql}`, parameters }
 }
 
 /** Resolves model, project and tag filters in memory, because those values are encrypted. */
-async function facetMatches(facets: FacetIndex, account: number, filters: Filters): Promise<string[]> {
+async function facetMatches(facets: Pick<FacetLookup, 'having'>, account: number, filters: Filters): Promise<string[]> {
   const chosen: string[] = []
   for (const kind of facetKinds) {
     const names = filters[kind]

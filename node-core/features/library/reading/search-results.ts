@@ -5,6 +5,7 @@ import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../
 import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
+import type { FacetLookup } from '../facets/facet-index.ts'
 import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'
@@ -15,17 +16,21 @@ import { matchingIdsQuery } from './list.ts'
 import type { AccountRef, Library, VisibleConversation } from './read.ts'
 import { idOfEntry } from './views.ts'
 
+type Tags = Awaited<ReturnType<FacetLookup['tags']>>
+
 const FILTERS_BYTES = 8 * 1024 * 1024
 const HEADS_BYTES = 8 * 1024 * 1024
 
 export function createHitResolver(
   library: Library,
+  facets: FacetLookup,
   accountAt: (id: number) => AccountRef,
   generation: () => number,
 ): MatchSource {
   const { reader, keysOf } = library
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
   const heads = createCache<{ generation: number; shown: VisibleConversation }>(HEADS_BYTES)
+  const tagLists = createCache<{ generation: number; tags: Tags }>(FILTERS_BYTES)
 
   /** Local ids matching a query, cached until the next commit because search-as-you-type repeats filters. */
   async function numbers(key: string, queryFor: () => Query | Promise<Query>): Promise<ReadonlySet<number>> {
@@ -36,6 +41,16 @@ export function createHitResolver(
     const ids = new Set((await reader.all<{ id: number }>(query.sql, query.parameters)).map((row) => row.id))
     sets.set(key, { generation: now, ids }, { size: 100 + ids.size * 24 })
     return ids
+  }
+
+  async function tagsOf(account: number): Promise<Tags> {
+    const now = generation()
+    const cached = tagLists.get(`${account}`)
+    if (cached?.generation === now) return cached.tags
+    const tags = await facets.tags(account)
+    const size = [...tags.values()].reduce((sum, having) => sum + 100 + having.length * 8, 100)
+    tagLists.set(`${account}`, { generation: now, tags }, { size })
+    return tags
   }
 
   /** The visible ones of these conversations. Cached until the next commit, like the filters. */
@@ -58,8 +73,8 @@ export function createHitResolver(
 
   async function title(shown: VisibleConversation, ordinal: number, role: number): Promise<MatchedDocument | undefined> {
     if (role === documentRoles.title && shown.head.titleOrdinal !== ordinal) return undefined
-    const tags = role === documentRoles.tags ? [...(await library.facets.all(shown.account.id)).tag] : []
-    const labels = tags.flatMap(([tag, having]) => (having.has(shown.row.id) ? [`#${tag}`] : []))
+    const tags = role === documentRoles.tags ? [...(await tagsOf(shown.account.id))] : []
+    const labels = tags.flatMap(([tag, having]) => (having.includes(shown.row.id) ? [`#${tag}`] : []))
     return {
       conversation: aboutOf(shown),
       kind: 'title',
@@ -102,7 +117,7 @@ export function createHitResolver(
       const given = Object.entries(filter).filter(([, value]) => value !== undefined)
       if (given.length > 0) {
         const ids = await numbers(`${account}/${JSON.stringify(given)}`, () =>
-          matchingIdsQuery(library.facets, account, { ...others, import: importId && fromBase32(importId) }),
+          matchingIdsQuery(facets, account, { ...others, import: importId && fromBase32(importId) }),
         )
         return (conversation) => ids.has(conversation)
       }
@@ -113,7 +128,7 @@ export function createHitResolver(
       return away.size === 0 ? undefined : (conversation) => !away.has(conversation)
     },
     async tagged(account, matches) {
-      const ids = [...(await library.facets.all(account)).tag].flatMap(([tag, having]) => (matches(tag) ? [...having] : []))
+      const ids = [...(await tagsOf(account))].flatMap(([tag, having]) => (matches(tag) ? having : []))
       if (ids.length === 0) return []
       const rows = await reader.all<{ id: number; updated: number }>(
         'SELECT id, updated FROM conversation WHERE account = ? AND state = ? AND id IN (SELECT value FROM json_each(?))',

@@ -77,6 +77,7 @@ export class TreeIndex {
       () => this.#lookUp(0, 0),
       () => this.#parentTable(),
       () => this.#childTable(),
+      () => this.preorder(),
       () => this.path(),
       () => this.path().unitsBefore(0),
     ]

@@ -28,28 +28,28 @@ function matchTerm(segment: OpenSegment, entry: TermEntry): Matches | Promise<Ma
 
 /** Matches a prefix or fuzzy word, summing term frequencies per document. */
 async function matchMany(segment: OpenSegment, clause: ResolvedClause & { kind: 'word' }): Promise<Matches> {
+  const entry = await segment.find(clause.term)
+  const others: TermEntry[] = []
+  for (const term of clause.alike) {
+    const finding = segment.find(term)
+    const other = finding instanceof Promise ? await finding : finding
+    if (other) others.push(other)
+  }
+  if (!clause.prefix && others.length === 0) return entry ? await matchTerm(segment, entry) : none
   const size = segment.header.documents
   const times = new Uint16Array(size)
   let most = 0
   let exact: Uint16Array | undefined
-  const entry = await segment.find(clause.term)
   if (entry) {
-    exact = new Uint16Array(size)
-    await addEntries(segment, [entry], exact)
-    if (!clause.prefix) times.set(exact)
-    most += entry.documents
+    if (clause.prefix) exact = new Uint16Array(size)
+    most += await addEntries(segment, [entry], exact ?? times)
   }
   if (clause.prefix)
     for await (const entries of entriesWith(segment, clause.term)) most += await addEntries(segment, entries, times)
-  let alike: Uint16Array | undefined
-  for (const term of clause.alike) {
-    const other = await segment.find(term)
-    if (!other) continue
-    alike ??= new Uint16Array(size)
-    most += await addEntries(segment, [other], alike)
-  }
+  const alike = others.length > 0 ? new Uint16Array(size) : undefined
+  if (alike) for (const other of others) most += await addEntries(segment, [other], alike)
   if (most === 0) return none
-  return gather(times, clause.prefix ? exact : undefined, alike, Math.min(most, size))
+  return gather(times, exact, alike, Math.min(most, size))
 }
 
 /** Unites the matches of several clauses. A document counts as often as its best clause matches. */

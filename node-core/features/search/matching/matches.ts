@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Resolved clauses, their matches, and unions of postings. */
 import { compareBytes } from '../segments/bytes.ts'
-import { blockFor, DictionaryCursor, type TermEntry } from '../segments/dictionary.ts'
+import { blockFor, DictionaryCursor, restartBefore, type TermEntry } from '../segments/dictionary.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
 import { addPostings } from '../segments/postings.ts'
 
@@ -33,7 +33,8 @@ export async function* entriesWith(segment: OpenSegment, prefix: Uint8Array): As
     const common = Math.min(prefix.length, block.first.length)
     if (compareBytes(block.first, 0, common, prefix, 0, prefix.length) > 0) return
     const found: TermEntry[] = []
-    const cursor = new DictionaryCursor(await segment.block('dictionary', index), block)
+    const bytes = await segment.block('dictionary', index)
+    const cursor = new DictionaryCursor(bytes, restartBefore(bytes, block, prefix))
     while (cursor.next()) {
       const order = compareBytes(cursor.term, 0, Math.min(cursor.length, prefix.length), prefix, 0, prefix.length)
       if (order > 0) break

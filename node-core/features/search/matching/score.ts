@@ -35,10 +35,18 @@ export async function relevance(
   norms: Float64Array,
   nearest: boolean,
 ): Promise<Float64Array> {
-  const { count, times, exact } = candidates
-  const scores = new Float64Array(count)
   const norm = await normsOf(segment, candidates, norms)
-  const boost = await boostsOf(segment, candidates)
+  return sumScores(candidates, rarities, norm, await boostsOf(segment, candidates), nearest)
+}
+
+function sumScores(
+  { count, times, exact }: Candidates,
+  rarities: ClauseIdfs,
+  norm: Float64Array,
+  boost: Float64Array,
+  nearest: boolean,
+): Float64Array {
+  const scores = new Float64Array(count)
   for (const [c, of] of times.entries()) {
     const idf = rarities.clauses[c]!
     const alsoExact = exact[c]
@@ -55,39 +63,48 @@ export async function relevance(
   return scores
 }
 
+/**
+ * From candidate `at` on, sets `values` to `table` at each one's code. `codes` begins at document `first`. Returns the next
+ * candidate. V8 optimises such a loop much better in a synchronous function.
+ */
+function lookUpCodes(
+  { count, documents }: Candidates,
+  at: number,
+  codes: Uint8Array,
+  first: number,
+  table: Float64Array,
+  values: Float64Array,
+): number {
+  let i = at
+  do values[i] = table[codes[documents[i]! - first]!]!
+  while (++i < count && documents[i]! < first + codes.length)
+  return i
+}
+
 /** Role columns by block, at one byte per document, so that ranking does not fill the cache with whole blocks. */
 const roleColumns = new WeakMap<OpenSegment, Uint8Array[]>()
 
 /** The weight of each candidate's role. */
-export async function boostsOf(segment: OpenSegment, { count, documents }: Candidates): Promise<Float64Array> {
+export async function boostsOf(segment: OpenSegment, candidates: Candidates): Promise<Float64Array> {
   const columns = roleColumns.get(segment) ?? []
   roleColumns.set(segment, columns)
-  const found = new Float64Array(count)
-  for (let i = 0; i < count; i++) {
-    const index = Math.floor(documents[i]! / documentsPerBlock)
+  const found = new Float64Array(candidates.count)
+  for (let i = 0; i < candidates.count; ) {
+    const index = Math.floor(candidates.documents[i]! / documentsPerBlock)
     if (!columns[index]) {
       const block = await segment.documents(index)
       columns[index] = new Uint8Array(block.count).map((_, at) => block.role(at))
     }
-    found[i] = roleWeights[columns[index][documents[i]! % documentsPerBlock]!]!
+    i = lookUpCodes(candidates, i, columns[index], index * documentsPerBlock, roleWeights, found)
   }
   return found
 }
 
-async function normsOf(segment: OpenSegment, { count, documents }: Candidates, norms: Float64Array): Promise<Float64Array> {
-  const found = new Float64Array(count)
-  let codes: Uint8Array = new Uint8Array()
-  let start = 0
-  let end = 0
-  for (let i = 0; i < count; i++) {
-    const document = documents[i]!
-    if (document >= end) {
-      const index = Math.floor(document / streamBlockBytes)
-      codes = await segment.block('lengths', index)
-      start = index * streamBlockBytes
-      end = start + codes.length
-    }
-    found[i] = norms[codes[document - start]!]!
+async function normsOf(segment: OpenSegment, candidates: Candidates, norms: Float64Array): Promise<Float64Array> {
+  const found = new Float64Array(candidates.count)
+  for (let i = 0; i < candidates.count; ) {
+    const index = Math.floor(candidates.documents[i]! / streamBlockBytes)
+    i = lookUpCodes(candidates, i, await segment.block('lengths', index), index * streamBlockBytes, norms, found)
   }
   return found
 }

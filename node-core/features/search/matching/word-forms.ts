@@ -4,7 +4,7 @@
  * stay exact, and a change of stemmer needs no rebuild.
  */
 import { compareBytes } from '../segments/bytes.ts'
-import { blockFor, DictionaryCursor } from '../segments/dictionary.ts'
+import { blockFor, DictionaryCursor, restartBefore } from '../segments/dictionary.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
 import { type Language, languageOfTerm, latinLanguages } from '../text/languages.ts'
 import type { Clause, Query } from '../text/query.ts'
@@ -42,7 +42,13 @@ async function sameStem(segments: readonly OpenSegment[], word: string, language
   const candidates = new Set<string>()
   for (const segment of segments) await addTerms(segment, prefix, longest, candidates)
   return [...candidates]
-    .filter((term) => term !== word && language.letters.test(term) && language.stem(term) === stem)
+    .filter(
+      (term) =>
+        term !== word &&
+        language.letters.test(term) &&
+        (language.mayEnd?.(term.slice(stem.length)) ?? true) &&
+        language.stem(term) === stem,
+    )
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
     .slice(0, MAX_FORMS)
 }
@@ -51,7 +57,8 @@ async function sameStem(segments: readonly OpenSegment[], word: string, language
 async function addTerms(segment: OpenSegment, prefix: Uint8Array, longest: number, into: Set<string>): Promise<void> {
   const blocks = segment.header.dictionary
   for (let index = blockFor(blocks, prefix); index < blocks.length; index++) {
-    const cursor = new DictionaryCursor(await segment.block('dictionary', index), blocks[index]!)
+    const bytes = await segment.block('dictionary', index)
+    const cursor = new DictionaryCursor(bytes, restartBefore(bytes, blocks[index]!, prefix))
     while (cursor.next()) {
       const order = compareBytes(cursor.term, 0, Math.min(cursor.length, prefix.length), prefix, 0, prefix.length)
       if (order > 0) return

@@ -17,6 +17,14 @@ export interface TermEntry {
   positionsEnd: number
 }
 
+/** A place in a block from which it can be read: byte `at`, after the term `previous`. */
+export interface Restart {
+  at: number
+  previous: Uint8Array
+  postings: number
+  positions: number
+}
+
 /** Walks a block's terms: `next()`, then read the fields. */
 export class DictionaryCursor implements TermEntry {
   /** The term: `term[0..length]`. */
@@ -32,10 +40,19 @@ export class DictionaryCursor implements TermEntry {
   readonly #bytes: Uint8Array
   #at = 0
 
-  constructor(bytes: Uint8Array, block: DictionaryBlock) {
+  constructor(bytes: Uint8Array, from: DictionaryBlock | Restart) {
     this.#bytes = bytes
-    this.postingsEnd = block.postings
-    this.positionsEnd = block.positions
+    this.postingsEnd = from.postings
+    this.positionsEnd = from.positions
+    if ('previous' in from) {
+      this.#at = from.at
+      this.term.set(from.previous)
+    }
+  }
+
+  /** The place after the current term. */
+  restart(): Restart {
+    return { at: this.#at, previous: this.term.slice(0, this.length), postings: this.postingsEnd, positions: this.positionsEnd }
   }
 
   next(): boolean {
@@ -81,14 +98,38 @@ export function blockFor(blocks: readonly DictionaryBlock[], term: Uint8Array): 
   return Math.max(0, low - 1)
 }
 
+const TERMS_PER_RESTART = 64
+/** Built on a block's first look-up and freed with it, so the stored format needs none. */
+const knownRestarts = new WeakMap<Uint8Array, Restart[]>()
+
+/** The last known place in the block before `term` and all terms that start with it. */
+export function restartBefore(bytes: Uint8Array, block: DictionaryBlock, term: Uint8Array): Restart {
+  let restarts = knownRestarts.get(bytes)
+  if (!restarts) {
+    const cursor = new DictionaryCursor(bytes, block)
+    restarts = [cursor.restart()]
+    for (let count = 1; cursor.next(); count++) if (count % TERMS_PER_RESTART === 0) restarts.push(cursor.restart())
+    knownRestarts.set(bytes, restarts)
+  }
+  let low = 1
+  let high = restarts.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    const { previous } = restarts[middle]!
+    if (compareBytes(previous, 0, previous.length, term, 0, term.length) < 0) low = middle + 1
+    else high = middle
+  }
+  return restarts[low - 1]!
+}
+
 /**
  * Finds a term without reconstructing the others. `matched` is the prefix `term` shares with the previous entry. An entry
  * that shares more sorts before `term`; one that shares less sorts after it.
  */
 export function findInBlock(bytes: Uint8Array, block: DictionaryBlock, term: Uint8Array): TermEntry | undefined {
-  let at = 0
+  let { at, previous, postings, positions } = restartBefore(bytes, block, term)
   let matched = 0
-  let { postings, positions } = block
+  while (matched < previous.length && previous[matched] === term[matched]) matched++
   while (at < bytes.length) {
     const shared = bytes[at]!
     const rest = bytes[at + 1]!

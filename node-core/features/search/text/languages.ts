@@ -14,6 +14,8 @@ export interface Language {
   /** Matches a word that the stemmer can handle. */
   letters: RegExp
   stem(term: string): string
+  /** A quick test that rules out most other words: whether the stemmer could remove these letters after a stem. */
+  mayEnd?(rest: string): boolean
   /** Words that frame a question without saying what it is about. */
   stopWords: ReadonlySet<string>
   /** A very frequent word that the other languages lack. Latin script only. */
@@ -26,6 +28,7 @@ const latin = /^[a-z]{3,}$/
 const englishLanguage: Language = {
   letters: latin,
   stem: english,
+  mayEnd: (rest) => rest.length < 2 || /(?:[ceilsy]|ed|ng|er|nt|on|ou|sm|or)$/.test(rest),
   marker: 'and',
   stopWords: words(`a about after again all also am an and any are as at be because been before being between both but by can
     could did do does doing during each ever for from had has have having he her here hers him his how i if in into is it its
