@@ -1,3 +1,4 @@
+import { base32nopad } from '@scure/base'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -43,4 +44,12 @@ describe('ids', () => {
     )
     expect('b'.repeat(26)).not.toMatch(entityPattern)
   })
+})
+
+it('writes the same base32 as the library, at any length', () => {
+  fc.assert(
+    fc.property(fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ minLength: 700, maxLength: 710 })), (bytes) => {
+      expect(toBase32(bytes)).toBe(base32nopad.encode(bytes).toLowerCase())
+    }),
+  )
 })

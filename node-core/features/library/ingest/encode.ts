@@ -9,6 +9,7 @@ import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { messageKeyFor, shortHash } from '../ids.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
+import type { TreeEntry } from '../store/tree-block.ts'
 import { countUnits } from '../text/units.ts'
 import { rejectionError } from './refused.ts'
 
@@ -143,7 +144,7 @@ export function entryOfStored(message: StoredMessage, order: number, fallback: n
 }
 
 /** The `previous` message is usually the parent, which saves hashing its id again. */
-function entryOf(message: Message, order: number, digest: string, fallback: number, previous?: EncodedMessage): IncomingEntry {
+function entryOf(message: Message, order: number, digest: string, fallback: number, previous?: EncodedMessage): TreeEntry {
   const { parent } = message
   return {
     id: messageKeyFor(message.id),
@@ -158,6 +159,9 @@ function entryOf(message: Message, order: number, digest: string, fallback: numb
     model: message.model,
     hidden: message.hidden ?? false,
     folded: message.folded ?? false,
+    // Set by the merge. Adding fields later would make the object a third larger.
+    contribution: 0,
+    ordinal: 0,
   }
 }
 

@@ -1,4 +1,5 @@
 /** Packs a conversation's new data into event parts. */
+import type { Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/dag-cbor.ts'
 import { limits } from '../../../log/envelope.ts'
@@ -19,7 +20,7 @@ export interface PartMeta {
 /** A part's encoded value, and the entries of its messages with their index in it. */
 export interface EncodedPart<Value = Uint8Array> {
   value: Value
-  messages: readonly EncodedMessage[]
+  messages: Message[]
   entries: IncomingEntry[]
   fields: Partial<Fields>
   blobs: Record<string, string>
@@ -67,7 +68,13 @@ export function encodePartsAs<Value>(
     )
     if (value.length + CHUNK_HEAD > limits.chunkBytes) throw rejectionError('import-too-large', importReason('long-name'))
     for (const [index, { entry }] of group.entries()) entry.index = index
-    parts.push({ value: convert(value, total), messages: group, entries: group.map(({ entry }) => entry), fields, blobs })
+    parts.push({
+      value: convert(value, total),
+      messages: group.map(({ message }) => message),
+      entries: group.map(({ entry }) => entry),
+      fields,
+      blobs,
+    })
   }
   if (parts.length > limits.chunks) throw rejectionError('import-too-large', importReason('parts', { parts: parts.length }))
   return parts

@@ -192,11 +192,15 @@ function buildPrepared(
     key: state.key,
     updated,
   }
+  const blobs = [...blobsIn({ blobs: delta.blobs, extra: delta.extra, messages: delta.messages })]
+  context.collect?.()
   const parts = encodePartsAs(meta, delta, (value, total) => {
     // Buffers take little heap, so V8 would let the dead ones of many parts pile up.
     context.collect?.('young')
     return total > SEAL_EARLY_BYTES ? sealChunk(account, chunkOf(value, context.random), keys.sealer) : value
   })
+  // The parts hold all that is still needed, and the callers would keep the rest alive.
+  delta.messages.length = 0
   context.collect?.()
   const contributions = parts.map(({ fields, blobs, entries }, at) => ({
     n: firstN + at,
@@ -210,8 +214,9 @@ function buildPrepared(
     n < firstN ? stampOf(n) : pendingStamp(updated),
   )
   const messages = {
-    get: (_: string, { contribution, index }: TreeEntry) => parts[contribution - firstN]?.messages[index]?.message,
+    get: (_: string, { contribution, index }: TreeEntry) => parts[contribution - firstN]?.messages[index],
   }
+  context.collect?.()
   const view = viewOf(state)
   context.collect?.()
   const titles = retitle(state, titleBefore, dead, place.local, view)
@@ -230,7 +235,7 @@ function buildPrepared(
       outcome: !shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged,
       added,
       facets: importedFacets(account, place.local, keys, view),
-      blobs: [...blobsIn({ blobs: delta.blobs, extra: delta.extra, messages: delta.messages })],
+      blobs,
       dead,
     },
   }
