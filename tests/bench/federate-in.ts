@@ -16,7 +16,7 @@ import { readOptions } from './kit/options.ts'
 import { serve } from './kit/served.ts'
 import { processorTime } from './kit/stored.ts'
 
-const TARGET = 10
+const TARGET = 8
 const HOSTILE_HTML_MS = 100
 const CONNECTIONS = 64
 const { size, rounds } = readOptions({ size: 5000, seed: 1, rounds: 3 })

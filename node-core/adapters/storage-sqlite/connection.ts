@@ -145,7 +145,7 @@ export class Connection {
   }
 
   #rejuvenate(sql: string): Prepared {
-    const prepared = this.#older.get(sql) ?? { statement: this.#db.prepare(sql), exact: false }
+    const prepared = this.#older.get(sql) ?? { statement: this.#db.prepare(plannedOnce(sql)), exact: false }
     // A write cannot be rerun to get exact integers, so use bigint from the start.
     if (prepared.statement.reader && !prepared.statement.readonly) exactly(prepared)
     if (this.#younger.size >= generation) {
@@ -169,6 +169,13 @@ export class Connection {
     return toStorageError(error, this.#directory)
   }
 }
+
+/**
+ * SQLite plans a sorted query again at every run if it compares a column with a bare parameter, which costs more than running
+ * most of ours. A unary plus changes no value, and hides the parameter from the planner.
+ */
+const plannedOnce = (sql: string): string =>
+  sql.includes('ORDER BY') ? sql.replaceAll(/'[^']*'|(?<=(?:[=<>]|LIMIT) )\?/g, (token) => (token === '?' ? '+?' : token)) : sql
 
 function exactly(prepared: Prepared): Prepared['statement'] {
   prepared.exact = true

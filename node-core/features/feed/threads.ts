@@ -75,8 +75,9 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   ): Promise<void> {
     if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return
     const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
+    if (to.length === 0) return
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
-    if (to.length > 0) delivery.send(batch, account, threadMessage, update, to)
+    delivery.send(batch, account, threadMessage, update, to)
   }
 
   async function notify(account: Did, post: StoredPost, { id, author, body }: StoredReply): Promise<void> {

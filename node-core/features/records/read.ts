@@ -62,13 +62,15 @@ const selectVersions = `SELECT k.digest, k.sealed FROM record r JOIN chunk k ON 
   WHERE r.account = ? AND r.name = ? AND k.sealed IS NOT NULL ORDER BY r.version`
 const isLastWriter =
   'NOT EXISTS (SELECT 1 FROM record o WHERE o.account = r.account AND o.name = r.name AND o.version > r.version)'
+/** Always true. Without a range to use, SQLite counts by scanning all of the account's records until the store has statistics. */
+const inSortRange = `r.sort >= ${Number.MIN_SAFE_INTEGER}`
 
 const selectEachVersion = (list: string): string =>
   `SELECT v.column1 AS n, k.digest, k.sealed FROM ${list} v CROSS JOIN record r CROSS JOIN chunk k
    WHERE r.account = ? AND r.name = v.column2 AND k.id = r.chunk ORDER BY r.version`
 const countEachGroup = (list: string): string =>
   `SELECT v.column1 AS n, count(*) AS count FROM ${list} v CROSS JOIN record r
-   WHERE r.account = ? AND r.grouped = v.column2 AND ${isLastWriter} GROUP BY v.column1`
+   WHERE r.account = ? AND r.grouped = v.column2 AND ${inSortRange} AND ${isLastWriter} GROUP BY v.column1`
 
 /** `versions` are ordered oldest first. */
 function mergeVersions<T>(
@@ -152,7 +154,7 @@ export function recordReader(source: RecordSource): RecordReader {
     all: async (collection, group) => (await list(collection, { group, limit: 2 ** 30 })).items,
     async count(collection, group) {
       const [where, parameters] = scope(collection.name, group)
-      const sql = `SELECT count(*) AS count FROM record r WHERE ${where} AND ${isLastWriter}`
+      const sql = `SELECT count(*) AS count FROM record r WHERE ${where} AND ${inSortRange} AND ${isLastWriter}`
       return (await reader.get<{ count: number }>(sql, parameters))?.count ?? 0
     },
   }

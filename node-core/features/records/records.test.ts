@@ -8,6 +8,7 @@ import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { backfillerOf, fillOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { blobId } from '../../contract/api/fields.ts'
 import { snippetPart } from '../../contract/library/snippet.ts'
+import type { Reader, Value } from '../../ports/storage.ts'
 import { blobsInUse, orphanedBlobs } from '../files/index.ts'
 import { backfillOnce } from '../sync/fill-peer.ts'
 import { defineCollection } from './collection.ts'
@@ -134,6 +135,22 @@ it('keeps a cached query until its collection changes, or until a commit does no
     results.push(await read())
   }
   expect(results).toEqual([1, 1, 2, 2, 3])
+})
+
+it('reads and counts through an index, also in a store without statistics', async () => {
+  await using store = await testStore()
+  const steps: string[] = []
+  async function all<Row>(sql: string, parameters?: readonly Value[]): Promise<Row[]> {
+    const plan = await store.reader.all<{ detail: string }>(`EXPLAIN QUERY PLAN ${sql}`, parameters)
+    steps.push(...plan.map(({ detail }) => detail))
+    return []
+  }
+  const reader: Reader = { all, get: (...query) => all(...query).then(() => undefined), iterate: store.reader.iterate }
+  const records = createRecords({ reader, account: 1, keys: () => store.keys, append: store.writer.append })
+  for (const group of [undefined, 'odd']) await Promise.all([records.count(limits, group), records.all(limits, group)])
+  await Promise.all([records.get(limits, 'k'), records.getMany(limits, ['j', 'k']), records.countMany(limits, ['odd', 'even'])])
+  expect(steps.filter((step) => step.includes('record_by_')).length).toBeGreaterThan(10)
+  expect(steps.filter((step) => /\(account=\?\)|^SCAN [ro]\b/.test(step))).toEqual([])
 })
 
 it('commits operational rows together with the records, or neither', async () => {

@@ -1,5 +1,5 @@
 /** Bounded parsing of untrusted bytes, and the encoding of message bodies. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { type ErrorCode, VivimError } from '../../contract/errors.ts'
@@ -16,7 +16,7 @@ export const anyBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Ar
 export const bytesOf = (length: number): z.ZodType<Uint8Array> => anyBytes.refine((value) => value.length === length)
 export const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url')
 export const fromText = (text: string): Buffer => Buffer.from(text, 'base64url')
-export const sha256 = (data: Uint8Array | string): Buffer => createHash('sha256').update(data).digest()
+export const sha256 = (data: Uint8Array | string): Buffer => hash('sha256', data, 'buffer')
 
 export const toCbor = (value: unknown): Uint8Array => encode(encodable(value ?? null))
 

@@ -71,7 +71,8 @@ export type Queue = ReturnType<typeof createQueue>
 
 const ofRow = 'account = ? AND message = ? AND recipient = ?'
 type Scope = 'host' | 'recipient' | 'stream'
-const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due IS NOT NULL`
+/** Without the range, SQLite prefers to scan all of the account's rows. */
+const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due >= 0`
 const waitingOf = (column: Scope): string => `${pendingOf(column)} AND resend IS NULL`
 
 export function createQueue(context: FeatureContext, { tasks, attempt, progressed }: QueueDeps) {
@@ -259,7 +260,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
     const inherited = (column: string, where: string): string =>
       `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
     const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, host, due)
-        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', waitingOf('stream'))})
+        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', `${waitingOf('recipient')} AND stream = ?`)})
         ON CONFLICT DO NOTHING`
     return messages.flatMap((message) =>
       message.targets.map((target): Statement => {
@@ -272,7 +273,7 @@ export function createQueue(context: FeatureContext, { tasks, attempt, progresse
         const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
         const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
         const values = [id, key, recipient, sealed, time, error, stream, Number(urgent)]
-        return { sql, parameters: [...values, id, recipient, host, id, stream, until] }
+        return { sql, parameters: [...values, id, recipient, host, id, recipient, stream, until] }
       }),
     )
   }
