@@ -1,5 +1,4 @@
 /** Joins calls that arrive together into one atomic commit, so that they share a disk sync. */
-import { setImmediate } from 'node:timers/promises'
 import { VivimError } from '../contract/errors.ts'
 
 const MAX_QUEUED_CALLS = 20_000
@@ -15,6 +14,9 @@ export function groupCalls<Input, Result>(
   type Call = PromiseWithResolvers<Result> & { input: Input }
   const queue: Call[] = []
   let draining = false
+  /** With this many calls, a commit starts at once. The writer then works while this thread prepares the next calls. */
+  const enough = size / 4
+  let start = (): void => {}
 
   async function settle(calls: readonly Call[]): Promise<void> {
     try {
@@ -29,7 +31,11 @@ export function groupCalls<Input, Result>(
   async function drain(): Promise<void> {
     draining = true
     while (queue.length > 0) {
-      await setImmediate()
+      if (queue.length < enough)
+        await new Promise<void>((resolve) => {
+          start = resolve
+          setImmediate(resolve)
+        })
       await settle(queue.splice(0, size))
     }
     draining = false
@@ -39,6 +45,7 @@ export function groupCalls<Input, Result>(
     const call = { input, ...Promise.withResolvers<Result>() }
     queue.push(call)
     if (!draining) void drain()
+    else if (queue.length >= enough) start()
     return call.promise
   }
 }
