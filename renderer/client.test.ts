@@ -37,8 +37,8 @@ const access = (tokens: string[]): TokenProvider => ({
   renew: async () => tokens.shift() !== undefined && tokens.length > 0,
 })
 
-describe('a call', () => {
-  it('is built from the contract, and never cached by the browser', async () => {
+describe('an API request', () => {
+  it('takes its URL from the method’s contract, and is never cached by the browser', async () => {
     const { fetch, requests } = server([200, { name: 'x', more: 1 }])
     expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
@@ -55,7 +55,7 @@ describe('a call', () => {
     expect(requests[0]?.headers.get('authorization')).toBeNull()
   })
 
-  it('fails with the node’s error, or an accurate one when the response is invalid', async () => {
+  it('fails with the node’s error, or with “internal” or “unavailable” when the response is invalid', async () => {
     const failing = async (status: number, body: unknown) =>
       await requestJson(server([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
     expect(await failing(409, { code: 'conflict', detail: 'Twice.' })).toMatchObject({ code: 'conflict', detail: 'Twice.' })

@@ -14,7 +14,7 @@ it('the sample is a valid VIVIM export with accurate counts', () => {
   const { counts } = exportManifest.parse(JSON.parse(String(files[0]?.content)))
   const conversations = inside('conversations').map((one) => {
     const parsed = exportedConversation.parse(one)
-    // nothing that a reader of exports would drop
+    // Parsing drops no field.
     expect(parsed).toEqual(one)
     return parsed
   })

@@ -15,13 +15,13 @@ const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('after the last window closes', () => {
-  it('the app keeps running when it stays visible, and asks otherwise', () => {
+  it('keeps the app running when it stays visible, and asks the user otherwise', () => {
     const linux = { platform: 'linux', ordinary: true, whenClosed: 'auto' } as const
     expect(afterLastWindow({ ...linux, tray: true })).toBe('stay')
     expect(afterLastWindow({ ...linux, tray: false })).toBe('ask')
     expect(afterLastWindow({ ...linux, platform: 'darwin', tray: false })).toBe('stay')
   })
-  it('the app follows the user’s choice', () => {
+  it('keeps the app running or quits, as the user chose', () => {
     for (const whenClosed of ['stay', 'quit'] as const)
       for (const tray of [true, false])
         for (const platform of ['linux', 'win32', 'darwin'] as const)

@@ -98,7 +98,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('normal')])
     choices.change({ anyNetwork: false })
     machine.battery = false
-    // not every system says so
+    // Not every system reports this.
     await tick()
     expect(output()).toEqual([workPolicy('saving'), workPolicy('normal')])
 
@@ -110,7 +110,7 @@ describe('the node is notified', () => {
     machine.metered = undefined
     await tick()
     expect(output()).toEqual([workPolicy('normal')])
-    // where the system does not say, the person does
+    // Where the system does not report a metered network, the user can set it.
     choices.change({ meteredHere: true })
     await settled()
     expect(output()).toEqual([workPolicy('saving')])

@@ -168,7 +168,7 @@ describe('the node’s process', () => {
     expect(timers[3]?.milliseconds).toBe(500)
   })
 
-  it('is not restarted when that cannot help, and reports why', async () => {
+  it('is not restarted after a permanent failure such as a store that is too new, and reports why', async () => {
     const { node, child, timers } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'failed', code: 'store-too-new', text: 'Update the app.' })

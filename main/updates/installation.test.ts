@@ -15,7 +15,7 @@ it('self-updates only when it can replace itself and has a trusted signing key',
   expect(updatedByOf({ ...image, platform: 'win32', environment: {} })).toBe('app')
   expect(updatedByOf({ ...image, keyed: false })).toBe('keyless')
   expect(updatedByOf({ ...image, packaged: false })).toBe('source')
-  // deb, rpm and whatever a distribution makes of it
+  // Distribution packages such as deb and rpm.
   expect(updatedByOf({ ...image, environment: {} })).toBe('system')
   for (const name of ['SNAP', 'FLATPAK_ID'])
     expect(updatedByOf({ ...image, environment: { ...image.environment, [name]: 'x' } })).toBe('system')

@@ -113,7 +113,7 @@ describe('the window’s policy', () => {
     expect(headersOf('artifact-still.html')['content-security-policy']).not.toMatch(/script-src[^;]*unsafe/)
   })
 
-  it('knows the media types of the page’s files and no others', () => {
+  it('returns a media type only for the file extensions that the page uses', () => {
     expect(mediaTypeOf('index.html')).toMatch(/^text\/html/)
     expect(mediaTypeOf('assets/a.map')).toBeUndefined()
     expect(mediaTypeOf('noextension')).toBeUndefined()

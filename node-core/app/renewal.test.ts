@@ -57,7 +57,7 @@ beforeEach(async () => {
   ))
   reported = async (by) => {
     for (const listener of say) listener(account.id, by)
-    // one after the other: behind this it is done
+    // Renewals run in order, so this waits for the earlier one.
     await renew(account.id)
   }
 })
@@ -79,7 +79,7 @@ describe('a node that is told its device key has forked', () => {
     for (const by of [one, other]) await reported(by)
     expect(own()).toBe(second)
     expect(restarted).toEqual([first, second])
-    // and what it writes it writes by that key
+    // New events are signed with the new key.
     await store.writer.append(1, [{ type: 'device.renamed', parts: [{ device: second, name: 'x' }] }])
     const rows = await store.reader.all<{ did: Did; seq: number }>(
       'SELECT did, seq FROM device WHERE account = 1 ORDER BY id',
@@ -130,7 +130,7 @@ describe('a node whose device lacks the grant capability', () => {
     await renew(1)
     expect(own()).toBe(before)
     await saveRootKey(store, store.account, root(0))
-    // not before other nodes were heard: the root may have been replaced
+    // It first waits to hear from other nodes, because the root may have been replaced.
     isServing = false
     await renew(1)
     expect(own()).toBe(before)
@@ -140,7 +140,7 @@ describe('a node whose device lacks the grant capability', () => {
     const { devices } = listDevices(store.account.did, await readAuthorityEvents(store.reader, 1, store.keys.sealer))
     expect(devices.get(before)?.revoked).toBe(true)
     expect(devices.get(own())?.revoked).toBe(false)
-    // what is under its older name has no root's key once the person keeps that cold
+    // Once the root key is kept offline, the former device has no copy of it either.
     await saveRootKey(store, { id: 1, device: own() }, undefined)
     for (const device of [before, own()]) expect(await rootKeyOf(store, { ...store.account, device })).toBeUndefined()
     expect(await given()).toMatchObject({ capabilities: expect.arrayContaining(['grant', 'publish']), name: had.name })

@@ -52,7 +52,7 @@ const refusal = (options: LiveOptions) =>
     ({ status, code }: { status: number; code: string }) => `${status} ${code}`,
   )
 
-describe('a live connection', () => {
+describe('a WebSocket connection', () => {
   it('opens with a token in a header or a subprotocol, and carries messages both ways', async () => {
     const { token, links, account } = await open()
     for (const by of ['header', 'subprotocol'] as const) {
@@ -150,7 +150,7 @@ describe('a live connection', () => {
     const part = { text: 'x'.repeat(1 << 20) }
     for (let sent = 0; sent < 64 && !link?.signal.aborted; sent++) {
       link?.send(part)
-      // lets the system take what it takes
+      // Lets the socket's buffer fill.
       await new Promise(setImmediate)
     }
     expect(link?.signal.reason).toMatchObject({ code: 'connection-behind' })
@@ -180,7 +180,7 @@ describe('a live connection', () => {
     expect(await well.next()).toEqual({ type: 'heartbeat', payload: {} })
     expect(await dead.next()).toEqual({ type: 'heartbeat', payload: {} })
     await answered
-    // its pong has come before what it says behind it
+    // The reply arrives after the pong.
     well.send('echo', {})
     await well.next()
     due.shift()?.()

@@ -24,7 +24,7 @@ const codeOf = (work: () => unknown): string => {
   return 'none'
 }
 
-describe('ranges', () => {
+describe('byte ranges', () => {
   it.each<[string | undefined, unknown]>([
     [undefined, undefined],
     ['bytes=0-0', { start: 0, end: 1 }],
@@ -47,7 +47,7 @@ describe('ranges', () => {
       expect(codeOf(() => rangeOf(10, 'e', range, undefined))).toBe('range-not-satisfiable')
     expect(codeOf(() => rangeOf(0, 'e', 'bytes=0-', undefined))).toBe('range-not-satisfiable')
   })
-  it('apply only while the file is unchanged', () => {
+  it('are honoured only while the file is unchanged', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
     expect(rangeOf(10, 'e', 'bytes=1-2', '"f"')).toBeUndefined()
   })

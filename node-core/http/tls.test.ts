@@ -84,7 +84,7 @@ describe('with a certificate', () => {
     try {
       expect((await get('https', { agent: agents[0] })).status).toBe(200)
       expect((await get('http', { agent: agents[1] })).status).toBe(200)
-      // they may stay for half a minute, and only those in the middle of something get this grace
+      // Idle connections may otherwise stay for 30 seconds. Only active ones get this grace period.
       await http.http.close(1_200_000)
     } finally {
       for (const agent of agents) agent.destroy()
@@ -106,7 +106,7 @@ describe('with a certificate', () => {
     expect(await from('https', `https://localhost:${http.port}`)).toBe(403)
   })
 
-  it('opens live connections over TLS too', async () => {
+  it('accepts WebSocket connections over TLS too', async () => {
     const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
     const { accessToken } = await http.signIn(account)
@@ -181,7 +181,7 @@ describe('plain HTTP from other machines on the network', () => {
     expect(page.text).toContain('<details open><summary>Android')
     const file = await plain('/vivim-root.crt')
     expect(file.headers['content-type']).toBe('application/x-x509-ca-cert')
-    // the steps name it
+    // The instructions mention this file name.
     expect(file.headers['content-disposition']).toBe('attachment; filename="vivim-root.crt"')
     expect(new X509Certificate(Buffer.from(file.text, 'latin1')).fingerprint256).toBe(fingerprint)
 

@@ -27,7 +27,7 @@ describe('accepting events', () => {
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
     expect(await codes(events)).toEqual(['known', 'known', 'known'])
-    // the node's own next event names what it saw
+    // The node's next event lists the accepted events as dependencies.
     await store.writer.append(store.account.id, [{ type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }])
     const own = (await eventsOf(store)).at(-1)
     expect(own && Buffer.from(own.envelope).includes(other.did)).toBe(true)
@@ -151,7 +151,7 @@ describe('accepting events', () => {
     const before = await count()
     expect(await codes([forged(other)])).toEqual([code])
     expect(await count()).toBe(before)
-    // what is right is taken after it
+    // A valid event is accepted after it.
     expect(await codes([tagged(other, 'right')])).toEqual(['stored'])
     expect(await problems()).toEqual([])
   })
@@ -170,7 +170,7 @@ describe('accepting events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('refuses a device without a grant, or without the capability', async () => {
+  it('refuses events from a device without a grant, or without the write capability', async () => {
     const reader = await otherDevice(store, 1, ['read'])
     expect(await codes([reader.grant, tagged(reader, 'x')])).toEqual(['stored', 'event-not-granted'])
     const stranger = await otherDevice(store, 2)
@@ -193,7 +193,7 @@ describe('accepting events', () => {
     await store.rebuild()
     expect(await shown()).toBe(1)
     expect(await problems()).toEqual([])
-    // on a node that took it in before it knew, it counts until then
+    // A node that accepted the event before the revocation applies it until the revocation arrives.
     const second = await secondNode(await testStore({ seed: 1 }), 'second')
     const held = await eventsOf(store)
     const order = [...held.filter(({ envelope: bytes }) => !Buffer.from(bytes).includes('device.revoked')), ...held]
@@ -252,7 +252,7 @@ describe('a store copy that keeps writing', () => {
     await write(second, 'here')
     await write(copy, 'there')
     expect(await codes((await eventsOf(second)).slice(held.length), copy)).toEqual(['event-fork'])
-    // it holds both tails by now, and says so of each
+    // The node now holds both branches, and reports the status of each.
     expect(await codes((await eventsOf(copy)).slice(held.length), second)).toEqual(['event-fork', 'known'])
     expect(await problems(copy)).toEqual([])
     for (const one of [second, copy]) await expect(write(one, 'more')).rejects.toMatchObject({ code: 'event-fork' })

@@ -86,7 +86,7 @@ describe('grants', () => {
 })
 
 describe('a revocation', () => {
-  it('voids events after its cutoff, whether they arrived before or after it', () => {
+  it('invalidates the device’s events after its cutoff, whether they arrived before or after it', () => {
     const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -137,7 +137,7 @@ describe('a revocation', () => {
     for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
-  it('also voids grants that the device issued after the cutoff, but not earlier ones', () => {
+  it('also invalidates grants that the device issued after the cutoff, but not earlier ones', () => {
     const history = started()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
@@ -147,7 +147,7 @@ describe('a revocation', () => {
     expect(before && after && accepted(chains, [before, after])).toEqual([true, false])
     expect(cutoffOf(chains.authority, didOf(tablet))).toBeUndefined()
     expect(cutoffOf(chains.authority, didOf(thief))).toEqual({ seq: 0, id: null })
-    // who is void revokes nobody
+    // A revoked device cannot revoke others.
     history.grant(thief, keyOf(6))
     history.revoke(thief, keyOf(6), { seq: 0, id: null })
     history.revoke(phone, tablet, { seq: 0, id: null })

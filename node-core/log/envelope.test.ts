@@ -77,7 +77,7 @@ describe('parseEnvelope', () => {
         if (codeOf(() => parseEnvelope(some))) return
         const { id, unsigned, envelope: parsed, sig } = parseEnvelope(some)
         const { sig: _sig, ...rest } = decode<Record<string, unknown>>(some)
-        // the encoder of this format writes exactly these bytes
+        // Encoding the parsed value gives exactly these bytes.
         expect(Buffer.compare(encode({ ...rest, sig }), some)).toBe(0)
         expect(Buffer.compare(encode(rest), unsigned)).toBe(0)
         expect(Buffer.compare(digestOf(unsigned), id)).toBe(0)
@@ -128,7 +128,7 @@ describe('parseEnvelope', () => {
       [['x', 1, link]],
       [[younger, 1, foreign]],
       [[younger, 1, link, 2]],
-      // two of one device, its own device, and out of order
+      // Invalid dependencies: two of one device, the event's own device, and unsorted.
       [
         [younger, 1, link],
         [younger, 2, cidOf(digest('y'))],
@@ -165,7 +165,7 @@ describe('parseEnvelope', () => {
       ['an indefinite map', Buffer.concat([Uint8Array.of(0xbf), bytes.subarray(1), Uint8Array.of(0xff)])],
       ['the number of fields in a byte more', Buffer.concat([Uint8Array.of(0xb8, 10), bytes.subarray(1)])],
     ]
-    // v: 1 stands first, as 61 76 01: the same in two bytes
+    // `v: 1` comes first, as 61 76 01. This encodes the same value in two bytes.
     const v = Buffer.from(bytes).indexOf(Buffer.from('617601', 'hex'))
     spellings.push([
       'a number in a byte more',

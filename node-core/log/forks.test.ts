@@ -42,7 +42,7 @@ const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
 describe('a forked chain', () => {
-  it('has the same parts, root and state whatever order its events came in', async () => {
+  it('has the same content, Merkle root and state whatever the order in which its events arrived', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
@@ -53,7 +53,7 @@ describe('a forked chain', () => {
         for (const [n, { on, last }] of steps.entries())
           events.push(behind(other, last ? events.at(-1) : events[on % events.length], `t${n % 3}`))
         const mixed = events.map((event, n) => ({ event, key: order[n % order.length] ?? 0 })).sort((x, y) => x.key - y.key)
-        // what comes too early comes again
+        // Events that arrive too early are sent again.
         for (const _ of events)
           await give(
             second,
@@ -64,7 +64,7 @@ describe('a forked chain', () => {
       }),
       { numRuns: 25, endOnFailure: true },
     )
-    // each said of each fork what it found; these too are exchanged
+    // Each node wrote fork reports, which are exchanged too.
     for (const [from, to] of [
       [store, second],
       [second, store],
@@ -136,7 +136,7 @@ describe('a fork report', () => {
     expect(await output(fork)).toEqual(['event-missing-cause'])
     await give(store, [tails[0] as MadeEvent])
     expect(await output(fork)).toEqual(['event-missing-cause'])
-    // one tail twice; a number that is another's; its own
+    // The same branch twice, a wrong sequence number, and the reporter's own device.
     expect(await output({ ...fork, tails: [one, one] })).toEqual(['event-not-granted'])
     expect(await output({ ...fork, seq: 0, id: null })).toEqual(['event-not-granted'])
     expect(await output({ ...fork, device: liar.did })).toEqual(['event-not-granted'])
@@ -159,7 +159,7 @@ describe('a device whose chain was forked', () => {
     await store.writer.append(1, [{ type: 'device.revoked', parts: [{ device: other.did, ...end }] }], root)
     expect(await store.writer.outdated(1)).toEqual([])
     expect((await dumpRows(store)).taggings).toEqual(before)
-    // what would follow is void
+    // Later events of the device are refused.
     expect(await give(store, [behind(other, tails[0], 'late')], other.did)).not.toEqual(['stored'])
     expect(await problems(store)).toEqual([])
   })

@@ -35,7 +35,7 @@ async function filled() {
   return { store, seen, remake, all: Array.from({ length: 52 }, (_, n) => n + 1) }
 }
 
-describe('a rebuild', () => {
+describe('a projection rebuild', () => {
   it('applies every event once and finishes', async () => {
     const { store, seen, remake, all } = await filled()
     const projection = seenProjection(1)

@@ -41,7 +41,7 @@ describe('a run of consecutive events', () => {
     const other = await otherDevice(store, 1)
     const third = await secondNode(store, 'third')
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
-    // a grant is always looked at
+    // A grant's signature is always verified.
     expect(await signed(other)).toEqual([true, false, false, false, false, true])
     expect(await problems()).toEqual([])
     const second = await secondNode(store, 'second')

@@ -44,7 +44,7 @@ const problems = async () =>
   (await verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)).problems
 
 describe('a store', () => {
-  it('derives the authorized signers from the events alone', async () => {
+  it('derives which devices may sign from the stored events alone', async () => {
     const phone = didOf(privateKeyOf(new Uint8Array(32).fill(7)))
     const grant: Grant = signGrant(
       {
@@ -76,7 +76,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('excludes void events from reads and projections, and still verifies', async () => {
+  it('excludes events invalidated by a revocation from reads and projections, and still passes verification', async () => {
     await edit('kept')
     const cut = await head()
     await edit('void')
@@ -90,7 +90,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('needs no rebuild when a revocation voids nothing, and accepts no more events from that device', async () => {
+  it('needs no rebuild when a revocation invalidates no event, and accepts no more events from that device', async () => {
     await edit('kept')
     await revokeByRoot(await head())
     expect(await store.writer.outdated(store.account.id)).toEqual([])

@@ -36,7 +36,7 @@ describe('follow', () => {
   it('does not miss a commit between its read and its wait', async () => {
     const { store, wakeups, tail, append } = await followed()
     const stop = new AbortController()
-    // commits right after each look that found nothing
+    // Commits right after each read that found nothing.
     let looks = 0
     const reader: typeof tail.reader = {
       get: (sql, parameters) => store.reader.get(sql, parameters),

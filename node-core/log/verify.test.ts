@@ -37,7 +37,7 @@ describe('verifying a log', () => {
     expect(await verify()).toEqual({ events: 6, chunks: 7, dropped: 2, problems: [] })
   })
 
-  it('does not require the parts of void events, whose tombstones may never arrive', async () => {
+  it('does not require the content of events that a revocation invalidated, whose tombstones may never arrive', async () => {
     const { account } = store
     const key = privateKeyOf(new Uint8Array(32).fill(7))
     const device = didOf(key)

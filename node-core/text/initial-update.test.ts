@@ -38,7 +38,7 @@ describe('a text’s initial update', () => {
         const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]
         for (const update of one) expect(isTextUpdate(update)).toBe(true)
         const whole = words.toWellFormed()
-        // one of them has been written on since
+        // One of the two has been edited since.
         const doc = new Y.Doc()
         for (const update of one) Y.applyUpdate(doc, update)
         doc.getText(textName).insert(whole.length, more)

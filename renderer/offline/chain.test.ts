@@ -75,7 +75,7 @@ describe('events that a page signs', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('reference one branch’s head for a device whose chain was forked', async () => {
+  it('depend on the head of only one branch when a device’s chain is forked', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))

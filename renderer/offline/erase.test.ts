@@ -122,7 +122,7 @@ describe('a device’s copy of its own events', () => {
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })
     expect(await compactNotes(parts(), store.account.id, 0, store.clock.now() + 1e9)).toBe(1)
     await store.call('notes.delete', { note: one })
-    // it was away for so long that it begins at the newest events
+    // The device was offline for so long that it restarts from the newest events.
     await outbox.setCurrentState({ ...(await outbox.currentState()), cursor: null }, [])
     await meet()
     expect(await kept()).toEqual([null, 'library.note-written'])
@@ -140,7 +140,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual(['library.note-written', 'library.note-written'])
     await meet()
     expect(await kept()).toEqual([null, null])
-    // from a page that shows it still: the node makes a further tombstone
+    // A page still shows the deleted note and edits it. The node writes another tombstone.
     await write('library.note-written', { note: fromBase32(note), target: null, update: initialNoteUpdates(note, 'late')[0] })
     await meet()
     await eraseLateNoteWrites(parts(), store.account.id)

@@ -61,7 +61,7 @@ describe('a browser that got a new key', () => {
     if (!kept) throw new Error('nothing waits')
     const heads = [{ device: old.did, seq: kept.seq, id: cidOf(fromBase64url(kept.id)).toString() }]
     const asked: unknown[] = []
-    // the node is gone as soon as what waits is signed
+    // The node goes offline as soon as the pending changes are signed.
     const call = (async (_: unknown, input: unknown) => {
       asked.push(input)
       if (asked.length > 1) throw new Error('gone')
@@ -131,7 +131,7 @@ describe('changes dated ahead of the node’s time', () => {
       expect((await next.outbox.waiting()).map(({ shown }) => shown.text)).toEqual(['', ...words])
       next.database.close()
     }
-    // however often it is refused: some day the clock is right
+    // The changes survive any number of refusals, until the clock is correct.
     const { held, outbox } = await opened()
     const parts = { call, held, outbox, signer, now: () => hour, random, signal: new AbortController().signal }
     await expect(exchange(parts)).rejects.toMatchObject({ code: 'event-clock-ahead' })

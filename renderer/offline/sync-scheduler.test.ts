@@ -44,7 +44,7 @@ it('starts a sync at the earliest requested time, regardless of later requests',
   await ends(true)
   await pass(1)
   attempts.soon()
-  // others write and write
+  // Writes keep arriving.
   for (let n = 0; n < 20; n++) {
     attempts.whenQuiet()
     attempts.soon()

@@ -30,11 +30,11 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 }
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
-describe('a listing', () => {
+describe('a paged listing', () => {
   it('matches the node’s list after changes, as far as pages were reloaded', () => {
     fc.assert(
       fc.property(
-        // distinct times, so that the order is one
+        // Distinct times, so that the order is unambiguous.
         fc.uniqueArray(fc.nat(1000), { minLength: 1, maxLength: 40 }),
         fc.array(fc.tuple(fc.nat(60), fc.option(fc.integer({ min: 1001, max: 2000 }))), { maxLength: 8 }),
         fc.integer({ min: 2, max: 7 }),
@@ -45,7 +45,7 @@ describe('a listing', () => {
           while (listing.next) listing = appended(listing, then(listing.next, limit))
           expect(idsOf(listing)).toEqual(idsOf(then(undefined, 1000)))
 
-          // gone, or touched and so the newest
+          // Each item is deleted, or updated and so the newest.
           for (const [id, time] of changes) {
             if (time === null) now.delete(id)
             else if (![...now.values()].includes(time)) now.set(id, time)
@@ -77,7 +77,7 @@ describe('a listing', () => {
     expect(merged(old, fresh, 0, 'updated')).toMatchObject({ items: fresh.items, next: 'y' })
   })
 
-  it('knows which page an item was loaded with', () => {
+  it('returns the page that an item was loaded with', () => {
     const first = newListing({ items: [summary(1, 10), summary(2, 9)], next: '9' as Cursor })
     const both = appended(first, { items: [summary(3, 8)], next: null })
     expect(pageAround(both, 1)).toBeUndefined()

@@ -45,7 +45,7 @@ const { runs, memory, mean } = await withNode(async (node, load) => {
   for (let round = 0; round <= rounds; round++) {
     const ours = await measure(load, node.pid, seed + round)
     const limit = await measure(bareLoad, bare.pid, seed + round)
-    // the first round only fills the caches and lets both be compiled
+    // The first round only warms up the caches and the JIT.
     if (round > 0) measured.push({ ours, limit })
     say(`${Math.round(ours.rate)} pages/s; bare Fastify ${Math.round(limit.rate)}`)
   }

@@ -166,7 +166,7 @@ async function rates() {
     )
     const [mine, myTime] = await measure(node.pid, () => run(nodeProtocol(node.origin, node.token, id), updates, readers, window))
     say(`${Math.round(mine)} updates/s; Hocuspocus ${Math.round(theirs)}`)
-    // the first round only lets both be compiled
+    // The first round only warms up the JIT.
     if (round === 0) continue
     ours.push(mine)
     limit.push(theirs)

@@ -80,7 +80,7 @@ try {
 } finally {
   await rm(folder, { recursive: true, force: true })
 }
-// one that is slow is not made up for by the other
+// The slower direction counts.
 const slower = Math.max(...Object.values(times).map((values) => percentile(values, 0.99)))
 const figures = (values: readonly number[]) =>
   Object.fromEntries([0.5, 0.9, 0.99].map((share) => [`p${share * 100}`, rounded(percentile(values, share))]))

@@ -48,7 +48,7 @@ it('opens the capture window with the global shortcut, and saves its text', asyn
   await capture.getByRole('textbox', { name: /^Tags/ }).fill('bread, baking')
   await capture.keyboard.press('Control+Enter')
   await expect.poll(async () => (await app.windows()).length).toBe(1)
-  // its keys would be the shortcut while the field for it has the focus
+  // Moves the focus out of the shortcut field, which would record the keys.
   await page.getByRole('button', { name: /^Search everything/ }).click()
   await page.getByRole('combobox').fill('levainwater')
   await page
@@ -78,7 +78,7 @@ it('closes the capture window on Escape, and asks first when it has text', async
   const capture = await small()
   const field = capture.getByRole('textbox', { name: 'Write or paste something' })
   await field.fill('half a thought')
-  // stay
+  // Chooses to stay.
   await app.drive.answerNextDialog(0)
   await capture.keyboard.press('Escape')
   const asked = async () => (await app.drive.records()).some(({ what }) => what === 'dialog.showMessageBoxSync')

@@ -82,7 +82,7 @@ it('loads no spelling dictionary until the user chooses a language', async (test
   expect((await set()).at(-1)).toEqual({ session: 'window', languages: ['de'] })
   expect(await axeFindings(page)).toEqual([])
   await page.getByRole('button', { name: 'Remove German' }).press('Enter')
-  // the keys stay here when the button goes
+  // The focus moves here when the button disappears.
   await expect.poll(() => page.evaluate(() => document.activeElement?.tagName)).toBe('SELECT')
   await expect.poll(async () => (await set()).at(-1)).toEqual({ session: 'window', languages: [] })
 })
@@ -322,7 +322,7 @@ it('restores all windows after the user discarded a draft in one while quitting'
   await quitting.drive.clickMenu(['menu-file', 'new-window'])
   await expect.poll(async () => (await quitting.windows()).length).toBe(2)
   for (const one of await quitting.windows()) await shown(one)
-  // leave
+  // Chooses to leave.
   await quitting.drive.answerNextDialog(1)
   expect(await quitting.quit()).toBe(0)
   const { windows } = JSON.parse(await readFile(join(quitting.userData, 'windows.json'), 'utf8'))

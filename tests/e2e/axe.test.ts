@@ -117,7 +117,7 @@ const states: readonly State[] = [
     stranger: true,
     async show({ page, say }) {
       await page.route('**/api/**', (route) => route.abort())
-      // asked for by somebody who has a session, or with a link
+      // This screen appears only with a session or a sign-in link.
       await page.goto(`${node.origin}/#link=${'a'.repeat(43)}`)
       await page.getByRole('heading', { name: say('app.offline.title') }).waitFor()
     },

@@ -62,7 +62,7 @@ describe('the desktop app’s node', () => {
     expect(expiresAt).toBeGreaterThan(0)
     const answer = await fetch(`${origin}/api/v1/account`, { headers: { authorization: `Bearer ${token}` } })
     expect((await answer.json()).device.kind).toBe('desktop')
-    // what is said of the machine ends nothing
+    // Messages about the system state do not stop the node.
     node.say({ type: 'work-policy', level: 'paused', sync: false })
     node.say({ type: 'look' })
     expect((await fetch(`${origin}/api/v1/status`, { headers: { authorization: `Bearer ${token}` } })).status).toBe(200)
@@ -197,7 +197,7 @@ describe('the desktop app’s node', () => {
     const node = app({ port: 0 }, [String(gone.pid)])
     const code = await node.ended
     expect([0, 1]).toContain(code)
-    // on a busy machine its time to close the store may run out: the next start sees that by the file
+    // Closing the store may time out. The file then tells the next start that the shutdown was unclean.
     expect(existsSync(join(data, 'running')) && code === 0).toBe(false)
   })
 

@@ -55,12 +55,12 @@ describe('a device', () => {
       { did: phone.did, name: 'Lost phone', state: 'active', capabilities: ['read', 'write'] },
     ])
     await phone.signIn(http)
-    // nobody is asked in a pipe, and the node's own device stays
+    // A pipe cannot confirm, and the node's own device cannot be revoked.
     expect(await machine.vivim(['device', 'revoke', 'Lost phone'])).toMatchObject({ code: 2 })
     const [own] = (await machine.done(['device', 'list', '--json'])).json().items
     expect((await machine.vivim(['device', 'revoke', own.did, '--yes'])).stderr).toMatch(/own device/)
     expect((await machine.vivim(['device', 'revoke', 'No phone', '--yes'])).code).toBe(1)
-    // where this machine has the same name, it is not the one that is meant
+    // If this machine has the same name, the other device is the one that is revoked.
     await machine.done(['device', 'rename', own.did, '--to', 'Lost phone'])
     await machine.done(['device', 'revoke', 'Lost phone', '--yes'])
     expect((await states())[phone.did]).toBe('revoked')
@@ -89,14 +89,14 @@ describe('a device', () => {
 
     desk.make('device.revoked', { device: thief.did, seq: good.envelope.seq, id: good.id })
     expect(await desk.push(http)).toEqual([])
-    // they end when the node closes them, and by nothing else
+    // These streams end only when the node closes them.
     for (const { body } of streams) for await (const _ of body ?? []);
     await expect.poll(title).toBe('before it was stolen')
     expect((await states())[thief.did]).toBe('revoked')
     const asked = await fetch(`${node.origin}/api/v1/conversations`, { headers: { authorization: `Bearer ${token}` } })
     expect(asked.status).toBe(401)
     await expect(thief.signIn(http)).rejects.toThrow('device-revoked')
-    // and the same after a start
+    // The same holds after a restart.
     await node.stop()
     node = await machine.serve()
     http = await signIn(node.link)

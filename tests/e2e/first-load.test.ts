@@ -75,7 +75,7 @@ it('shows a conversation as soon as the reader’s code loads, without added del
   await page.goto((await machine.done(['link'])).stdout.trim())
   const row = page.locator('[data-conversation]').first()
   await row.waitFor()
-  // from here on no time passes but what is said
+  // From here on, time passes only when the test advances it.
   await page.clock.pauseAt(new Date(Date.now() + 60_000))
   await row.click()
   await page.getByText('Loading …').waitFor({ state: 'attached' })

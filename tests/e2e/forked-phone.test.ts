@@ -96,7 +96,7 @@ describe('a phone whose key has forked', () => {
     await page.keyboard.press('Enter')
     await page.getByText('Invalid code').waitFor()
     expect(await focused()).toBe('ABCD-EFGH')
-    // a new beginning is asked about
+    // Starting over needs confirmation.
     await page.getByRole('button', { name: 'Set up as a new device instead' }).click()
     await page
       .getByRole('alertdialog')
@@ -114,7 +114,7 @@ describe('a phone whose key has forked', () => {
     expect(device.name).toBe('Phone')
 
     await expect.poll(notes).toEqual(['Written on the phone'])
-    // both tails are there, and nothing is there twice
+    // Both branches are kept, without duplicates.
     await expect.poll(tags).toEqual(['before', 'copy', 'phone'])
     await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
     await expect.poll(() => stateOf(device.did)).toBe('active')

@@ -64,7 +64,7 @@ describe('a machine that continues from an old copy of its data', () => {
 
     await rm(first.data, { recursive: true })
     await cp(copy, first.data, { recursive: true })
-    // nobody is at hand to tell it
+    // No other node is running to report the fork.
     await here.stop()
     there = await first.serve(['--port', port])
     a = await signIn(there.link)
@@ -75,7 +75,7 @@ describe('a machine that continues from an old copy of its data', () => {
 
     await expect.poll(async () => (await ownOf(a))?.did === old?.did, longPoll).toBe(false)
     await same(b)
-    // each hears at once again what is new, and not at the next half minute
+    // Changes are pushed immediately again, not at the next poll.
     await expect.poll(async () => (await b.json('nodes.list')).items[0].state, { timeout: 15_000 }).toBe('live')
     for (const one of [a, b]) {
       expect(await notesOf(one)).toContain('written after the copy was made')
@@ -165,7 +165,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
     expect((await b.json('notes.create', { text: 'refused' })).code).toBe('event-fork')
     expect((await ownOf(b))?.did).toBe(old?.did)
 
-    // the same that made them one account
+    // Pairs in the same way as the first time.
     await follow(second)
     expect((await ownOf(b))?.did).not.toBe(old?.did)
     expect(await warned()).not.toContain('device-forked')
@@ -174,7 +174,7 @@ describe('a machine without the recovery phrase that continues from an old copy 
     for (const text of ['of the second, after its copy', 'by the second’s copy', 'of the second again'])
       for (const one of [a, b]) expect(await notesOf(one)).toContain(text)
     expect((await b.json('nodes.list')).items).toHaveLength(1)
-    // what is left of the old one can be thrown out; what it wrote stays
+    // The old device can be revoked, and what it wrote stays.
     await a.json('devices.revoke', { device: old?.did })
     for (const one of [a, b]) await expect.poll(() => stateOf(one, old?.did), longPoll).toBe('revoked')
     for (const one of [a, b]) expect(await notesOf(one)).toContain('by the second’s copy')

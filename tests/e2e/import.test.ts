@@ -207,7 +207,7 @@ describe('an import', () => {
     await page.getByRole('searchbox', { name: 'Filter errors' }).fill('BROKEN-11')
     await page.getByText('1 match').waitFor()
     await expect.poll(() => place.allTextContents()).toEqual(['conversations/broken-11.json'])
-    // what was searched is nowhere but on the page
+    // The search text does not appear in the URL.
     expect(page.url()).not.toContain('BROKEN')
     expect(await axeFindings(page)).toEqual([])
     const [download] = await Promise.all([page.waitForEvent('download'), button('Save report').click()])

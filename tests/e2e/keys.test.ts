@@ -94,7 +94,7 @@ describe('a missing key file', () => {
     }
     await expect(stat(keyFile())).rejects.toMatchObject({ code: 'ENOENT' })
     expect((await readFile(join(machine.data, 'store.db'))).equals(before)).toBe(true)
-    // and with the file the same as ever
+    // With the key file back, the content is unchanged.
     await rename(join(machine.folder, 'aside.json'), keyFile())
     expect(await held(machine)).toEqual(content)
   })
@@ -117,7 +117,7 @@ describe('a missing key file', () => {
     expect(now.length).toBe(2)
     expect(now.map(({ did }) => did)).toContain(first?.did)
 
-    // it writes as that device, and the log holds
+    // The new device can write, and the log verifies.
     await machine.done(['import', writeExport(machine.folder, 'openwebui', { seed: 13, conversations: 3 }).path])
     expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
     content = await held(machine)
@@ -166,7 +166,7 @@ describe('the passphrase', () => {
     expect(asked.code).toBe(0)
     expect(asked.screen).toContain('conversations')
 
-    // where no node runs the same answer opens the store and proves who asks
+    // Without a running node, one passphrase prompt both opens the store and authenticates the user.
     const once = await atScreen(
       ['account', 'passphrase'],
       [
@@ -197,7 +197,7 @@ describe('one data directory', () => {
     const again = await machine.vivim(['serve', '--port', '0'])
     expect(again.code).toBe(1)
     expect(again.stderr).toMatch(/already running on /)
-    // one that does not find the socket meets the lock
+    // A process that cannot find the socket is stopped by the lock.
     await rm(join(machine.data, 'run'), { recursive: true, force: true })
     const blind = await machine.vivim(['serve', '--port', '0'])
     expect(blind.code).toBe(1)
@@ -246,7 +246,7 @@ describe('the doctor', () => {
     )
     expect(await reported('keychain.json', (path) => writeFile(path, 'garbage'))).toMatch(/→ .*vivim account recover/)
     expect(await reported('store.db', (path) => rm(path))).toMatch(/is missing/)
-    // and what is left of it does not become a new store
+    // The remaining files are not turned into a new store.
     const served = await machine.vivim(['serve', '--port', '0'], { data })
     expect([served.code, served.stderr]).toEqual([1, expect.stringMatching(/store\.db is missing.*No new database/)])
     expect(await readdir(data)).not.toContain('store.db')

@@ -62,7 +62,7 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
     try {
       const http = await signIn(node.link)
       const { items } = await http.json('imports.list', {})
-      // what was acknowledged once is there after any kill
+      // Every acknowledged import survives every kill.
       expect(items.length).toBe(started.length)
       for (const { id, state } of items) if (state !== 'done') tally.interrupted.add(id)
       if (items.every(({ state }: { state: string }) => state === 'done')) await beginNext(http)
@@ -73,7 +73,7 @@ it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed}
       await node.kill()
     }
   }
-  // the kills were where they are meant to be
+  // The kills hit both imports and starts.
   expect(tally.whileImporting).toBeGreaterThan(kills / 3)
   expect(tally.whileStarting).toBeGreaterThan(0)
   expect(tally.interrupted.size).toBeGreaterThan(0)

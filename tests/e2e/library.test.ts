@@ -198,7 +198,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('passes axe', async () => {
+  it('passes the axe accessibility checks', async () => {
     const page = await open()
     await page.getByText('Recent imports').waitFor()
     expect(await axeFindings(page)).toEqual([])

@@ -115,7 +115,7 @@ describe('a node in the local network', () => {
     const { fingerprint } = (await machine.done(['tls', 'status', '--json'])).json().certificate
     const refused = await other.vivim(['device', 'add-node', (await openPairing(machine, secure())).link])
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining(fingerprint)])
-    // without encryption it is told nothing at all
+    // Without TLS, pairing is refused.
     const open = await other.vivim(['device', 'add-node', (await openPairing(machine, plain())).link])
     expect(open.code).toBe(1)
     await followNode(other, machine, secure(), ['--authority', fingerprint])

@@ -54,7 +54,7 @@ describe('a note edited in two browsers', () => {
     await both('rye bread and butter')
     await eventually(() => phone.field.locator('.cm-other').count(), 1)
     await eventually(() => desk.field.locator('.cm-other').count(), 1)
-    // the other's caret goes along with the text before it
+    // The other editor's caret moves with the text before it.
     const before = () =>
       phone.field.locator('.cm-other').evaluate((caret) => {
         const range = new Range()
@@ -73,7 +73,7 @@ describe('a note edited in two browsers', () => {
     await phone.context.setOffline(false)
     await both('rye dark bread and butter, salted')
 
-    // what was typed in one go is undone in one
+    // Continuous typing is undone in one step.
     for (let n = 0; n < 2; n++) await desk.page.keyboard.press('Control+z')
     await both('bread and butter, salted')
     for (let n = 0; n < 2; n++) await desk.page.keyboard.press('Control+y')

@@ -52,7 +52,7 @@ describe('notes', () => {
     expect(await axeFindings(page)).toEqual([])
     await about.getByRole('button', { name: 'Edit this note' }).click()
     await notes(page).getByRole('textbox').fill('Now I know that')
-    // there before anything is said in it, or a screen reader would not read that
+    // The status region must exist before its text changes, or a screen reader would not announce it.
     expect(await notes(page).getByRole('status').count()).toBe(1)
     await notes(page).getByRole('button', { name: 'Save' }).click()
     const changed = notes(page).filter({ hasText: 'Now I know that' })

@@ -129,7 +129,7 @@ describe('one identity', () => {
     await same(a, b)
     const { items } = await b.json('tags.list', { target: conversation, within: true })
     expect(items.map((one: { tag: string }) => one.tag).sort()).toEqual(['by both', 'by laptop', 'by phone'])
-    // and each of the two shows what the other wrote
+    // Each page shows what the other wrote.
     for (const page of Object.values(pages)) {
       await expect.poll(() => output(page), longPoll).not.toContain('pending')
       for (const text of written) await page.getByText(text).first().waitFor()
@@ -181,7 +181,7 @@ describe('one identity', () => {
     await expect.poll(async () => (await followed())[0].trouble?.code, longPoll).toBe('other-node')
     const { code } = await socketClient(socketOf(replacement), undefined).call('pairings.create', {})
     await server.done(['device', 'add-node', origin, '--code', code ?? ''])
-    // what came after the backup was on the server
+    // Data written after the backup comes from the server.
     await expect.poll(() => notes(c), longPoll).toContain('After the backup')
     expect(await followed()).toHaveLength(1)
 

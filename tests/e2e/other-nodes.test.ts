@@ -82,7 +82,7 @@ describe('other nodes in the page', () => {
     here = await second.serve()
     b = await opened(here, 'en')
     await button(b, 'Pair a device').waitFor()
-    // it can let devices in: another one is paired at it
+    // The second node can now authorize devices, so a phone pairs with it.
     const phone = await (await browser.newContext({ locale: 'en' })).newPage()
     await button(b, 'Pair a device').click()
     const typed = await dialog(b)
@@ -110,7 +110,7 @@ describe('other nodes in the page', () => {
     await b.getByText('Sync is not set up.').waitFor()
     expect(await axeFindings(b)).toEqual([])
 
-    // what is wrong is said, and what was typed stays
+    // The error is shown, and the typed text is kept.
     await ask('ABCD-EFGH')
     await dialog(b).getByRole('heading', { name: 'Compare the fingerprints' }).waitFor()
     await button(dialog(b), 'They match: continue').click()
@@ -125,7 +125,7 @@ describe('other nodes in the page', () => {
     await dialog(b).getByText(fingerprint).waitFor()
     expect(await axeFindings(b)).toEqual([])
     await button(dialog(b), 'They match: continue').click()
-    // the first node knows it already, and asks nobody
+    // The first node already knows this one, so it needs no confirmation.
     await dialog(b).getByRole('heading', { name: 'Added' }).waitFor()
     await button(dialog(b), 'Done').click()
     await b.getByText('Synced and connected').waitFor()

@@ -54,7 +54,7 @@ it('scheduled backups can be set up, viewed, changed and stopped on the page', a
   await page.getByLabel('How many full backups to keep').fill('2')
   await page.getByRole('button', { name: 'Save changes' }).click()
   await page.getByText('Saved.').waitFor()
-  // what the page has no word for stays as it is
+  // Settings that the page does not offer stay unchanged.
   expect(await planned()).toMatchObject({ folder, every: 30, keep: 2 })
   await page.getByLabel('How many full backups to keep').fill('0')
   await expect.poll(() => page.getByRole('button', { name: 'Save changes' }).isDisabled()).toBe(true)

@@ -157,7 +157,7 @@ describe('the journey from the sign-in link to the same library on another node'
   const inputs: [InputMethod, Ways][] = [[touch, byTouch]]
   // The tests of each screen already use the mouse and the keyboard.
   if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
-  it.each(inputs)('works by $name', async (method, ways) => {
+  it.each(inputs)('can be completed by $name', async (method, ways) => {
     const { chatgpt, claude, sessions, answers } = brought
     await using first = await newMachine()
     await using second = await newMachine()
@@ -167,7 +167,7 @@ describe('the journey from the sign-in link to the same library on another node'
     await context.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
     const page = await context.newPage()
 
-    // in, and through the first run
+    // Sign in and complete the first run.
     await page.goto(here.link)
     await heading(page, 'Welcome to VIVIM').waitFor()
     await method.press(button(page, 'Continue'))
@@ -181,7 +181,7 @@ describe('the journey from the sign-in link to the same library on another node'
     await method.press(button(page, 'Continue'))
     await method.press(button(page, 'Open your library'))
 
-    // a folder, and the reports
+    // Import a folder and read the reports.
     await method.press(place(page, 'Library'))
     await method.press(link(page, /^Import/).first())
     await heading(page, 'Import').waitFor()
@@ -194,7 +194,7 @@ describe('the journey from the sign-in link to the same library on another node'
       await method.press(link(page, 'All imports'))
     }
 
-    // a phrase, in its place
+    // Search for a phrase and open it.
     await ways.find(page, answers.older)
     await page.waitForURL(/\/c\/[a-z2-7]{26}\?unit=[a-z2-7-]+-\d+(&leaf=[a-z2-7-]+)?$/)
     await withText(page, answers.older).and(page.locator(':focus')).waitFor()
@@ -206,7 +206,7 @@ describe('the journey from the sign-in link to the same library on another node'
     await withText(page, answers.newer).getByText('Worth a second look').waitFor()
     await withText(page, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
 
-    // all of it out
+    // Export everything.
     await ways.toExport(page)
     await heading(page, 'Storage').waitFor()
     const [download] = await Promise.all([
@@ -217,7 +217,7 @@ describe('the journey from the sign-in link to the same library on another node'
     await download.saveAs(whole)
     await page.getByText('File saved:').waitFor()
 
-    // and into an empty node
+    // Import the export into an empty node.
     const other = await (await browser.newContext(method.context)).newPage()
     await other.goto(there.link)
     await method.press(button(other, 'Skip the introduction'))

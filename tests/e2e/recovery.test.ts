@@ -58,7 +58,7 @@ describe('an empty machine', () => {
     for (const one of [a, b])
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(['active', 'active'])
 
-    // found there, and what either writes from now on the other has too
+    // The content is searchable, and later writes sync both ways.
     const [{ id: conversation, title }] = await b.all('conversations.list')
     expect((await b.json('search.find', { q: title.split(' ')[0] })).total).toBeGreaterThan(0)
     await b.json('notes.create', { target: conversation, text: 'written on the new machine' })
@@ -66,7 +66,7 @@ describe('an empty machine', () => {
     expect(await copyEvents(a, b)).toEqual({ refused: [], equal: true })
     expect(await contentOf(b)).toEqual(await contentOf(a))
     expect((await contentOf(a)).notes.join()).toContain('written on the new machine')
-    // the words are known to the person, who just typed them
+    // The user just typed the phrase, so there is no warning to confirm it.
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
@@ -110,7 +110,7 @@ describe('an empty machine', () => {
     await copyEvents(c, b)
     expect((await contentOf(b)).notes.join()).toContain('from the device that it is now')
 
-    // to others the account is proved by its new root, where its owner wants to be found
+    // Once published, the account's record is signed under the new root.
     const found = () => fetch(`${here.origin}/.well-known/vivim?did=${b.account}`)
     expect((await found()).status).toBe(404)
     await empty.done(['account', 'publish', '--name', 'Hanna'])
@@ -122,7 +122,7 @@ describe('an empty machine', () => {
     await empty.done(['account', 'publish', '--off'])
     expect((await found()).status).toBe(404)
 
-    // and one that is only lost is thrown out by the words alone
+    // A lost device can be revoked with the phrase alone.
     const device = (await c.json('account.get')).device.did
     await empty.done(['device', 'revoke', device, '--yes', '--phrase-file', words])
     expect((await states(b)).sort()).toEqual(['active', 'revoked', 'revoked'])

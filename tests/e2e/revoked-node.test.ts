@@ -46,7 +46,7 @@ describe('a machine whose device was revoked', () => {
     const dialog = page.getByRole('dialog', { name: 'Are these changes yours?' })
     await dialog.getByRole('status').getByText('reject 12 changes made here').waitFor()
     expect(await axeFindings(page)).toEqual([])
-    // the button that was pressed is gone, and the keys are still in the dialog
+    // The pressed button is gone, and the focus stays in the dialog.
     await expect.poll(() => focused(page)).toBe('Are these changes yours?')
     for (const next of ['Cancel', 'Discard changes', 'Keep changes']) {
       await page.keyboard.press('Tab')

@@ -96,7 +96,7 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
   await page.keyboard.type(words)
 }
 
-describe('the palette', () => {
+describe('the command palette', () => {
   it('goes from any screen to a unit by keyboard, and returns to the previous place on close', async () => {
     const page = await open('/search')
     await page.getByRole('link', { name: 'People' }).focus()

@@ -45,7 +45,7 @@ const open = async (section: string): Promise<void> => {
 const root = (attribute: string): Promise<string | null> => page.locator('html').getAttribute(attribute)
 
 describe('settings', () => {
-  it('show the node’s true status, and what to do about it', async () => {
+  it('show the node’s address, library size and warnings, with a button for the remedy', async () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
     await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()

@@ -69,7 +69,7 @@ it('a machine recovered after a root replacement gets everything back once the o
   const same = async (one: PlainHttp) => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(a))
   await expect.poll(() => same(b), longPoll).toBe(true)
 
-  // and a machine with a backup of before, which cannot know of it either
+  // A machine restored from an earlier backup does not know of the replacement either.
   await restored.done(['restore', backups, '--phrase-file', words])
   await using back = await restored.serve()
   const c = await signIn(back.link)

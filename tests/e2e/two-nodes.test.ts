@@ -46,7 +46,7 @@ const nodeOf = async (): Promise<OtherNode> => (await b.json('nodes.list')).item
 async function bytesOf({ data }: Machine): Promise<number> {
   const entries = await readdir(data, { recursive: true, withFileTypes: true })
   const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name))
-  // one may be removed while they are counted
+  // A file may be removed while the sizes are read.
   const sizes = await Promise.all(
     files.map((file) =>
       stat(file).then(
@@ -89,7 +89,7 @@ describe('a second node', () => {
 
   it('receives and sends new changes', async () => {
     const { path } = writeExport(first.folder, 'chatgpt', { seed: 22, conversations: 3 })
-    // one of its conversations is damaged, which the command says by its code
+    // One conversation is damaged, so the exit code is 3.
     expect((await first.vivim(['import', path])).code).toBe(3)
     await same()
     expect(Object.keys((await contentOf(b)).blobs).length).toBeGreaterThan(0)
@@ -137,7 +137,7 @@ describe('a second node', () => {
     await same()
     await here.stop()
     await a.json('notes.create', { text: 'while the second was gone' })
-    // a command that looks into the store asks no other node
+    // A command that only reads the store contacts no other node.
     const looked = (await second.done(['device', 'nodes', '--json'])).json().items
     expect(looked).toMatchObject([{ url: there.origin, state: 'starting', lastSynced: null }])
     here = await second.serve()
@@ -173,14 +173,14 @@ describe('a second node', () => {
     const request = { url: link, code: undefined }
     const off = joinStore(directory, request, { ...parts, onProgress: () => cut.abort() }, cut.signal)
     await Promise.all([confirm(), expect(off).rejects.toThrow()])
-    // until it is whole nothing else opens it
+    // The store cannot be opened until the copy is complete.
     const opening = async () => {
       await using storage = await openSqliteStorage({ directory, migrations })
       const writer = createWriter({ ...parts, storage, readBlob: () => Promise.reject(new Error('none')), onCommit() {} })
       return await openAccounts({ ...parts, reader: storage, writer })
     }
     await expect(opening()).rejects.toMatchObject({ code: 'unavailable' })
-    // the pairing is used up: nothing of it is needed any more
+    // Resuming works although the pairing link is used up.
     const joined = await joinStore(directory, request, parts, new AbortController().signal)
     expect(joined?.did).toBe(a.account)
     expect((await opening()).opened.map(({ did }) => did)).toEqual([a.account])
@@ -201,7 +201,7 @@ describe('a second node', () => {
     await Promise.all([confirm(), third.done(['device', 'add-node', there.origin, '--code', code])])
     await expect.poll(async () => JSON.stringify(await contentOf(c)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
     await c.json('notes.create', { text: 'written on the third' })
-    // it goes to the first, and from there to the second
+    // The note reaches the second node through the first.
     await same()
     await expect.poll(async () => (await contentOf(b)).notes.join(), longPoll).toContain('written on the third')
     for (const one of [a, b, c])

@@ -40,7 +40,7 @@ async function until<T>(ask: () => Promise<T>, met: (answer: T) => boolean): Pro
 const titles = async () => (await json('list')).items.map(({ title }: { title: string }) => title).sort()
 
 describe('a watched folder', () => {
-  it('is offered, and off until it is switched on', async () => {
+  it('is suggested, but not imported until the user turns it on', async () => {
     const { items, suggestions } = await json('watch')
     expect(items).toEqual([])
     expect(suggestions).toMatchObject([

@@ -144,7 +144,7 @@ describe('the whole path', () => {
     expect(report).toMatchObject({ state: 'done', format: 'vivim', warnings: [], conversations: { unreadableTotal: 0 } })
     same(await contentOf(there), before)
 
-    // the same again adds nothing
+    // A second import adds nothing.
     const again = (await other.done(['import', '--json', path])).json()
     expect(again).toMatchObject({ conversations: { imported: 0, updated: 0 }, messages: { added: 0 } })
     same(await contentOf(there), before)

@@ -60,7 +60,7 @@ it('keeps a connection after its dial’s timeout has passed', async () => {
   expect(await readReply(stream, bytes, 100)).toHaveLength(3)
 })
 
-describe('calls', () => {
+describe('peer requests', () => {
   it('release their streams when they end', async () => {
     for (let call = 0; call < 150; call++) expect(await callRpc(client, server.target, echo, randomBytes(1))).toHaveLength(1)
   })

@@ -19,7 +19,7 @@ beforeAll(() => void stage('linux', app, { fetch }))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('the staged app', () => {
-  it('passes inspection', () => {
+  it('has no missing or unexpected file', () => {
     expect(inspectStaged(app)).toEqual([])
   })
 

@@ -522,19 +522,19 @@ describe('access control', () => {
     const old = await granted('read')
     server.clock.advance(tokenLifetime)
     expect(await reached(old)).toBe('unauthenticated')
-    // the own user's socket has no connections to offer
+    // The local socket accepts no WebSocket connections.
     const upgrade = { 'connection': 'Upgrade', 'upgrade': 'websocket', 'sec-websocket-version': '13', 'vivim-account': a }
     expect((await server.askLocal(livePath, { headers: { ...upgrade, 'sec-websocket-key': 'A'.repeat(22) } })).status).toBe(404)
   })
 
-  // what stands beside the methods tells everybody the same, whoever asks
+  // Public routes give every caller the same response.
   it.each(Object.entries(openRoutes))('serves %s without a session', async (_name, { path }) => {
     const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     const of = path.replace('{did}', a)
     const tokens = [undefined, 'a.b.c', (await server.signIn(a)).accessToken, (await server.signIn(b)).accessToken]
     const answers = await Promise.all(tokens.map((token) => server.ask(of, token === undefined ? {} : { token })))
-    // figures move on with each request
+    // Metrics change with each request.
     const seen = answers.map(({ status, text }) => ({ status, text: path === openRoutes.metrics.path ? '' : text }))
     expect(new Set(seen.map((one) => JSON.stringify(one))).size).toBe(1)
     for (const { text } of answers) expect(text).not.toContain(b)

@@ -37,7 +37,7 @@ describe('accounts of one node', () => {
       const columns = columnsOf(db)
       const tables = [...new Set(columns.map(({ table }) => table))]
       const without = tables.filter((table) => !columns.some((one) => one.table === table && one.column === 'account'))
-      // the accounts themselves, and what goes by a chunk's number, which begins with its account's
+      // Tables without an account column: node-wide ones, and those keyed by chunk number, which includes the account.
       const chunks = ['chunk', 'chunk_awaited']
       const ofNode = ['account', 'removed_account', 'domain_rule', 'invite_code', 'hosted_account']
       expect(without.filter((table) => ![...chunks, ...ofNode].includes(table))).toEqual([])

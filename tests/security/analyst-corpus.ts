@@ -33,7 +33,7 @@ export const corpus: Known[] = Array.from({ length: 240 }, (_, n) => ({
   texts: Array.from({ length: 2 * (1 + pick(3)) }, () => sentence(20)),
   picture: n % 3 === 0 ? Math.min(pick(4), pick(4)) : undefined,
 }))
-// the same conversation word for word, and the same message again and again
+// Repeats whole conversations and single messages.
 for (const [n, known] of corpus.entries()) {
   if (n % 12 === 11) Object.assign(known, { ...corpus[3], uuid: known.uuid })
   else if (n % 5 === 4) known.texts[0] = 'the very same question as ever'
@@ -73,7 +73,7 @@ export const exported = () => {
       id: known.uuid,
       conversation_id: known.uuid,
       title: known.title,
-      // all at the same time: times must not tell them apart before anything else does
+      // Equal timestamps, so that times cannot distinguish the conversations.
       create_time: 1_700_000_000,
       update_time: 1_700_000_900,
       mapping: mapping(known),

@@ -122,7 +122,7 @@ describe('a store analysed without its keys', () => {
 
   it('does not reveal models, projects, tags or pictures by value length', () => {
     const leaks: string[] = []
-    // cells hold little but such names: their sizes must not tell one from the other
+    // These cells hold little besides the names, so their sizes must not distinguish them.
     for (const { table, column, rows } of cells('sealed')) {
       if (!['facet', 'blob', 'blob_use'].includes(table)) continue
       const sizes = new Set(rows.flatMap((row) => (row[column] instanceof Uint8Array ? [row[column].length] : [])))
@@ -183,7 +183,7 @@ describe('a store analysed without its keys', () => {
   it('has no encrypted or hashed column ordered by title, model, project, tag or export position', () => {
     const leaks: string[] = []
     const local = new Map<unknown, number>()
-    // local numbers are given in the order of the export: the analyst is granted that
+    // Local ids follow the order of the export, which is an accepted leak.
     for (const [n, row] of (tables.get('conversation') ?? [])
       .filter((row) => row['account'] === 1)
       .toSorted((x, y) => Number(x['id']) - Number(y['id']))

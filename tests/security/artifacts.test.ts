@@ -214,7 +214,7 @@ describe('a running artifact', () => {
     await page.close()
   })
 
-  it('works as intended, and cannot flood the page with messages', async () => {
+  it('runs its own scripts, and cannot block the page by flooding it with messages', async () => {
     const { page, frame } = await show(
       'live',
       `<!doctype html><body><button onclick="document.querySelector('output').value = count++">n</button><output></output>

@@ -203,7 +203,7 @@ describe('another account’s ids', () => {
         expect({ input, status: answer.status }).toEqual({ input, status: 404 })
         expect(['not-found', 'blob-not-found']).toContain(JSON.parse(text).code)
       }
-      // the same of its owner is right, so it is the account that made the difference
+      // The same request succeeds for the owner, so the account is what caused the refusal.
       if (api[name].http.startsWith('GET ')) expect((await a.ask(name, input)).status, JSON.stringify(input)).toBe(200)
     }
   })
@@ -231,7 +231,7 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('never appear in what B lists, searches, exports or streams', async () => {
+  it('never appear in what the second account lists, searches, exports or streams', async () => {
     for (const name of ['conversations.list', 'tags.list', 'notes.list', 'imports.list'] as const)
       expect((await b.json(name)).items, name).toEqual([])
     expect((await b.json('sessions.list')).items.length).toBe(1)
@@ -243,7 +243,7 @@ describe('another account’s ids', () => {
     expect((await b.json('storage.get')).search).toBe(0)
     expect((await b.bytes('export.get')).includes(plantsOf('chatgpt')['title'] ?? '?')).toBe(false)
 
-    // hints that something changed come to whom it changed for
+    // Change hints reach only the account that changed.
     const leaving = new AbortController()
     const received: string[] = []
     const listening = (async () => {
@@ -252,7 +252,7 @@ describe('another account’s ids', () => {
         if (data.types.includes('library.note-written')) break
       }
     })()
-    // and so do the events themselves, though one names where A's log stands
+    // So do events, even when the request names a position in A's log.
     const { epoch, seq } = (await a.json('sync.exchange')).newCursor
     const streams = [{}, { lastEventId: `${epoch}.${seq}` }, { conversations: [ids.conversation] }].map((input) =>
       b.events('sync.stream', input, { signal: leaving.signal })[Symbol.asyncIterator](),
@@ -260,7 +260,7 @@ describe('another account’s ids', () => {
     for (const stream of streams) expect((await stream.next()).value.data.events).toEqual([])
     await a.json('tags.add', { target: ids.conversation, tag: 'heard by A alone' })
     await a.json('tags.remove', { target: ids.conversation, tag: 'heard by A alone' })
-    // an id that A gave a note is B’s to give as well
+    // B may create a note with an id that A also used.
     expect(await b.json('notes.create', { id: ids.note, text: 'B’s own' })).toMatchObject({ id: ids.note, text: 'B’s own' })
     expect((await a.json('notes.get', { note: ids.note })).text).toBe('mine')
     await listening
@@ -282,7 +282,7 @@ describe('another account’s ids', () => {
     expect(asked.rejected.map(({ change }: { change: number }) => change)).toEqual(
       theirs.events.map((_: unknown, n: number) => n),
     )
-    // nor by naming what A holds by its hash
+    // Asking for A's parts by their hashes fails too.
     const parts = theirs.events.flatMap(({ chunks }: { chunks: string[] }) => chunks).slice(0, 16)
     const digests = parts.map((part: string) => createHash('sha256').update(Buffer.from(part, 'base64url')).digest('base64url'))
     const wanted = { parts: digests, blobs: [{ blob: ids.blob, from: 0 }] }
@@ -299,19 +299,19 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('leave A’s data as it was', async () => {
+  it('leave the owner’s data unchanged after all attempts', async () => {
     expect(await contentOf(a)).toEqual(before)
     expect((await a.json('imports.list')).items.map(({ state }: { state: string }) => state)).toEqual(['done', 'done'])
     expect((await a.ask('account.get')).status).toBe(200)
   })
 
-  it('differ from B’s ids for identical content', async () => {
+  it('differ from the second account’s ids for identical content', async () => {
     const run = await b.json('imports.upload', { name: 'mine.zip' }, { body: await plantedChatgpt() })
     await importEnds(b, run.id)
     const [{ id }] = await b.all('conversations.list')
     expect(id).not.toBe(ids.conversation)
     expect((await b.ask('conversations.get', { conversation: ids.conversation })).status).toBe(404)
-    // the file is the same bytes, so the same id: each has a copy of their own
+    // Identical bytes give the same file id, but each account has its own copy.
     expect((await b.ask('blobs.get', { blob: ids.blob })).status).toBe(200)
     await b.json('conversations.delete', { conversation: id })
     expect((await b.ask('blobs.get', { blob: ids.blob })).status).toBe(404)

@@ -230,7 +230,7 @@ describe('a DID', () => {
     expect(await probePublicUrl(web, url, newDid(), signal)).toBe('other')
     answers.delete('/.well-known/did.json')
     expect(await probePublicUrl(web, url, did, signal)).toBe('silent')
-    // a home network is not asked
+    // No request is sent to a private address.
     const home = createGuardedWeb({ dial, names: { addressesOf: async () => ['192.168.1.5'] } })
     for (const one of ['https://node.example', 'https://192.168.1.5:4747', 'https://shelf.local:4747', 'http://127.0.0.1:4747'])
       expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')

@@ -41,7 +41,7 @@ describe('a pairing', () => {
     expect((await owner.ask('status.get', {}, { headers: { authorization: `Bearer ${ticket}` } })).status).toBe(401)
     expect((await owner.json('devices.list')).items).toHaveLength(1)
 
-    // what is shown is what claimed it; a second claim changes nothing
+    // The first claimant is shown, and a second claim changes nothing.
     expect(await plainDevice(owner).claim(secretOf(link))).toMatchObject({ code: 'pairing-invalid' })
     expect(await plainDevice(owner).claim(code)).toMatchObject({ code: 'pairing-invalid' })
     const [shown] = (await owner.json('pairings.list')).items
@@ -52,7 +52,7 @@ describe('a pairing', () => {
       device: { did: phone.did, name: 'Pocket phone', kind: 'phone' },
     })
 
-    // confirmed by the right account, for what was seen, and once
+    // Only the right account can confirm, only with the displayed fingerprint, and only once.
     const { fingerprint } = shown.device
     expect(await other.json('pairings.confirm', { pairing, fingerprint })).toMatchObject({ code: 'not-found' })
     const wrong = fingerprint === '0000 0000 0000' ? '0000 0000 0001' : '0000 0000 0000'
@@ -80,7 +80,7 @@ describe('a pairing', () => {
     for (const kind of ['phone', 'browser']) {
       const pairing = await claimed(kind, kind)
       expect(await owner.json('pairings.confirm', { ...pairing, full: true })).toMatchObject({ code: 'bad-request' })
-      // and waits on
+      // The pairing stays open.
       const { device } = await owner.json('pairings.confirm', pairing)
       expect(device.capabilities).toEqual(['read', 'write', 'share'])
     }
@@ -149,7 +149,7 @@ describe('a pairing', () => {
     expect((await owner.ask('status.get', {}, asDevice(session))).status).toBe(401)
     expect(await owner.json('auth.refresh', { refreshToken: session.refreshToken })).toMatchObject({ code: 'session-expired' })
     expect(await device.signIn(owner.account)).toMatchObject({ code: 'device-revoked' })
-    // its key does not come in again by another pairing
+    // A revoked key cannot be paired again.
     const { pairing, link } = await owner.json('pairings.create')
     await device.claim(secretOf(link))
     const item = (await owner.json('pairings.list')).items[0]

@@ -69,8 +69,8 @@ const inFiles = async () => [
   ...needles.search(Buffer.from(node.output())).map(({ word }) => `what the node printed: ${word}`),
 ]
 
-describe('marker words at rest', () => {
-  it('are planted in every kind of content of every format, and their owner can find them', async () => {
+describe('unique words planted in content', () => {
+  it('are searchable by their owner after being imported in every kind of content of every format', async () => {
     const paths: Record<string, string> = {}
     for (const [name, bytes] of Object.entries({
       chatgpt: await plantedChatgpt(),
@@ -99,7 +99,7 @@ describe('marker words at rest', () => {
       expect((await machine.vivim(['import', path])).code).toBe(format === 'chatgpt' ? 3 : 0)
     }
     needles = needlesOf([...allPlants(), ...own.map(word), ...made])
-    // the search finds what there is to find
+    // Control: the scan finds the words in unencrypted data.
     expect(needles.search(await readFile(bare)).length).toBeGreaterThanOrEqual(15)
     for (const hidden of ['utf16le', 'hex', 'base64'] as const) {
       const bytes =
@@ -121,7 +121,7 @@ describe('marker words at rest', () => {
     expect((await http.json('search.find', { q: made[20], prefix: false })).total).toBeGreaterThan(0)
   })
 
-  it('are also submitted to the node by every other route', async () => {
+  it('are also submitted through every route other than imports, for the scans that follow', async () => {
     const [hit] = (await http.json('search.find', { q: plantsOf('chatgpt')['code'], prefix: false })).items
     const conversation = hit.conversation.id
     await http.json('notes.create', { target: conversation, text: `I think ${word('note')}` })
@@ -161,7 +161,7 @@ describe('marker words at rest', () => {
       await machine.done(line)
   })
 
-  it('stay out of a browser’s profile', async (test) => {
+  it('appear in no file of the browser’s profile', async (test) => {
     await requires(test, 'chromium')
     expect(await chromiumMissing()).toBe(undefined)
     const { items } = (await machine.done(['account', 'list', '--json'])).json()
@@ -172,7 +172,7 @@ describe('marker words at rest', () => {
       const page = await profile.newPage()
       await page.goto(link)
       await page.getByLabel('Display name').waitFor()
-      // what the interface answers, as a page gets it
+      // Fetches API responses as the page does.
       const text = await page.evaluate(
         async ([token, found]) => {
           const ask = async (path: string) => await (await fetch(path, { headers: { authorization: `Bearer ${token}` } })).text()
@@ -196,18 +196,18 @@ describe('marker words at rest', () => {
     expect(kept.some((path) => path.includes('IndexedDB'))).toBe(true)
   })
 
-  it('are in no file while the node runs', async () => {
+  it('appear in no file while the node runs', async () => {
     expect(node.output()).toContain('"method":"search.find"')
     expect(await inFiles()).toEqual([])
   })
 
-  it('are in no file after kills in the middle of an upload and of an import', async () => {
+  it('appear in no file after the node is killed during an upload and during an import', async () => {
     const { path } = writeExport(exports, 'chatgpt-json', { seed: 77, conversations: 900 })
     const bytes = await readFile(path)
     const words = await wordsIn(path)
     needles = needlesOf([...allPlants(), ...own.map(word), ...words.slice(0, 300)])
 
-    // half of an upload, and then the power goes
+    // Kills the node halfway through an upload.
     const half = Promise.withResolvers<void>()
     const uploading = http.json(
       'imports.upload',
@@ -226,7 +226,7 @@ describe('marker words at rest', () => {
     await cut
     expect(await inFiles()).toEqual([])
 
-    // a whole one, cut while it is being imported
+    // Kills the node while a complete upload is being imported.
     node = await machine.serve(['--account', await firstAccount()])
     http = await signIn(node.link)
     const run = await http.json('imports.upload', { name: 'x.json' }, { body: createReadStream(path) })
@@ -275,7 +275,7 @@ describe('marker words at rest', () => {
     const files = (await blobFiles(machine.data)).length
     await node.stop()
     const before = await holding(sought)
-    // the control: each of them is seen where it is, and in the search index too
+    // Control: before the deletion, every word is found, also in the search index.
     expect(new Set(before.flatMap(({ words }) => words)).size).toBe(18)
     expect(new Set(before.map(({ table }) => table))).toEqual(
       new Set(['chunk', 'conversation', 'conversation_tree', 'facet', 'search_block', 'note']),
@@ -288,7 +288,7 @@ describe('marker words at rest', () => {
     await erased(machine.data)
     await node.stop()
     expect((await holding(sought)).map(({ table, words }) => `${table}: ${words}`)).toEqual([])
-    // nor is what they were sealed in
+    // Their ciphertext is gone too.
     const store = await Promise.all(
       ['store.db', 'store.db-wal'].map((name) => readFile(join(machine.data, name)).catch(() => Buffer.alloc(0))),
     )
@@ -300,7 +300,7 @@ describe('marker words at rest', () => {
     expect((await blobFiles(machine.data)).length).toBe(files - 1)
   })
 
-  it('leave no sign-in secret behind', async () => {
+  it('include sign-in secrets and the passphrase, which appear in no data file', async () => {
     for (const entry of await readdir(machine.folder, { withFileTypes: true, recursive: true })) {
       if (!entry.isFile() || entry.parentPath.includes('profile')) continue
       const bytes = await readFile(join(entry.parentPath, entry.name))

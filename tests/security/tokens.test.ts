@@ -87,7 +87,7 @@ describe('the HTTP server', () => {
     const { refreshToken, capabilities } = await signIn(good)
     expect(capabilities).toEqual(['read'])
     expect(await signIn(good)).toMatchObject({ code: 'unauthenticated' })
-    // what a browser's session signs is another thing, and takes no device's place
+    // A session's signature cannot be used to sign in as a device.
     const { session } = (await post('/api/v1/auth/refresh', { refreshToken })).json()
     expect((await post('/api/v1/auth/renew', { ...good, did: undefined, device: undefined, session })).status).toBe(400)
     expect((await post('/api/v1/auth/challenge', { session })).status).toBe(400)

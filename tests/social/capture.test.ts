@@ -248,7 +248,7 @@ describe('an add-only token', () => {
     expect(await status(extension)).toBe(401)
   })
 
-  it('can call nothing else', async () => {
+  it('is refused by every other method', async () => {
     const { token } = await node.call('tokens.create', { name: 'Adder', scopes: ['add'] })
     const allowed = []
     for (const [name, method] of Object.entries<Method>(api)) {
@@ -263,7 +263,7 @@ describe('an add-only token', () => {
     })
   })
 
-  it('cannot import another format', async () => {
+  it('cannot import an account export in place of a capture', async () => {
     const body = JSON.stringify([{ ...siteReplies.claude(2), uuid: 'export' }])
     await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
   })

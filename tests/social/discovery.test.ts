@@ -55,7 +55,7 @@ it('neither sends nor serves anything without a public URL or a network mode', a
   await node.context.records(node.did).update((batch) => node.delivery.cancel(batch, id))
 })
 
-it('resolves a handle to a DID only if the card is that account’s and names the host', async () => {
+it('resolves a handle to a DID only if the contact card belongs to that account and lists the handle’s host', async () => {
   const [{ card }, { card: elsewhere }] = [
     stranger({ urls: ['https://good.example'] }),
     stranger({ urls: ['https://other.example'] }),

@@ -186,7 +186,7 @@ describe('threads', () => {
   })
 })
 
-describe('actions', () => {
+describe('actions on a post', () => {
   it('reshares to followers, until the reshare is undone or the post revoked', async () => {
     const id = await publish(alice, 'Pass it on')
     for (const end of [() => bob.call('feed.unreshare', { id }), () => alice.call('shares.revoke', { share: id })]) {

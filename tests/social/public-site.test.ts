@@ -168,7 +168,7 @@ describe('circles', () => {
   const as = (node: SocialNode, url: string, body?: string, keyId = node.did) =>
     signedHeaders(url, body, { keyId, key: node.context.accountOf(node.did).deviceKey, algorithm: 'hs2019' })
 
-  it('shows outsiders only what the visibility allows', async () => {
+  it('shows outsiders nothing of a secret circle, the name of a private one, and the members of a visible one', async () => {
     const view = async (visibility: 'secret' | 'private' | 'visible') =>
       getJson(`${alice.url}/circle/${(await alice.call('circles.create', { name: visibility, visibility })).id}`)
     expect(await view('secret')).toMatchObject({ status: 404 })

@@ -78,7 +78,7 @@ describe('an unknown certificate authority', () => {
       code: 'certificate-unknown',
       detail: expect.stringContaining('Install'),
     })
-    // one that vouches for itself under another's name is not the one that signed
+    // A self-signed certificate with the root's name is not the real signer.
     const posing = await secureNode(root, ['127.0.0.1'], other)
     const shown = await httpPeers.authorityAt(posing, signal).catch(() => undefined)
     if (shown)

@@ -106,7 +106,7 @@ describe('a certificate loaded from files', () => {
     tls.onChange((pair) => at.received.push(pair))
     expect([tls.pair, tls.root, tls.names]).toEqual([one, undefined, ['n1.local']])
     await at.minute()
-    // half of a renewal, nonsense, and nothing
+    // A half-written renewal, invalid content and missing files.
     put({ cert: two.cert })
     await at.minute()
     put({ cert: 'nonsense' })

@@ -123,7 +123,7 @@ describe('a new store', () => {
       expect((await stat(configDirectory)).mode & 0o777).toBe(0o700)
     }
     expect(first.said()).not.toContain((await readFile(path, 'utf8')).trim())
-    // nobody guesses it, so that no start pays for slow guesses
+    // A generated passphrase cannot be guessed, so its key derivation can be cheap.
     expect(JSON.parse(await readFile(join(directory, 'keychain.json'), 'utf8')).kdf).toMatchObject(randomCost)
     // From now on it is found, whoever starts.
     expect(await (await use(start())).get('account:a')).toEqual(secret)

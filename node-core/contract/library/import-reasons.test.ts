@@ -6,7 +6,7 @@ import { type ImportReasonCode, importReason, importReasons, knownReason, wordsO
 const root = join(import.meta.dirname, '../..')
 
 describe('import reason messages', () => {
-  it('start in lower case, have no final full stop, and have their placeholders filled in', () => {
+  it('start in lower case, have no final full stop, and contain only well-formed placeholders', () => {
     for (const [code, sentence] of Object.entries(importReasons)) {
       expect(sentence, code).toMatch(/^[a-z].*[^.\s]$/)
       expect(sentence.replace(/\{[a-z]+(, number)?\}/g, ''), code).not.toMatch(/[{}]/)

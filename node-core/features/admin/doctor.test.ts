@@ -25,7 +25,7 @@ async function verified(store: TestStore, signal = new AbortController().signal)
   return events
 }
 
-describe('the doctor', () => {
+describe('vivim doctor', () => {
   it('reports progress, and finally what it checked', async () => {
     await using store = await testStore()
     const blob = (

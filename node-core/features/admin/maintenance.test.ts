@@ -94,7 +94,7 @@ describe('the sweep of unused files', () => {
     const workPolicy = createWorkPolicy()
     workPolicy.set({ level: 'saving', sync: true })
     const done = begin({ workPolicy })
-    // many times what a sweep takes where it is not held back
+    // Far longer than a sweep takes when it is not deferred.
     for (let turn = 0; turn < 200; turn++) await store.reader.get('SELECT files FROM account', [])
     expect(await kept()).toEqual([true, true])
     workPolicy.set({ level: 'normal', sync: true })

@@ -41,7 +41,7 @@ it('aborts background work that becomes disallowed, and requests a poll only whe
   expect(workPolicy.during('files').aborted).toBe(false)
 })
 
-it('stops waiting for permission to work when the signal aborts', async () => {
+it('stops waiting for permission to run background work when the signal aborts', async () => {
   const workPolicy = createWorkPolicy()
   workPolicy.set({ level: 'paused', sync: true })
   const stop = new AbortController()

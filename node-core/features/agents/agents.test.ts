@@ -34,7 +34,7 @@ const say = (role: Role, ...parts: (string | Part)[]) => ({
   parts: parts.map((part): Part => (typeof part === 'string' ? { type: 'text', text: part } : part)),
 })
 
-describe('history', () => {
+describe('the history given to an agent', () => {
   it('turns system text and tool calls into quotations, and neutralizes agent programs’ tags', () => {
     const { turns, prompt } = continuationOf(
       id,

@@ -166,7 +166,7 @@ describe('a backup', () => {
     const verified = await verifyLog(other.storage, other.account, other.keyring.keysOf(1).sealer, new AbortController().signal)
     expect(verified.problems).toEqual([])
     expect(await other.storage.all('SELECT did FROM device')).toHaveLength(3)
-    // the keys of the first keychain open nothing that was restored
+    // The original keychain cannot open the restored store.
     await other.storage[Symbol.asyncDispose]()
     await expect(nodeIn(at('restored'), node.accountDeps.keychain)).rejects.toMatchObject({ code: 'keys-missing' })
   })
@@ -359,7 +359,7 @@ describe('an invalid backup', () => {
     for (const name of ['../evil', 'keychain.json', 'blobs/../../evil', '/etc/evil', `blobs/${'a'.repeat(16)}/aa/..`]) {
       await expect(restore([store, { ...store, name }]), name).rejects.toMatchObject({ code: 'backup-damaged' })
     }
-    // what is no store is none of ours
+    // The content is not a VIVIM store.
     await expect(restore([store])).rejects.toMatchObject({ code: expect.stringMatching(/^storage-corrupt|store-foreign$/) })
     expect((await readdir(folder)).sort()).toEqual(['data', 'made', 'restored'])
     expect(await readdir(at('restored'))).toEqual(['lock.db'])

@@ -38,7 +38,7 @@ beforeEach(async () => {
   await mkdir(at('to'))
   node = await nodeIn(at('data'))
   phrase = await phraseOf(node.accountDeps, node.account.device)
-  // so much that a change of little is a small part of it
+  // Large enough that a small change makes a much smaller increment.
   await add('first', 'words '.repeat(200_000))
 })
 afterEach(async () => {
@@ -115,7 +115,7 @@ describe('backups into a folder', () => {
     expect(second.bytes).toBeLessThan(whole.bytes * 0.8)
     expect(await verifyBackup(third.path, phrase)).toMatchObject({ backups: 3, manifest: { created: third.created } })
 
-    // each is as the store was then; the folder means the newest
+    // Each backup restores the store as it was then. A folder restores the newest.
     for (const [path, name, count] of [
       [whole.path, 'a', 1],
       [second.path, 'b', 2],
@@ -123,11 +123,11 @@ describe('backups into a folder', () => {
     ] as const) {
       await restored(path, name)
       expect(titles(at(name))).toBe(count)
-      // the first text is a file as well
+      // The first text is stored as a file too.
       expect((await blobsIn(at(name))).length).toBe(count + 1)
     }
     expect(await blobsIn(at('c'))).toEqual(await blobsIn(at('data')))
-    // an increment with nothing new is next to nothing
+    // An increment without changes is very small.
     const nothing = await backUp()
     expect(nothing.kind).toBe('increment')
     expect(nothing.bytes).toBeLessThan(5 * BLOCK)
@@ -179,7 +179,7 @@ describe('backups into a folder', () => {
     for (let chain = 0; chain < 4; chain++) {
       const { path } = await backUp(2)
       kinds.push((await backUp(2)).kind)
-      // makes the next one a whole one
+      // Damage forces the next backup to be a full one.
       if (chain < 3) await truncate((await newest()) ?? path, 20)
     }
     expect(kinds).toEqual(Array(4).fill('increment'))
@@ -231,7 +231,7 @@ describe('a full disk during a backup', () => {
       await rm(join(small, 'filling'))
       const whole = await into()
       const { bsize, bavail } = await statfs(small)
-      // room for the new file, and not for what changed in the store: that is not known before
+      // There is room for the new file, but not for the store's changes, whose size is not known in advance.
       await writeFile(join(small, 'filling'), randomBytes(bsize * bavail - 400_000))
       for (let n = 0; n < 12; n++) await add(`more ${n}`, 'words', false)
       expect(await codeOf(into())).toBe('storage-full')
@@ -278,7 +278,7 @@ describe('a chain of incremental backups', () => {
       expect(await codeOf(restored(third))).toBe('backup-damaged')
       await again()
     }
-    // what stands before the broken one is good still
+    // Backups before the damaged one still restore.
     await truncate(third, 100)
     expect(await codeOf(restored(third))).toBe('backup-damaged')
     await restored(second)

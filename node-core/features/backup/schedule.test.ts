@@ -28,7 +28,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
     failed: () => (error) => expect(error).toBeUndefined(),
   })
   const schedule = createBackupSchedule({
-    // as the machine's own, which counts parts of milliseconds
+    // Fractional milliseconds, like the real monotonic clock.
     clock: { now: clock.now, monotonic: () => clock.monotonic() + 0.25 },
     workPolicy: { allows: () => !power.saving },
     plan,
@@ -107,7 +107,7 @@ describe('scheduled backups', () => {
     expect(at.made).toEqual([])
     await at.pass(2)
     expect(at.made).toEqual(['/to'])
-    // long overdue: soon after the start, not at once
+    // An overdue backup runs soon after the start, but not immediately.
     const late = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: 0 })
     expect(late.schedule.status().next).toBe(late.clock.now() + 60_000)
   })
@@ -129,7 +129,7 @@ describe('scheduled backups', () => {
     const ahead = started.clock.now() + 10 * year
     const again = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: ahead })
     expect(again.schedule.status().next).toBe(again.clock.now() + 60_000)
-    // put right by a minute is no reason for one more
+    // A clock correction of one minute causes no extra backup.
     const little = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: again.clock.now() + 60_000 })
     await little.pass(23)
     expect(little.made).toEqual([])

@@ -89,7 +89,7 @@ describe('an account’s record', () => {
     urls.push('https://vivim.example.org')
     expect(read(await recordOf())).toMatchObject({ pds: ['https://vivim.example.org'] })
     urls.length = 0
-    // the old ones end
+    // The old records expire.
     expect(read(first, store.clock.now())).not.toBe('record-expired')
     store.clock.advance(recordLifetime)
     expect([read(first), read(second)]).toEqual(['record-expired', 'record-expired'])
@@ -117,7 +117,7 @@ describe('an account’s record', () => {
     const opened = read(now)
     expect(opened).toMatchObject({ roots: { successions: [{ replaces: store.account.did }] } })
     if (typeof opened === 'string') throw new Error(opened)
-    // with the old root alone the thief's opens, as nobody could know; beside the new one it is nothing
+    // A forged record is valid under the old root, but loses to one signed under the new root.
     expect(newerRecord(forged, now)).toBe(now)
     expect(newerRecord(now, forged)).toBe(now)
     expect(read(signRecord({ ...payload, device: thief.did, grants: [grant], roots: opened.roots }, thief.key))).toBe(

@@ -136,14 +136,14 @@ describe('devices', () => {
     expect(await at.authorize({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
     await expect(at.authorize({ ...asked, encryption: 'B'.repeat(43) })).rejects.toMatchObject({ code: 'already-there' })
-    // what is not widened is said, and not passed over
+    // Asking for more capabilities is an error, not silently ignored.
     const full = { ...asked, capabilities: ['read' as const, 'write' as const, 'publish' as const, 'grant' as const] }
     await expect(at.authorize(full)).rejects.toMatchObject({ code: 'conflict' })
     expect((await at.call('devices.list', {})).items[1]?.capabilities).toEqual(['read', 'write'])
     const node = { ...full, device: newDevice(9), kind: 'server' as const }
     const whole = await at.authorize(node)
     expect(whole.device.capabilities).toEqual(full.capabilities)
-    // nor is it narrowed
+    // Asking for fewer does not reduce the grant.
     expect(await at.authorize({ ...node, capabilities: ['read'] })).toEqual(whole)
     await at.call('devices.revoke', { device: phone })
     await expect(at.authorize(asked)).rejects.toMatchObject({ code: 'event-revoked' })

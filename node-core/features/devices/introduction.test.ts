@@ -35,7 +35,7 @@ const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
 it('admits a device that presents a grant signed by the root', async () => {
   const other = await otherDevice(store, 1)
   expect(await introduce(other.did, other.grant)).toBe(true)
-  // one that is known is not looked at again
+  // A known device is not checked again.
   await introduce(other.did, other.grant)
   expect(given).toBe(1)
 })

@@ -92,7 +92,7 @@ describe('a pairing', () => {
     expect(at.claim(secret, key)).toEqual(first)
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
     expect(await codeOf(() => at.claim(code, newKey()))).toBe('pairing-invalid')
-    // neither under another name, nor by the other way
+    // Neither another name nor the code allows a second claim.
     expect(await codeOf(() => at.claim(secret, key, 'Other'))).toBe('pairing-invalid')
     expect(await codeOf(() => at.claim(code, key))).toBe('pairing-invalid')
   })

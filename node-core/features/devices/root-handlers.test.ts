@@ -111,7 +111,7 @@ describe('replacing the root key', () => {
     const lost = { device: sold.did, seq: 1, id: sold.grant.signed.id }
     expect(await takes([phone.grant, phone.make('library.tagged', [tag('mine')]), sold.grant])).toEqual(Array(3).fill(undefined))
     await at.call('devices.revoke', { device: sold.did })
-    // the thief lets a device in and throws the person's own ones out
+    // The thief authorizes a device and revokes the user's own.
     expect(await takes([thief.grant, thief.make('library.tagged', [tag('of the thief')])])).toEqual([undefined, undefined])
     for (const device of [phone.did, store.account.device])
       await store.writer.append(store.account.id, [{ type: 'device.revoked', parts: [{ device, seq: 0, id: null }] }], root)
@@ -139,7 +139,7 @@ describe('replacing the root key', () => {
     expect((await rootKeyOf(store, store.account))?.did).toBe(done.root)
     await store.writer.append(store.account.id, [{ type: 'library.tagged', parts: [tag('again')] }])
 
-    // whatever the old root says from now on, from here or by another node that did not know
+    // Later events from the old root are refused, whether sent directly or relayed.
     const late = await lateEvents(root.key)
     expect(await takes(late)).toEqual(['event-revoked', 'event-missing-cause'])
     expect(await takes(late, 'none')).toEqual([undefined, undefined])
@@ -196,7 +196,7 @@ describe('replacing the root key', () => {
     await carried()
     expect(await there.states()).toEqual(await at.states())
     expect(Object.values(await there.states())).toEqual(['active', 'active'])
-    // it holds the old root's key: that revokes nobody any more
+    // That node holds the old root key, which can no longer revoke devices.
     expect(await there.code('devices.revoke', { device: store.account.device })).toBe('keys-missing')
     await there.call('account.set-root', { cold: false, phrase })
     expect((await rootKeyOf(second, second.account))?.did).toBe(first.root)
@@ -205,7 +205,7 @@ describe('replacing the root key', () => {
     const next = (await at.call('account.succeed', { phrase, keep: [] })) as { root: Did; gone: Did[] }
     expect(next.root).not.toBe(first.root)
     expect(next.gone).toEqual([second.account.device])
-    // cold before, cold after
+    // A root key that was offline stays offline.
     expect(await rootIsHere()).toBe(false)
     await carried()
     expect(await there.states()).toEqual(await at.states())
@@ -303,11 +303,11 @@ describe('replacing the root key', () => {
     await second.rebuild()
     expect(await titles()).toEqual(['once', 'twice'])
     expect((await second.call('notes.list', {})).items).toMatchObject([{ text: 'mine' }])
-    // the second import still holds what the first one brought
+    // The second import still contains the first one's content.
     await second.undo(once.id)
     await second.rebuild()
     expect(await titles()).toEqual(['twice'])
-    // the others take all of it
+    // The other node accepts every event.
     const outcomes = await store.writer.accept(store.account.id, await eventsOf(second), 'none')
     expect(outcomes.filter(({ code }) => code !== undefined)).toEqual([])
     await store.rebuild()

@@ -175,7 +175,7 @@ describe('an export', () => {
     const bytes = await exported(node)
 
     await using other = await testStore({ seed: 3 })
-    // notes keep when they were written
+    // Notes keep their original time.
     other.clock.advance(86_400_000)
     const report = await importInto(other, bytes)
     expect(report).toMatchObject({

@@ -49,7 +49,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(3)
   })
 
-  it('begin with the genesis and the grant of this device', async () => {
+  it('begin their log with the genesis event and this device’s grant', async () => {
     const account = await createAccount(parts())
     expect(await events()).toEqual(['account.created', 'device.granted'])
     const { sealer } = createKeyringOf(account)
@@ -138,7 +138,7 @@ describe('accounts', () => {
     expect(recovered.did).toBe(account.did)
     expect(recovered.device).not.toBe(account.device)
     expect(await storage.all('SELECT kind, number, by_recovery FROM data_key ORDER BY kind, number')).toEqual(keys)
-    // the same data keys: what was sealed before is open again
+    // The data keys are the same, so earlier ciphertext decrypts again.
     const sealed = createKeyringOf(account).sealer.seal('place', Buffer.from('before'))
     expect(Buffer.from(createKeyringOf(recovered).sealer.open('place', sealed)).toString()).toBe('before')
     expect((await openAccounts(parts(empty))).opened.map(({ device }) => device)).toEqual([recovered.device])

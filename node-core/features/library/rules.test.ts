@@ -25,7 +25,7 @@ const entry: fc.Arbitrary<IncomingEntry> = fc
     id: hex(id),
     parent: id === 0 ? null : hex((id - 1) >> 1),
     role: 'user',
-    // what a message says of itself goes with its hash
+    // A message's time is derived from its hash.
     time: hash === 0 ? time : hash,
     updated,
     hash: hash === 0 ? hex(100 + (time ?? 9)) : hex(hash),
@@ -225,7 +225,7 @@ describe('two simultaneous events from one device', () => {
       return { n: n + 1, stamp, fields: { title: hash }, blobs: {}, entries: [{ ...entry, hash }] }
     })
     expect(essence(fold(contributions))).toEqual(essence(fold([...contributions].reverse())))
-    // two imports of the same words, which stand elsewhere in each
+    // Two imports of the same text at different positions.
     const imports = ['01', '02'].map((one, n): Contribution => {
       const output = { ...entry, hash: 'aa', order: n }
       return { n: n + 1, stamp: { ...stamp, import: one }, fields: { title: 'a' }, blobs: {}, entries: [output] }

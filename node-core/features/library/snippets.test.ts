@@ -32,7 +32,7 @@ describe('a snippet', () => {
     const found = await store.call('search.find', { q: 'bobbins' })
     expect(found.items.map(({ conversation }) => conversation?.id)).toEqual([kept.id])
     expect((await store.call('conversations.list', { tag: ['shopping'] })).items.map(({ id }) => id)).toEqual([kept.id])
-    // no import brought it
+    // It belongs to no import.
     expect(await store.call('conversations.get', { conversation: kept.id })).toMatchObject({ imports: [], kind: null })
     expect(await store.events()).toEqual([
       'account.created',
@@ -73,7 +73,7 @@ describe('a snippet', () => {
     const shape = async ({ call }: TestStore) =>
       (await call('conversations.list', {})).items.map(({ id: _, ...rest }) => JSON.stringify(rest)).sort()
     expect(await shape(other)).toEqual(await shape(store))
-    // here it is there already
+    // The exporting store already has it.
     expect((await store.run(await opened(Buffer.concat(pieces)))).report.conversations).toMatchObject({
       imported: 0,
       unchanged: 2,
@@ -90,7 +90,7 @@ describe('a snippet', () => {
       { text: 'a', key: 'short' },
     ])
       await expect(store.call('library.capture', input)).rejects.toMatchObject({ code: 'bad-request' })
-    // three bytes a character: it still fits
+    // It fits even at three bytes per character.
     expect(await store.call('library.capture', { text: '語'.repeat(MAX_SNIPPET_LENGTH) })).toMatchObject({ messages: 1 })
   })
 

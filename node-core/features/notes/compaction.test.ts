@@ -65,7 +65,7 @@ it('replicas converge, keep all edits and verify, wherever notes were compacted'
         await store.rebuild()
         expect(await seen(store)).toEqual(ended)
       }
-      // of a note that is gone nothing is left
+      // A deleted note leaves no data.
       if (ended.listed.length === 0) expect(ended.said).toEqual([])
       await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()))
     }),

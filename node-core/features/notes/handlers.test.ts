@@ -88,7 +88,7 @@ describe('notes written at the same time', () => {
     expect(found.items.map(({ snippet }) => snippet.text)).toEqual(['douglas 🌲'])
   })
 
-  it('fail independently of each other', async () => {
+  it('are stored even when one of them fails', async () => {
     await using store = await testStore()
     await store.writer.write([{ sql: 'UPDATE account SET quota = ?', parameters: [10_000] }])
     const large = Buffer.from(store.random(30_000)).toString('base64')

@@ -123,7 +123,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('all my begin')
   })
 
-  it('reports the other editors’ cursors and their departure', async () => {
+  it('reports the other editors’ cursors, and when an editor leaves', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const caret = { anchor: 'AAA', head: 'AAB' }

@@ -140,7 +140,7 @@ describe('a note that is open at two nodes', () => {
     await expect.poll(texts(pages)).toEqual(all(pages, 'rye dark bread'))
     expect([await one.written(), await two.written()]).toEqual([1, 1])
 
-    // where the second stands on words that its own log lacks yet, it is whole there all the same
+    // The second node has the full text even when its log lacks the edits that it builds on.
     two.time.advance(saveDelays.rest)
     const textAt = async ({ store }: Node) => (await store.call('notes.get', { note })).text
     await expect.poll(() => Promise.all(nodes.map(textAt))).toEqual(['rye dark bread', 'rye dark bread'])
@@ -154,7 +154,7 @@ describe('a note that is open at two nodes', () => {
     expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
   })
 
-  it('shows cursors from the other node, and their departure', async () => {
+  it('shows cursors from the other node, and removes them when their editor leaves', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -183,7 +183,7 @@ describe('a note that is open at two nodes', () => {
     const page = await one.page(note, 1)
     const follows = () => output.filter((message) => message.do === 'follow').map(({ id }) => id)
     end.refused(1)
-    // what comes late changes nothing
+    // A late refusal changes nothing.
     end.refused(1)
     one.time.advance(retryDelays.first)
     expect(follows()).toEqual([1, 2])

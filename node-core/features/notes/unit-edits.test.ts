@@ -44,7 +44,7 @@ describe('the user’s edit of a unit', () => {
     expect(await versions(store, unit)).toEqual([edited])
     await store.call('notes.delete', { note: edited.id })
     expect(await versions(store, unit)).toEqual([])
-    // it may be changed again
+    // The unit can be edited again.
     expect((await store.call('units.edit', { unit, text: 'Again.' })).id).not.toBe(edited.id)
     await expect(store.call('units.edit', { unit: tool, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
   })

@@ -153,7 +153,7 @@ describe('sign-in links', () => {
   })
 })
 
-describe('renewal', () => {
+describe('session renewal', () => {
   it.each(['P-256', 'Ed25519'] as const)('requires proof of the session’s %s key, once per challenge', async (curve) => {
     const { session, prove } = await signIn(alice, curve)
     at.clock.advance(tokenLifetime)
@@ -347,7 +347,7 @@ describe('a device', () => {
       { ...right, signature: 'A'.repeat(86) },
     ]
     for (const one of wrong) expect(await codeOf(() => at.sessions.signInDevice(one))).toBe('unauthenticated')
-    // trying wrongly does not use a challenge up for the device
+    // Failed attempts do not consume the device's challenge.
     expect(await codeOf(() => at.sessions.signInDevice(right))).toBe('none')
     expect(await codeOf(() => at.sessions.signInDevice(right))).toBe('unauthenticated')
     const late = proof()
@@ -417,7 +417,7 @@ describe('a device', () => {
     for (const { accessToken } of [device, browser])
       expect(await codeOf(async () => without.verify(accessToken))).toBe('session-expired')
     expect(without.list(alice)).toEqual([])
-    // with the keys it is as it was
+    // Once the keys are back, the account works as before.
     at.closed.clear()
     const again = await at.open()
     expect(await codeOf(async () => again.verify(browser.accessToken))).toBe('none')

@@ -36,13 +36,13 @@ describe('sync acknowledgements', () => {
     }
     const exchange = (vectorClock = {}) => handlers['sync.exchange']({ cursor: null, vectorClock, changes: [] }, call)
     const { vectorClock } = await exchange()
-    // what an answer gives is acknowledged by the next question, and not by the answer
+    // Events count as acknowledged at the next request, not when they are sent.
     expect(await acknowledged.synced(1)).toEqual(new Map())
     store.clock.advance(1000)
     await exchange(vectorClock)
     const first = store.clock.now()
     expect(await acknowledged.synced(1)).toEqual(new Map([[other.did, first]]))
-    // written at most once a minute, and at the end
+    // Acknowledgements are saved at most once a minute, and on close.
     store.clock.advance(1000)
     await exchange(vectorClock)
     expect(writes).toHaveLength(1)
@@ -77,11 +77,11 @@ describe('sync acknowledgements', () => {
     expect(first.more).toBe(false)
     const parts = first.events.flatMap(({ chunks }) => chunks)
     expect(parts.filter((part) => part === null)).toHaveLength(2)
-    // not before it was said
+    // Nothing is acknowledged yet.
     expect(await acknowledged.synced(1)).toEqual(new Map())
     await exchange(first.vectorClock, { recent: 1 })
     expect(await acknowledged.synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
-    // a narrower scope takes nothing of it back, and a wider one gives nothing again
+    // Changing the scope neither undoes an acknowledgement nor resends events.
     const again = await exchange(first.vectorClock, { conversations: [] })
     expect(again.events).toEqual([])
     expect((await exchange(first.vectorClock, { recent: 3 })).events).toEqual([])

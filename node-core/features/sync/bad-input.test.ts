@@ -74,7 +74,7 @@ const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
   ],
   [
     'a non-minimal number encoding',
-    // behind the map, its version and the name `seq`
+    // After the map header, the version and the key `seq`.
     () => altered(forged({}), (bytes) => Buffer.concat([bytes.subarray(0, 8), Buffer.of(0x18), bytes.subarray(8)])),
     'event-not-canonical',
   ],
@@ -257,17 +257,17 @@ it('a store restored with its old key is told of the fork, both sides keep both 
   const [ours, theirs] = [await idsOf(second), await idsOf(copy)]
   await second.writer.accept(1, [other.make('library.tagged', tag('of another'))], 'any')
   const as = (device?: Did) => outboundOf(copy, transportOf(second, undefined, device))
-  // under its own key it is told so, and what it gave is no more than the proof
+  // Syncing under its own key reports the fork, and its events are kept only as proof.
   const report = await syncOnce(as(copy.account.device), unknownPeer(), signal)
   expect(report).toMatchObject({ equal: false, fork: { device: copy.account.device } })
   expect(new Set(report.refused.map(({ by, code }) => `${by} ${code}`))).toContain('there event-fork')
   for (const store of [second, copy]) await expect(write(store, 'more')).rejects.toMatchObject({ code: 'event-fork' })
-  // another device carries it all
+  // Another device can sync every event.
   expect(await syncOnce(as(other.did), unknownPeer(), signal)).toMatchObject({ equal: true })
   expect(await rootOf(copy)).toBe(await rootOf(second))
   expect(await dumpRows(copy)).toEqual(await dumpRows(second))
   for (const store of [second, copy]) expect(await idsOf(store)).toEqual(expect.arrayContaining([...ours, ...theirs]))
-  // what other devices said comes through
+  // Other devices' events still arrive.
   expect((await ask(copy, {})).vectorClock[other.did]).toBe(2)
   await copy[Symbol.asyncDispose]()
 })

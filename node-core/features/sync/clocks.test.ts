@@ -95,7 +95,7 @@ describe('events written while a node’s clock was ahead', () => {
 describe('events accepted from another device while the node’s clock was ahead', () => {
   const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
 
-  it('are reissued by the node, since the device may never reconnect', async () => {
+  it('are signed again by the node with a correct time, since the device may never reconnect', async () => {
     const phone = await otherDevice(first, 1)
     await first.writer.accept(1, [phone.grant, phone.make('library.tagged', [tag('before')])], 'any')
     await ahead(() => first.writer.accept(1, [phone.make('library.tagged', [tag('ahead')])], 'any'))

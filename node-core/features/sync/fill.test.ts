@@ -113,9 +113,9 @@ describe('files', () => {
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(3_500_000)))
     expect(await found(second, 'walnut')).toBe(1)
     await same()
-    // nothing of the pieces is left
+    // No partial download is left.
     expect(await second.blobs.used(second.account.did)).toBe(await first.blobs.used(first.account.did))
-    // it is indexed once: an edit elsewhere in the conversation changes nothing of that
+    // The file is indexed exactly once.
     await second.rebuild()
     expect(await found(second, 'walnut')).toBe(1)
     expect(await backfillOnce(fillOf(second, http), signal)).toEqual({
@@ -189,7 +189,7 @@ describe('files', () => {
     expect(await second.blobs.used(account.did)).toBe(before)
     await backfillOnce(fillOf(second, transportOf(first)), signal)
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_000_000)))
-    // and what no conversation uses is given to nobody
+    // A file that no conversation uses is not served.
     const stray = await put(first, noise(77))
     const answer = decode<FillResponse>((await fillFrom(first, { blobs: [{ blob: stray, from: 0 }] })).body)
     expect(answer.given.blobs).toEqual([])
@@ -229,7 +229,7 @@ describe('files', () => {
 const fillFrom = (store: TestStore, wanted: object): Promise<{ body: Uint8Array }> =>
   transportOf(store).ask('/api/v1/sync/fill', encode({ wanted }), signal)
 
-describe('parts', () => {
+describe('event parts', () => {
   /** A device's note, and the same without its bytes. */
   const noted = async () => {
     const other = await otherDevice(first, 1)
@@ -243,7 +243,7 @@ describe('parts', () => {
     await first.writer.accept(1, [other.grant, made], 'any')
     expect((await second.writer.accept(1, [other.grant, bare], 'none')).map(({ code }) => code)).toEqual([undefined, undefined])
     expect([await lacking(second), await tags(second)]).toEqual([1, 0])
-    // it passes them on as they are, and says so
+    // The node passes the events on without their parts, and verification reports them.
     expect((await eventsOf(second)).at(-1)?.chunks).toEqual([null])
     expect((await problems(second)).map(({ code }) => code)).toEqual(['event-chunks'])
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1, lacking: { here: false } })
@@ -251,7 +251,7 @@ describe('parts', () => {
     await sync()
     await same()
     expect(await problems(second)).toEqual([])
-    // again changes nothing
+    // Receiving a part again changes nothing.
     expect(await backfillerOf(second).take(second.account, { parts: [made.chunks[0] as Uint8Array], blobs: [] })).toBe(0)
     await second.rebuild()
     await same()
@@ -264,7 +264,7 @@ describe('parts', () => {
     expect(await sync()).toMatchObject({ equal: true, lacks: 1 })
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pushed: 1, lacking: { there: false } })
     await same()
-    // what is gone everywhere is said, and asked for again
+    // A part that neither node has is reported and requested again.
     const gone = { ...other.make('library.tagged', [{ target: { conversation: new Uint8Array(16) }, tag: 'x', on: true }]) }
     for (const store of [first, second]) await store.writer.accept(1, [{ ...gone, chunks: [null] }], 'none')
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toEqual({
@@ -278,7 +278,7 @@ describe('parts', () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
-    // nor does a tombstone take them along
+    // A tombstone does not erase them either.
     await first.writer.accept(1, [other.grant], 'any')
     const grants = (await eventsOf(first)).length
     const named = other.make('library.note-deleted', [{ note: new Uint8Array(16), chunks: other.grant.signed.envelope.chunks }])
@@ -288,7 +288,7 @@ describe('parts', () => {
     await same()
   })
 
-  it('are no longer awaited once a tombstone names them', async () => {
+  it('are no longer requested once a tombstone marks them as deleted', async () => {
     const { other, made, bare } = await noted()
     const named = other.make('library.conversation-deleted', [
       { conversation: new Uint8Array(16).fill(7), incarnation: 0, chunks: made.signed.envelope.chunks },
@@ -401,7 +401,7 @@ describe('an import that is erased while another import includes the same conten
     await erase(first)
     await second.undo(again.id)
     await sync()
-    // here it is awaited no longer once the last that holds it is erased
+    // The part is no longer awaited once the last import that holds it is erased.
     await erase(second)
     await sync()
     await backfillOnce(fillOf(second, transportOf(first)), signal)

@@ -85,7 +85,7 @@ describe('sync over a live connection', () => {
     for (let id = 1; answer.payload.more; id++) {
       live.send('sync', { cursor: answer.payload.newCursor }, id)
       answer = await live.next()
-      // an answer, never a push in between
+      // Only responses arrive, with no push in between.
       expect(answer.id).toBe(id)
     }
     await store.import([conversation('new')])
@@ -93,7 +93,7 @@ describe('sync over a live connection', () => {
     expect((await live.next()).payload.events.length).toBeGreaterThan(0)
   })
 
-  it('only announces an event that is too large for a message', async () => {
+  it('sends only a notice for an event that is too large for a message', async () => {
     using live = await node.connect()
     live.send('sync', {}, 1)
     await live.next()
@@ -109,7 +109,7 @@ describe('sync over a live connection', () => {
     expect(payload.vectorClock[other.did]).toBe(2)
     live.send('sync', { cursor: payload.newCursor, vectorClock: payload.vectorClock }, 2)
     expect(await live.next()).toMatchObject({ id: 2, payload: { more: false } })
-    // and what is asked for by a message that cannot hold it is asked for by a request
+    // An event too large for a message must be fetched with an HTTP request.
     live.send('sync', { cursor: payload.newCursor, vectorClock: { ...payload.vectorClock, [other.did]: 1 } }, 3)
     expect(await live.next()).toMatchObject({ id: 3, payload: { code: 'too-large' } })
   })

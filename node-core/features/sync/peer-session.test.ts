@@ -50,7 +50,7 @@ describe('a node that signs in at another', () => {
     const answered = peer.transport(async (refused) => (refused === undefined ? second : next(refused)))
     expect((await answered.ask('/api/v1/devices', undefined, signal)).status).toBe(200)
     expect(sessionsOf()).toBe(1)
-    // asked for twice at once, it is renewed once
+    // Two concurrent requests cause one renewal.
     const [a, b] = await Promise.all([next(second), next(second)])
     expect(a).toBe(b)
     expect(sessionsOf()).toBe(1)

@@ -153,7 +153,7 @@ describe('two nodes', () => {
     await second.writer.accept(1, [back], 'any')
     following.tell()
     await expect.poll(() => rootOf(first)).toBe(await rootOf(second))
-    // and keep the connection meanwhile
+    // The connection stays open meanwhile.
     await first.import([conversation('after')])
     node.tell()
     await following.inSync()
@@ -169,7 +169,7 @@ describe('two nodes', () => {
     await second.writer.accept(1, [other.forge('future.thing', ['there'], next)], 'any')
     await using following = await follow()
     await following.until(() => following.reports.length > 0)
-    // a fork of a third device: nothing is refused, nothing is equal, and both wait
+    // With a third device's fork, the logs stay unequal without any refusal, and both nodes wait.
     for (let turn = 0; turn < 50; turn++) await new Promise(setImmediate)
     expect(following.counts.requests).toBeLessThan(20)
   })

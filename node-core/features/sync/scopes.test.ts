@@ -109,8 +109,8 @@ const action = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('sync' as const), scope: scopes }) },
 )
 
-describe('a scope', () => {
-  it('syncs every event but only its own import parts, and widening it to everything equals a full sync', async () => {
+describe('a partial sync’s scope', () => {
+  it('syncs every event but only the import content within it, and equals a full sync once widened to everything', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
@@ -177,7 +177,7 @@ describe('a scope', () => {
       using live = await node.connect(['read'])
       live.send('sync', { cursor: null, vectorClock: {}, changes: [], scope: { recent: 1 } }, 1)
       await live.next()
-      // older than what is there: it is none of the newest
+      // This is older than the stored conversations, so it is outside the scope.
       await first.import([conversation(2, 1)])
       await first.import([conversation(3, 9)])
       node.tell()
@@ -217,7 +217,7 @@ describe('a scope', () => {
       live.send('sync', request, 2)
       expect((await live.next()).payload).toMatchObject({ events: [], more: false })
       expect(asked).toBe(0)
-      // what is told of it afterwards comes behind the look that found nothing
+      // A later import is pushed although the earlier check found nothing.
       await first.import([conversation(2, 9)])
       node.tell()
       expect((await live.next()).payload).toMatchObject({ more: false })

@@ -100,7 +100,7 @@ describe('the stream of new events', () => {
           else if (step === 'read') {
             if (await held()) await read()
           } else {
-            // what was sent and not read is lost with the connection
+            // Events that were sent but not read are lost with the connection.
             stream[Symbol.dispose]()
             stream = await listen(last)
           }
@@ -128,7 +128,7 @@ describe('the stream of new events', () => {
       const event = await stream.next()
       expect(event).toMatchObject({ event: 'exchange', data: { events: [], more: true } })
       expect((await exchange({ cursor: event?.data.newCursor })).events).toEqual(await all())
-      // who is cut off here is not sent there again
+      // A client that reconnects here is not told to run an exchange again.
       using again = await listen(event?.id)
       await append('later')
       for (const one of [stream, again]) expect((await one.next())?.event).toBe('events')
@@ -197,7 +197,7 @@ describe('a client that stops reading', () => {
   it('has only a page or two buffered, and receives everything when it reads again', async () => {
     const answer = await connect()
     await fill()
-    // the node has time for all of it, had it not waited
+    // Enough time for the node to read everything, if it ignored backpressure.
     for (let n = 0; n < 100; n++) await node.ask('/healthz')
     expect(node.pages()).toBeLessThan(BATCHES)
     const got: string[] = []

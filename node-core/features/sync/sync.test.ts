@@ -87,7 +87,7 @@ describe('two nodes', () => {
     expect(await syncOnce(outboundOf(second, counted), unknownPeer(), signal)).toMatchObject({ equal: true, refused: [] })
     await same()
     expect(asked.length).toBeGreaterThan(3)
-    // one event more than a page holds, at most
+    // A response exceeds the page size by at most one event.
     expect(Math.max(...asked)).toBeLessThan(2_500_000)
   })
 
@@ -181,7 +181,7 @@ describe('a node that receives a sync request', () => {
     // a client that holds some of one chain and nothing of the other
     const some = await eventsOf(first, { [first.account.did]: 1, [first.account.device]: 150 })
     expect(some).toHaveLength(all.length - 151)
-    // the same events with the same parts, in the same order, whatever stands between them
+    // The same events and parts arrive in the same order.
     const reported = (events: readonly SignedEvent[]) =>
       events.map(({ envelope, chunks }) =>
         [envelope, ...chunks].map((bytes) => bytes && Buffer.from(bytes).toString('hex')).join(),
@@ -249,7 +249,7 @@ describe('a failing sync', () => {
       },
     }
     await expect(syncOnce(parts, state, signal)).rejects.toMatchObject({ code: 'unavailable' })
-    // a page is asked for by what is stored then: else the other looks through all pages before it
+    // Each page is requested with the current vector clock, so that the peer need not scan earlier pages.
     expect(clocks).toEqual([undefined, undefined, expect.any(Number), expect.any(Number)])
     expect(await syncOnce(outboundOf(second, transportOf(first)), state, signal)).toMatchObject({ equal: true, pushed: 0 })
     await same()
@@ -265,7 +265,7 @@ describe('a failing sync', () => {
     const failed = syncOnce(
       {
         ...parts,
-        // the first page has failed long before the next one is here
+        // The first page fails before the next one arrives.
         peer: { ...peer, exchange: async (...call) => await setImmediate(await peer.exchange(...call)) },
         async accept() {
           if (++calls === 1) throw new VivimError('storage-full')
@@ -335,7 +335,7 @@ describe('following another node', () => {
         wait: (milliseconds, signal) =>
           new Promise((resolve) => {
             if (failing === 0) {
-              // nothing new: until something is
+              // Waits until there is something new.
               signal.addEventListener('abort', () => resolve(), { once: true })
               return
             }

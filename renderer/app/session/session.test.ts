@@ -104,7 +104,7 @@ describe('the page’s session', () => {
     expect(next.token()).toBe('token 2')
   })
 
-  it('reports why there is no session', async () => {
+  it('distinguishes a missing session from an invalid sign-in link', async () => {
     const { fetch } = server()
     const none = pageOf(fetch)
     await none.start()
@@ -192,7 +192,7 @@ describe('the page’s session', () => {
     expect(await page.renew()).toBe(false)
     expect(page.currentState).toEqual({ state: 'signed-out', why: 'other-node' })
     expect([state.proofs, (await device.load())?.did]).toEqual([0, keys.did])
-    // nor is it taken off the screen on which it is paired again
+    // The page also stays on the pairing screen.
     page.pair()
     expect(await page.renew()).toBe(false)
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
@@ -212,7 +212,7 @@ describe('the page’s session', () => {
     await page.start()
     expect(page.currentState).toEqual({ state: 'signed-out', why: 'forked' })
     expect(await device.load()).toMatchObject({ did: keys.did, forked: true })
-    // where the person pairs it again they are left alone
+    // Pairing again is not interrupted.
     page.pair()
     expect(await page.renew()).toBe(false)
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })

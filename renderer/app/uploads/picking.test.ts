@@ -24,7 +24,7 @@ it('makes one import of a picked folder, without its hidden files', () => {
   ])
   expect(others).toEqual([])
   expect(picked?.files.map(({ path }) => path)).toEqual(['home/.claude/projects/1.jsonl', 'home/x/2.jsonl'])
-  // the chosen folder itself may be hidden: it was chosen
+  // The chosen folder itself may be hidden.
   expect(pickFolder([file('1.jsonl', '.hidden/1.jsonl')])[0]?.files).toHaveLength(1)
 })
 

@@ -12,11 +12,11 @@ it('computes the rate from the last few seconds, and gives none from too short a
   expect([rateOf(samples), secondsLeft(samples, 10_000)]).toEqual([null, null])
   seen(1000, 10_000)
   expect([rateOf(samples), secondsLeft(samples, 30_000), secondsLeft(samples, 5000)]).toEqual([10_000, 2, 0])
-  // it gets slower: what was long ago counts no more
+  // The transfer slows down, and old samples no longer count.
   seen(11_000, 20_000)
   seen(13_000, 22_000)
   expect(rateOf(samples)).toBe(1000)
-  // nothing moves
+  // The transfer stalls.
   for (let at = 14_000; at <= 30_000; at += 1000) seen(at, 22_000)
   expect([rateOf(samples), secondsLeft(samples, 30_000)]).toEqual([null, null])
 })

@@ -66,7 +66,7 @@ describe('orderTree', () => {
       { seed, numRuns: 200 },
     )
   })
-  it('walks a chain of 200,000 messages without exhausting the stack', () => {
+  it('handles a chain of 200,000 messages without exhausting the stack', () => {
     const nodes = Array.from({ length: 200_000 }, (_, index) =>
       node(String(index), index === 0 ? null : String(index - 1)),
     ).reverse()

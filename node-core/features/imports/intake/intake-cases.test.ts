@@ -92,7 +92,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('compares a conversation again when it changed concurrently', async () => {
+  it('compares a conversation with the store again when the user edits it during the import', async () => {
     const store = await testStore()
     const id = store.idOf({ source: 'chatgpt', key: 'a' })
     await store.import([conversation('a', [message('1', 'one')])])

@@ -81,7 +81,7 @@ describe('checkWhole', () => {
     expect((await check('photo.png', Buffer.concat([Buffer.from('89504e470d0a1a0a', 'hex'), latin]))).warnings).toEqual([])
   })
 
-  it('accepts a single 200 MB string, which is later reported as too large an element', async () => {
+  it('accepts a single 200 MB string, which the JSON reader later reports as too large', async () => {
     const piece = Buffer.alloc(1024 * 1024, 'x')
     const size = 200 * piece.length + 4
     const endless = exportFile('conversations.json', size, async function* () {

@@ -75,7 +75,7 @@ describe('deleted content', () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
-    // what was said before counts no more, and goes as well
+    // Superseded annotations are erased too.
     await store.call('tags.add', { target: id, tag: 'keep' })
     await store.call('tags.remove', { target: id, tag: 'keep' })
     await store.call('notes.create', { target: id, text: 'walnut' })
@@ -140,7 +140,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('stays deleted until it is imported again, and then starts fresh', async () => {
+  it('loses its user edits and tags when it is imported again', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -223,7 +223,7 @@ describe('deleted content', () => {
     expect((await store.call('conversations.list', {})).items.map(({ title }) => title)).toEqual(['Quince b'])
     expect(await orphans()).toEqual([])
     expect(await erasableImports(store.reader, store.account.id, store.clock.now())).toEqual([])
-    // what the person said of it waits for it
+    // The user's note is kept in case the conversation is imported again.
     expect((await store.call('notes.list', {})).items).toHaveLength(1)
     await store.import([withPicture('a', picture)])
     expect((await store.call('notes.list', { target: at('a') })).items).toHaveLength(1)

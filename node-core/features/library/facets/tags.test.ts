@@ -23,7 +23,7 @@ describe('a tag', () => {
     store.clock.advance(1)
     const added = await store.call('tags.add', { target: ids[0], tag: 'fruit' })
     expect((await store.call('tags.list', { target: ids[0] })).items).toEqual([added])
-    // the log’s clock never goes back, whatever the machine’s does
+    // The log's clock never goes back, even if the system clock does.
     store.clock.advance(-60_000)
     const again = await store.call('tags.add', { target: ids[0], tag: 'fruit' })
     expect(again.time).toBeGreaterThanOrEqual(added.time)

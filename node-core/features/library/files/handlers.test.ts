@@ -52,7 +52,7 @@ it('reports a file as pending until it syncs from another node, and an unknown f
 
   await backfillOnce(fillOf(second, transportOf(first)), signal)
   expect(await ask(second, id)).toMatchObject({ size: 9 })
-  // what nobody is to send any more is not there
+  // A file that is no longer awaited is reported as not found.
   await second.blobs.delete(second.account.did, id)
   await expect(ask(second, id)).rejects.toMatchObject({ code: 'blob-not-found' })
 })

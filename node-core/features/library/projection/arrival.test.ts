@@ -136,7 +136,7 @@ async function eventsOf(owner: Did, steps: readonly Step[]): Promise<Foreign[]> 
         add('library.tagged', { target, tag: one.tag, on: one.on })
         break
       case 'note':
-        // each writer has a note of its own incarnation: a note never moves
+        // Each incarnation gets its own note, because a note never changes its target.
         for (const update of rewrite(undefined, one.text, n + 1))
           add('library.note-written', { note: importOf(10 + one.which + 2 * one.incarnation), target, update })
         break
@@ -168,7 +168,7 @@ async function outcomeOf(steps: readonly Step[], order: readonly number[]) {
 }
 
 describe('events from other devices', () => {
-  it('give the same library in any order', async () => {
+  it('give the same library whatever their order of arrival', async () => {
     const histories = fc.array(step, { minLength: 2, maxLength: 9 })
     await fc.assert(
       fc.asyncProperty(

@@ -21,7 +21,7 @@ describe('a note written once', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.nat(0xffff_ffff), (text, client) => {
         const [update] = rewrite(undefined, text, client)
-        // half a character is none
+        // A lone surrogate is replaced.
         expect(textIn(update as Uint8Array)).toBe(Buffer.from(text).toString())
       }),
     )
@@ -51,10 +51,10 @@ describe('a note edited concurrently by two writers', () => {
           [3, 2],
         ] as const) {
           const ann = rewrite(start, textOf('ann'), first)
-          // each on a device of its own
+          // The writers use separate devices.
           const apart = together([start, ...ann, ...rewrite(start, textOf('ben'), second)])
           expect(wordsIn(textIn(apart))).toEqual(wordsIn(textOf('ann', 'ben')))
-          // on one, from a page that shows the note as it was before
+          // The writers use one device, and the second page shows an outdated text.
           const saved = together([start, ...ann])
           const late = together([saved, ...rewrite(saved, textOf('ben'), second, textOf())])
           expect(wordsIn(textIn(late))).toEqual(wordsIn(textOf('ann', 'ben')))
@@ -124,7 +124,7 @@ describe('a note of many edits', () => {
 
     await store.rebuild()
     expect(await store.call('notes.get', { note: note.id })).toEqual(note)
-    // what was read before may still be changed by one who read it before
+    // A revision from before the compaction can still be edited.
     const text = `${note.text} end`
     expect((await store.call('notes.update', { note: note.id, text, revision: note.revision })).text).toBe(text)
     await store.call('notes.delete', { note: note.id })
@@ -132,7 +132,7 @@ describe('a note of many edits', () => {
     expect((await verified()).problems).toEqual([])
   })
 
-  it('keeps both sides when another device compacts it during a local edit', async () => {
+  it('keeps both devices’ text when another device compacts it during a local edit', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'a' })
     for (let n = 0; n < 40; n++) await first.call('notes.update', { note: note.id, text: `a${'b'.repeat(n + 1)}` })
@@ -181,8 +181,8 @@ describe('a note of many edits', () => {
   })
 })
 
-describe('a revision', () => {
-  it('identifies the text that its writer had read, despite deletions before and after', async () => {
+describe('a note’s revision', () => {
+  it('identifies the text that its writer had read, even when text is deleted before and after', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })

@@ -238,7 +238,7 @@ describe('a search', () => {
     expect(names((await search('sourd0ugh')).hits)).toEqual([])
   })
 
-  it('sees an appended document immediately, and nothing from other accounts', async () => {
+  it('finds an added document immediately, and nothing from other accounts', async () => {
     expect((await search('fugue')).hits).toEqual([])
     await append(storage, [document(1, 0, 'a fugue')])
     expect(names((await search('fugue')).hits)).toEqual(['1/0'])

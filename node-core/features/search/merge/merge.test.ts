@@ -52,7 +52,7 @@ function failing(n: number): Transactor {
   }
 }
 
-describe('a merge', () => {
+describe('a merge of index segments', () => {
   it('combines many segments into one and deletes the originals', async () => {
     await appendMany(200)
     expect(await merge()).toBe(true)
@@ -195,7 +195,7 @@ describe('the merge plan', () => {
   const rows = (...sizes: number[]) =>
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
-  it('waits for enough segments of one size', () => {
+  it('merges nothing until there are enough segments of a similar size', () => {
     expect(planMerge(rows(...Array.from({ length: 47 }, () => 1)), defaultMergePolicy)).toEqual([])
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])

@@ -55,7 +55,7 @@ it('folds several tool calls in a row, but neither a single call nor the text ar
   expect(kinds(units, [messageId(4)]).slice(0, 7)).toEqual(Array(7).fill('unit'))
 })
 
-describe('rows', () => {
+describe('transcript rows', () => {
   const units = talk(
     { role: 'user', units: 2 },
     { folded: true, units: 2, author: 'python' },

@@ -201,7 +201,7 @@ describe('contents', () => {
       ).parts,
     ).toEqual([{ type: 'artifact', id: 'd1', kind: 'code/python', title: 'Plan', language: 'python', text: 'x = 1', raw: body }])
   })
-  it('keeps an unknown content type raw', async () => {
+  it('keeps content of an unknown type unchanged, as an unknown part', async () => {
     const content = { content_type: 'smell_o_vision', notes: ['oak'] }
     expect((await one(raw('m', content))).parts).toEqual([{ type: 'unknown', kind: 'smell_o_vision', raw: content }])
   })
