@@ -97,7 +97,7 @@ describe('posts', () => {
     await alice.call('shares.revoke', { share: id })
   })
 
-  it('shows no link share, direct share, draft or revoked share', async () => {
+  it('publishes no link share, direct share, draft or revoked share on the public site', async () => {
     const revoked = await publish('Hidden')
     const lists = ['/@alice', '/public', '/outbox', '/feed', `${me}/outbox?page=first`, `${me}/feed.atom`]
     for (const path of [...lists, `/acu/${revoked}`]) expect(await read(path)).toContain('Hidden')

@@ -155,7 +155,7 @@ describe('jsonElements', () => {
     ['{1:2}', 'import-damaged', 'at byte 1'],
     ['{"a":[1]"b":2}', 'import-damaged', 'at byte 8'],
     ['["abc', 'import-damaged', 'inside a string, at byte 5'],
-  ])('refuses %j', async (text, code, place) => {
+  ])('rejects the malformed document %j', async (text, code, place) => {
     const error = await failureOf(read(memoryFile('inner/conversations.json', Buffer.from(text, 'latin1'))))
     expect(error).toMatchObject({ code })
     expect(error.message).toContain('“inner/conversations.json”')
