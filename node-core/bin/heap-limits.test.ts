@@ -6,8 +6,8 @@ import { expect, it } from 'vitest'
 const program = `
   import { setImmediate } from 'node:timers/promises'
   import { getHeapSpaceStatistics } from 'node:v8'
-  import { withSmallHeap } from ${JSON.stringify(new URL('./heap-limits.ts', import.meta.url).href)}
-  await withSmallHeap(async () => {})
+  import { limitHeap } from ${JSON.stringify(new URL('./heap-limits.ts', import.meta.url).href)}
+  limitHeap()
   const kept = []
   for (let n = 0; n < 1_000_000; n++) {
     kept[n % 50_000] = { n, list: [n] }
@@ -22,8 +22,8 @@ async function youngMebibytes(...flags: string[]): Promise<number> {
   return Number(stdout)
 }
 
-it('stops the young generation from growing past 8 MiB, unless the user sets its size', async () => {
-  const [limited, chosen] = await Promise.all([youngMebibytes(), youngMebibytes('--max-semi-space-size=16')])
-  expect(limited).toBe(8)
-  expect(chosen).toBeGreaterThan(8)
+it('stops the young generation from growing past 16 MiB, unless the user sets its size', async () => {
+  const [limited, chosen] = await Promise.all([youngMebibytes(), youngMebibytes('--max-semi-space-size=32')])
+  expect(limited).toBe(16)
+  expect(chosen).toBeGreaterThan(16)
 })

@@ -6,11 +6,13 @@ import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 /** The main thread's young generation stops growing once each of its two halves has this size. */
-const SEMI_SPACE_MIB = 4
+const SEMI_SPACE_MIB = 8
 /** The flags apply to every thread, so other threads start with this size, or with their own limit if that is less. */
 const THREAD_SEMI_SPACE_MIB = 16
 /** A full collection runs when the old generation has grown by this much. V8 would wait for up to 300%. */
-const OLD_GROWTH_PERCENT = 40
+const OLD_GROWTH_PERCENT = 50
+/** One small buffer that survives keeps its whole pool alive until the next full collection. */
+const POOL_BYTES = 8192
 
 function semiSpaceBytes(): number {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')
@@ -18,21 +20,23 @@ function semiSpaceBytes(): number {
 }
 
 /**
- * Runs `start`, and limits the heap from then on. The young generation does not grow during `start`, because what modules
- * allocate survives anyway. It does nothing more if the user has given Node a size.
+ * Call it on the main thread once the node has started: with changed flags, V8 compiles Node's own modules again instead of
+ * using their cache. It does nothing if the user has given Node a size.
  */
-export async function withSmallHeap<T>(start: () => Promise<T>): Promise<T> {
-  if (/semi[-_]space/.test(`${process.execArgv} ${process.env['NODE_OPTIONS']}`)) return await start()
+export function limitHeap(): void {
+  if (/semi[-_]space/.test(`${process.execArgv} ${process.env['NODE_OPTIONS']}`)) return
   setFlagsFromString(`--heap-growing-percent=${OLD_GROWTH_PERCENT}`)
   setFlagsFromString(`--min-semi-space-size=${THREAD_SEMI_SPACE_MIB}`)
+  // Finished compiler jobs otherwise queue up to be freed. A burst of them takes 50 MB, which the allocator then keeps.
+  setFlagsFromString('--no-maglev-destroy-on-background')
+  Buffer.poolSize = POOL_BYTES
   let mayGrow: boolean | undefined
-  function allowGrowth(allowed: boolean): void {
-    if (allowed !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${allowed ? 2 : 1}`)
-    mayGrow = allowed
+  function adjust(): void {
+    const isSmall = semiSpaceBytes() < 0.75 * SEMI_SPACE_MIB * 2 ** 20
+    if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`)
+    mayGrow = isSmall
   }
-  allowGrowth(false)
-  const started = await start()
+  adjust()
   // V8 shrinks the young generation of an idle node, so this is decided again after each collection.
-  new PerformanceObserver(() => allowGrowth(semiSpaceBytes() < 0.75 * SEMI_SPACE_MIB * 2 ** 20)).observe({ type: 'gc' })
-  return started
+  new PerformanceObserver(adjust).observe({ type: 'gc' })
 }

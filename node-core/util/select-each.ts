@@ -1,33 +1,35 @@
 /** Looks up many keyed hashes with one statement. */
-import type { Reader, Value } from '../ports/storage.ts'
+import type { Reader } from '../ports/storage.ts'
 
 const NAMES_PER_STATEMENT = 1024
 const NO_NAME = new Uint8Array()
-const lists = new Map<number, string>()
+const tables = new Map<number, string>()
 
-/** Lists are padded to a power of two, so that few statements are prepared. */
-function listOf(size: number): string {
-  const list = lists.get(size) ?? `(VALUES ${Array.from({ length: size }, (_, n) => `(${n}, ?)`).join(', ')})`
-  lists.set(size, list)
-  return list
+function tableOf(size: number): string {
+  const rows = (): string => Array.from({ length: size }, (_, n) => `(${n}, ?)`).join(', ')
+  const table = tables.get(size) ?? `(SELECT column1 AS n, column2 AS name, ? AS account FROM (VALUES ${rows()}) given)`
+  tables.set(size, table)
+  return table
 }
 
 /**
- * Returns the rows of each name. `sql` gets a table with a position in `column1` and a name in `column2`. It selects the
- * position as `n`, and starts from that table with CROSS JOIN, which keeps SQLite from scanning the account instead.
+ * Returns one row of `columns` for each name, in order. Each column is a subquery on `v.account` and `v.name`. That keeps both
+ * databases on their indexes: with a join or an IN list, either may choose to read all of the account's rows.
  */
 export async function selectEach<Row>(
   reader: Reader,
+  account: number,
   names: readonly Uint8Array[],
-  sql: (list: string) => string,
-  parameters: readonly Value[],
-): Promise<Row[][]> {
-  const found = names.map((): Row[] => [])
+  columns: string,
+): Promise<Row[]> {
+  const found: Row[] = []
   for (let start = 0; start < names.length; start += NAMES_PER_STATEMENT) {
     const some = names.slice(start, start + NAMES_PER_STATEMENT)
+    const { length } = some
+    // Lists are padded to a power of two, so that few statements are prepared.
     while (some.length & (some.length - 1)) some.push(NO_NAME)
-    for (const row of await reader.all<Row & { n: number }>(sql(listOf(some.length)), [...some, ...parameters]))
-      found[start + row.n]?.push(row)
+    const sql = `SELECT ${columns} FROM ${tableOf(some.length)} v WHERE v.n < ? ORDER BY v.n`
+    found.push(...(await reader.all<Row>(sql, [account, ...some, length])))
   }
   return found
 }

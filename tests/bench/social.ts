@@ -7,6 +7,7 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
@@ -17,6 +18,7 @@ import { memoryOf, type Served, serve } from './kit/served.ts'
 
 const CLIENTS = 16
 const READS_PER_WRITE = 50
+const IDLE_MS = 6000
 const PAGE = 20
 /** Readers go this many pages deep. */
 const DEPTH = 3
@@ -117,6 +119,8 @@ const node = running.adopt(
   (served) => served.stop(),
 )
 await node.local('POST', '/api/v1/profile', { handle: 'writer' })
+// A node releases what its startup needed once it has been idle for five seconds.
+await setTimeout(IDLE_MS)
 const before = megabytes(node.pid)
 await fill(node, ourPost)
 if (pds) await fill(pds, () => theirPost(pds))

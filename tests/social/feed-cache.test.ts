@@ -183,10 +183,23 @@ describe('a node that follows Fediverse accounts', async () => {
     }
   })
 
+  it('reads a page and a profile’s counts without scanning the account’s rows', async () => {
+    now += MAX_AGE_MS
+    const read = () => Promise.all([feedIds(node), feedIds(node, { tag: 'tea' }), node.call('profile.get', {})])
+    for (const sql of await queriesOf(node, read)) {
+      const parameters = sql.match(/\?/g)?.map(() => 1)
+      const plan = await node.context.reader.all<{ detail: string }>(`EXPLAIN QUERY PLAN ${sql}`, parameters)
+      expect(
+        plan.filter(({ detail }) => /^SEARCH .*\(account=\?\)$|^SCAN [ckorg]\b/.test(detail)),
+        sql,
+      ).toEqual([])
+    }
+  })
+
   it('reads the counts of only the liked post again', async () => {
     await feedIds(node)
     await receive(node, actor(0), likeMessage, { post: refOf(posts[0] as StoredPost), active: true })
-    const counting = (await queriesOf(node, () => feedIds(node))).filter((sql) => sql.includes('count(*)'))
+    const counting = (await queriesOf(node, () => feedIds(node))).filter((sql) => sql.includes('grouped = v.name'))
     // A post has three counts, padded to four, in each of the two tiers.
     expect(counting.map((sql) => sql.match(/\(\d+, \?\)/g)?.length)).toEqual([4, 4])
   })

@@ -60,11 +60,8 @@ interface Row {
 const SLACK = 0.05
 const EVICTIONS_PER_COMMIT = 2000
 
-const selectEachValue = (list: string): string =>
-  `SELECT v.column1 AS n, c.name, c.sealed FROM ${list} v CROSS JOIN cached c WHERE c.account = ? AND c.name = v.column2`
-const countEachGroup = (list: string): string =>
-  `SELECT v.column1 AS n, count(*) AS count FROM ${list} v CROSS JOIN cached_group g
-   WHERE g.account = ? AND g.grouped = v.column2 GROUP BY v.column1`
+const sealedValue = 'v.name, (SELECT c.sealed FROM cached c WHERE c.account = v.account AND c.name = v.name) AS sealed'
+const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = v.account AND g.grouped = v.name) AS count'
 
 export function createCache<T>(
   { accountOf, keysOf, reader, writer, clock }: Pick<FeatureContext, 'accountOf' | 'keysOf' | 'reader' | 'writer' | 'clock'>,
@@ -180,12 +177,13 @@ export function createCache<T>(
     async getMany(account, keys) {
       const id = idOf(account)
       const names = keys.map((key) => nameOf(id, key))
-      return (await selectEach<Row>(reader, names, selectEachValue, [id])).map(([row]) => row && open(account, row)[0])
+      const rows = await selectEach<Row | { sealed: null }>(reader, id, names, sealedValue)
+      return rows.map((row) => (row.sealed ? open(account, row)[0] : undefined))
     },
     async countMany(account, groups) {
       const id = idOf(account)
       const names = groups.map((group) => groupOf(id, group))
-      return (await selectEach<{ count: number }>(reader, names, countEachGroup, [id])).map(([row]) => row?.count ?? 0)
+      return (await selectEach<{ count: number }>(reader, id, names, groupCount)).map(({ count }) => count)
     },
     async count(account, { group, after = -1 } = {}) {
       const [from, parameters] = scope(idOf(account), group)

@@ -37,7 +37,7 @@ export interface ListedPage<T> {
 }
 export interface RecordReader {
   get<T>(collection: Collection<T>, key: string): Promise<T | undefined>
-  /** One query for all keys. Like `list`, it sees committed records only. */
+  /** One query, and one more for each key with concurrent versions. Like `list`, it sees committed records only. */
   getMany<T>(collection: Collection<T>, keys: readonly string[]): Promise<(T | undefined)[]>
   /** Error: `bad-request` for a malformed cursor. */
   list<T>(collection: Collection<T>, options?: ListOptions): Promise<{ items: Entry<T>[]; next: string | null }>
@@ -65,12 +65,12 @@ const isLastWriter =
 /** Always true. Without a range to use, SQLite counts by scanning all of the account's records until the store has statistics. */
 const inSortRange = `r.sort >= ${Number.MIN_SAFE_INTEGER}`
 
-const selectEachVersion = (list: string): string =>
-  `SELECT v.column1 AS n, k.digest, k.sealed FROM ${list} v CROSS JOIN record r CROSS JOIN chunk k
-   WHERE r.account = ? AND r.name = v.column2 AND k.id = r.chunk ORDER BY r.version`
-const countEachGroup = (list: string): string =>
-  `SELECT v.column1 AS n, count(*) AS count FROM ${list} v CROSS JOIN record r
-   WHERE r.account = ? AND r.grouped = v.column2 AND ${inSortRange} AND ${isLastWriter} GROUP BY v.column1`
+const ofName = 'WHERE r.account = v.account AND r.name = v.name'
+const onlyVersion = `(SELECT count(*) FROM record r ${ofName}) AS versions,
+  (SELECT k.digest FROM record r JOIN chunk k ON k.id = r.chunk ${ofName} LIMIT 1) AS digest,
+  (SELECT k.sealed FROM record r JOIN chunk k ON k.id = r.chunk ${ofName} LIMIT 1) AS sealed`
+const groupCount = `(SELECT count(*) FROM record r WHERE r.account = v.account AND r.grouped = v.name
+  AND ${inSortRange} AND ${isLastWriter}) AS count`
 
 /** `versions` are ordered oldest first. */
 function mergeVersions<T>(
@@ -136,6 +136,8 @@ export function recordReader(source: RecordSource): RecordReader {
     }))
     return { rows, more: records.size > limit }
   }
+  const get: RecordReader['get'] = async (collection, key) =>
+    (await loadRecord(source, collection, recordName(keys(), collection.name, key))).entry?.value
   const list: RecordReader['list'] = async (collection, options) => openPage(await scan(collection, options))
 
   return {
@@ -143,14 +145,18 @@ export function recordReader(source: RecordSource): RecordReader {
     list,
     async getMany(collection, wanted) {
       const names = wanted.map((key) => recordName(keys(), collection.name, key))
-      const found = await selectEach<VersionRow>(reader, names, selectEachVersion, [account])
-      return found.map((versions) => mergeVersions(source, collection, versions)?.value)
+      const rows = await selectEach<VersionRow & { versions: number }>(reader, account, names, onlyVersion)
+      return await Promise.all(
+        rows.map(async (row, n) =>
+          row.versions > 1 ? await get(collection, wanted[n] ?? '') : mergeVersions(source, collection, [row])?.value,
+        ),
+      )
     },
     async countMany(collection, groups) {
       const names = groups.map((group) => groupName(keys(), collection.name, group))
-      return (await selectEach<{ count: number }>(reader, names, countEachGroup, [account])).map(([row]) => row?.count ?? 0)
+      return (await selectEach<{ count: number }>(reader, account, names, groupCount)).map(({ count }) => count)
     },
-    get: async (collection, key) => (await loadRecord(source, collection, recordName(keys(), collection.name, key))).entry?.value,
+    get,
     all: async (collection, group) => (await list(collection, { group, limit: 2 ** 30 })).items,
     async count(collection, group) {
       const [where, parameters] = scope(collection.name, group)

@@ -176,6 +176,8 @@ it('merges concurrent versions of a record, and lets a later write replace both'
   await set(b, 'k', 2)
   await sync(a, b)
   expect(await recordsOf(b).all(limits)).toEqual([{ key: 'k', value: { n: 1 } }])
+  await set(b, 'single', 5)
+  expect(await recordsOf(b).getMany(limits, ['k', 'absent', 'single'])).toEqual([{ n: 1 }, undefined, { n: 5 }])
   await set(b, 'k', 8)
   await sync(a, b)
   expect(await recordsOf(a).get(limits, 'k')).toEqual({ n: 8 })

@@ -10,7 +10,7 @@ import { readAddress, removeAddress, writeAddress } from '../../client/address.t
 import type { NodeClient } from '../../client/client.ts'
 import { runningNode } from '../../client/connect.ts'
 import { inProcessClient } from '../../client/in-process.ts'
-import { withSmallHeap } from '../../heap-limits.ts'
+import { limitHeap } from '../../heap-limits.ts'
 import { collectWhileIdle } from '../../idle-gc.ts'
 import { clusterOptions, clusterOverrides } from './serve-cluster.ts'
 import { serveEdge } from './serve-edge.ts'
@@ -93,13 +93,14 @@ export const serveCommand = command({
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
     const running = await runningNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
-    await using node = await withSmallHeap(() => context.open(config, { generate: values['generate-passphrase'] }))
+    await using node = await context.open(config, { generate: values['generate-passphrase'] })
     if (config.allowLoopbackPeers)
       terminal.say(
         'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
       )
     const { url } = await node.listen()
     await writeAddress(config.dataDirectory, url)
+    limitHeap()
     using _resting = collectWhileIdle()
     try {
       const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)

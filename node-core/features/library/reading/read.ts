@@ -86,8 +86,7 @@ export interface Library {
   release(): void
 }
 
-const selectEachShown = (list: string): string =>
-  `SELECT v.column1 AS n FROM ${list} v CROSS JOIN conversation c WHERE c.account = ? AND c.name = v.column2 AND c.state = ?`
+const stateColumn = '(SELECT c.state FROM conversation c WHERE c.account = v.account AND c.name = v.name) AS state'
 const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND conversation = ?'
 
 const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
@@ -233,8 +232,8 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     },
     async existing(account, ids) {
       const names = ids.map((id) => conversationHash(keysOf(account.id), fromBase32(id)))
-      const found = await selectEach(reader, names, selectEachShown, [account.id, states.shown])
-      return new Set(ids.filter((_, n) => found[n]?.length))
+      const found = await selectEach<{ state: number | null }>(reader, account.id, names, stateColumn)
+      return new Set(ids.filter((_, n) => found[n]?.state === states.shown))
     },
     at: async (account, local) => shownOf(account, await rowAt(reader, account.id, local)),
     shownOf,
