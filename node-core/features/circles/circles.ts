@@ -72,7 +72,7 @@ export function createCircles(
       }),
     ],
     handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
-    ...forwardRosters(context, { ...deps, offers, changed }),
+    ...forwardRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
       const circle = await joinedCircle(context.records(account), account, id)

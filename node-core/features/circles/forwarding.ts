@@ -10,6 +10,7 @@ import { storeMembership } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
+  circleCommand,
   circleRefresh,
   joinStatement,
   keyOffered,
@@ -27,6 +28,7 @@ import {
   circles,
   epochKeys,
   epochName,
+  formerCircles,
   hasAccepted,
   hasCurrentKey,
   type Invitation,
@@ -47,6 +49,7 @@ const CARD_BYTES_PER_ANSWER = 300 * 1024
 interface ForwardingDeps extends CirclesDeps {
   offers: Offers<Invitation>
   changed(account: Did): Promise<void>
+  rotateDue(account: Did): Promise<unknown>
 }
 const othersIn = (circle: StoredCircle, account: Did): Did[] =>
   activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
@@ -175,6 +178,15 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
       if (owner !== account) delivery.send(batch, account, circleRefresh, { circle: id }, [owner])
     })
 
+  /** An owner who still lists a former member has lost their departure in a restore. */
+  async function leaveAgain(account: Did, owner: Did, id: string): Promise<void> {
+    if ((await records(account).get(formerCircles, id)) !== owner || (await offers.get(account, id))) return
+    await records(account).update(async (batch) => {
+      if (!(await hasAccepted(batch, id)) && maySend(account, id))
+        delivery.send(batch, account, circleCommand, { circle: id, command: { action: 'leave' } }, [owner])
+    })
+  }
+
   async function update(account: Did, peer: Did, id: string, mark: string, signal: AbortSignal): Promise<void> {
     const [number = '', epochId = ''] = mark.split(' ')
     async function isBehind(): Promise<boolean> {
@@ -191,7 +203,7 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
       for (const card of cards) await delivery.learn(account, card).catch(ignoreInvalid)
       if (await isBehind())
         return isFirstAsk(account, `${id} ${mark}`) && maySend(account, id) ? await askOwner(account, circle) : undefined
-    }
+    } else await leaveAgain(account, peer, id)
     await reconcile.heard(account, id, peer)
   }
 
@@ -222,6 +234,7 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
     // This also works through a mailbox, and with an owner whose node does not reconcile.
     ask: askOwner,
     async resume(account, { id }) {
+      await deps.rotateDue(account)
       delivery.unpark(account, circleScope(id))
       await changed(account)
     },

@@ -116,6 +116,11 @@ export function createOwner(
 
   async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
     const merged = { ...before, members: mergeMembers(before.members, [member]) }
+    if (reconcile.isHeld(before.owner, before.id)) {
+      // A new list would replace the members' proof of later ones, so they get it when the hold ends.
+      batch.put(circles, merged.id, merged)
+      return void delivery.send(batch, merged.owner, circleRemoved, { nonce: merged.nonce, version: member.version }, [member.id])
+    }
     const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : await withNewEpoch(batch, merged)
     batch.put(circles, circle.id, circle)
     const { owner, nonce, settings } = circle

@@ -142,5 +142,9 @@ export function withNewerRoster(known: StoredCircle, roster: SignedRoster): Stor
 export function withLostRoster(known: StoredCircle, roster: SignedRoster): StoredCircle {
   const members = mergeMembers(known.members, removalsIn(known, roster))
   if (roster.epoch.number <= known.epoch.number) return { ...known, members }
-  return { ...known, ...roster, members: mergeMembers(members, roster.members) }
+  // A removal that has no epoch yet was made after the restore, so it is later than anything in the list.
+  const removedSince = roster.members
+    .filter(({ id }) => known.members.some((one) => one.id === id && one.state === 'removed' && one.since > known.epoch.number))
+    .map((one): Member => ({ ...one, state: 'removed', version: one.version + 1, since: roster.epoch.number + 1 }))
+  return { ...known, ...roster, members: mergeMembers(members, [...roster.members, ...removedSince]) }
 }

@@ -57,6 +57,9 @@ const invitation = invitationBody.extend({ id: circleId, from: did, time, accept
 export type Invitation = z.output<typeof invitation>
 export const invitations = defineCollection({ name: 'circles.invitation', schema: invitation })
 
+/** By circle id: the owner of a circle that the account left or was removed from. */
+export const formerCircles = defineCollection({ name: 'circles.former', schema: did })
+
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
 export const rosterHash = (members: readonly Member[]): string =>
   scopedId('circle-roster', ...activeMembers(members).map(({ id, role }) => `${id} ${role}`))
@@ -104,6 +107,8 @@ export async function putReductions(
 }
 
 export async function forgetCircle(batch: RecordBatch, id: string): Promise<void> {
+  const owner = (await batch.get(circles, id))?.owner
+  if (owner) batch.put(formerCircles, id, owner)
   batch.delete(circles, id)
   batch.delete(invitations, id)
   for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)

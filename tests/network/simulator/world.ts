@@ -111,3 +111,15 @@ export async function prepare(): Promise<Prepared> {
   const images = machines.map((machine) => machine.image(folder))
   return { circle, images, phrases, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) }
 }
+
+export type Trio = Awaited<ReturnType<typeof startTrio>>
+
+/** Three new accounts for a test of one case. Bo and Cy follow Ada, whose recovery phrase is `phrase`. */
+export async function startTrio() {
+  const world = await startWorld([], 3)
+  const [ada, bo, cy] = world.machines as [Machine, Machine, Machine]
+  for (const { name, call } of world.machines) await call('profile.set', { handle: name })
+  for (const { call } of [bo, cy]) await call('people.follow', { who: ada.did })
+  await world.wait(1000)
+  return { ...world, ada, bo, cy, phrase: (await ada.call('account.phrase', {})).phrase }
+}

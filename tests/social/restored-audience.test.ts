@@ -1,24 +1,13 @@
-/** Who is in the audience of a share that comes back after its author's restore. */
+/** The audience of shares and circles after their author's restore. */
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { pairScope } from '../../node-core/features/reconcile/index.ts'
 import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/features/reconcile/messages.ts'
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
-import type { Machine } from '../network/simulator/machine.ts'
-import { startWorld } from '../network/simulator/world.ts'
-
-async function start() {
-  const world = await startWorld([], 3)
-  const [ada, bo, cy] = world.machines as [Machine, Machine, Machine]
-  for (const { name, call } of [ada, bo, cy]) await call('profile.set', { handle: name })
-  for (const { call } of [bo, cy]) await call('people.follow', { who: ada.did })
-  await world.wait(1000)
-  const { phrase } = await ada.call('account.phrase', {})
-  return { ...world, ada, bo, cy, phrase }
-}
+import { startTrio, type Trio } from '../network/simulator/world.ts'
 
 it('grants no access after a restore to someone who returns a signed share that was addressed to another person', async () => {
-  await using world = await start()
+  await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const backup = ada.image()
   await wait(1000)
@@ -41,7 +30,7 @@ it('grants no access after a restore to someone who returns a signed share that 
 })
 
 it('makes a restored public share private again when a member returns its later, private version', async () => {
-  await using world = await start()
+  await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   await cy.stop()
   await bo.call('people.unfollow', { who: ada.did })
@@ -59,4 +48,52 @@ it('makes a restored public share private again when a member returns its later,
   await ada.restore(backup, phrase)
   await wait(1000)
   expect((await ada.call('shares.get', { share })).policy).toMatchObject({ public: false, circles: [circle] })
+})
+
+async function circleOfThree({ ada, bo, cy, wait }: Trio): Promise<string> {
+  const { id: circle } = await ada.call('circles.create', { name: 'Friends' })
+  for (const member of [bo, cy]) {
+    await ada.call('circles.invite', { circle, who: member.did })
+    await wait(1000)
+    await member.call('circles.accept', { circle })
+  }
+  await wait(1000)
+  return circle
+}
+const activeIn = async ({ call }: Trio['ada'], circle: string) =>
+  (await call('circles.get', { circle })).members.flatMap(({ person, state }) => (state === 'active' ? person.id : [])).sort()
+
+it('hands out no new key when a restored owner removes someone before the members have answered', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy, wait, phrase } = world
+  const circle = await circleOfThree(world)
+  const backup = ada.image()
+  await Promise.all([bo.stop(), cy.stop()])
+  await ada.restore(backup, phrase)
+  await ada.call('circles.remove', { circle, who: cy.did })
+  await wait(1000)
+  await bo.start()
+  bo.side = 1
+  await world.collect(bo)
+  expect(await activeIn(bo, circle)).toContain(cy.did)
+  bo.side = 0
+  await ada.call('reconcile.run', {})
+  await ada.call('delivery.retry', {})
+  await wait(1000)
+  expect(await activeIn(bo, circle)).toEqual([ada.did, bo.did].sort())
+})
+
+it('drops a former member whom only the restored owner still lists', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy, wait, phrase } = world
+  const circle = await circleOfThree(world)
+  const backup = ada.image()
+  await bo.stop()
+  await cy.call('circles.leave', { circle })
+  await wait(1000)
+  await ada.restore(backup, phrase)
+  await ada.call('reconcile.resume', {})
+  await cy.call('reconcile.run', {})
+  await wait(1000)
+  expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
 })
