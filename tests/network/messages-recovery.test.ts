@@ -59,7 +59,8 @@ it('reads and writes a chat from a second node that has no MLS state', async () 
   await exchange(server, bo, 'from the server')
   await server.call('chats.read', { chat: chats[0] ?? '' })
   await expect.poll(async () => (await laptop.call('chats.unread', {})).messages, soon).toBe(2)
-  expect([await sessions(laptop), await sessions(server)]).toEqual([3, 0])
+  // One row for each chat, and one for the prekeys.
+  expect([await sessions(laptop), await sessions(server)]).toEqual([4, 0])
 })
 
 it('rejoins a chat after each change of home node', async () => {

@@ -10,7 +10,18 @@ export interface MessagesDeps {
   context: FeatureContext
   delivery: Pick<
     Delivery,
-    'answer' | 'cancel' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'outstanding' | 'unpark' | 'verify'
+    | 'addPrekeys'
+    | 'answer'
+    | 'cancel'
+    | 'contact'
+    | 'isHome'
+    | 'on'
+    | 'request'
+    | 'send'
+    | 'sign'
+    | 'outstanding'
+    | 'unpark'
+    | 'verify'
   >
   people: People
   notifications: Notifications

@@ -13,6 +13,7 @@ import type { MessagesDeps } from './deps.ts'
 import { fitsRequest, type History } from './history.ts'
 import { groupName, type Keys, positionOf } from './keys.ts'
 import { type Advance, defer } from './outgoing.ts'
+import type { Prekeys } from './prekeys.ts'
 import { isHeld } from './restored.ts'
 import { announceLeaving, applyRemovals, applyRoster, directChat, nextRevision } from './roster.ts'
 import { emptySession } from './sessions.ts'
@@ -30,13 +31,18 @@ const FUTURE_MS = 60_000
 interface IncomingDeps {
   history: History
   keys: Keys
+  prekeys: Prekeys
   withChatLock: WithChatLock
   advance: Advance
   schedule(account: Did, chat: string, at: number): void
 }
+type Header = Pick<wire.Data, 'at' | 'time'>
 type FromDid<Body> = Incoming<Body> & { from: Did }
 
-export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLock, advance, schedule }: IncomingDeps): void {
+export function receiveMessages(
+  deps: MessagesDeps,
+  { history, keys, prekeys, withChatLock, advance, schedule }: IncomingDeps,
+): void {
   const { records, clock } = deps.context
   const { delivery, people } = deps
   const mayControl = createRateLimiter(clock, CONTROL_MESSAGES_PER_HOUR)
@@ -143,15 +149,19 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
     }
   }
 
+  /** Creates the chat of a message that may come with an invitation. Error: `message-invalid`. */
+  function chatFor(message: FromDid<Pick<wire.Update, 'chat' | 'roster'>>): (() => Promise<StoredChat>) | undefined {
+    const { account, from, body } = message
+    const { roster } = body
+    if (!roster) return directFor(message)
+    const has = (who: Did): boolean => roster.members.some(({ id }) => id === who)
+    if (wire.groupId(roster.key) !== body.chat || !roster.key || !has(roster.owner)) throw new VivimError('message-invalid')
+    return roster.owner === from && has(account) ? () => invitedTo(account, roster) : undefined
+  }
+
   on(wire.updateMessage, async (message) => {
     const { account, from, body } = message
     const { roster } = body
-    if (
-      roster &&
-      (wire.groupId(roster.key) !== body.chat || !roster.key || !roster.members.some(({ id }) => id === roster.owner))
-    )
-      throw new VivimError('message-invalid')
-    const invited = roster?.owner === from && roster.members.some(({ id }) => id === account)
     async function update(turn: Turn): Promise<void> {
       if (turn.chat.owner !== from) throw new VivimError('forbidden')
       // Filling a group takes a commit for each member, so those are free.
@@ -160,7 +170,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
       if (turn.chat.owner === from) await takeKeys(turn, body)
       await advance(turn)
     }
-    const create = roster ? (invited ? () => invitedTo(account, roster) : undefined) : directFor(message)
+    const create = chatFor(message)
     await storeMembership(
       () => withChatLock(account, body.chat, update, create),
       async () => {
@@ -217,7 +227,7 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
   )
 
   /** Plans to ask for a message again. The delay lets one request cover a whole backlog. */
-  function miss(turn: Turn, from: Did, { at, time }: wire.Data, overflow = false): void {
+  function miss(turn: Turn, from: Did, { at, time }: Header, overflow = false): void {
     const { missed } = turn.session
     const before = missed[from]
     if (!before && !memberOf(turn.chat, from) && Object.keys(missed).length >= chatLimits.members)
@@ -254,7 +264,12 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
     // Even a duplicate uses up its key.
     session.group = { ...group, ...opened.group }
     turn.changed = true
-    const { shared, ...content } = fromContent(parseJson(wire.content, opened.plain))
+    await takeContent(turn, from, data, opened.plain)
+  }
+
+  async function takeContent(turn: Turn, from: Did, data: Header, plain: Uint8Array): Promise<void> {
+    const { account, chat } = turn
+    const { shared, ...content } = fromContent(parseJson(wire.content, plain))
     const id = wire.messageId(chat.id, from, content.key)
     if (content.time <= chat.cleared || (await history.message(account, chat, id))) return
     const time = Math.min(content.time, clock.now() + FUTURE_MS)
@@ -265,6 +280,23 @@ export function receiveMessages(deps: MessagesDeps, { history, keys, withChatLoc
       miss(turn, from, data, true)
     else turn.messages.push(message)
   }
+
+  on(wire.firstMessage, async (message) => {
+    const { account, from, body } = message
+    async function take(turn: Turn): Promise<void> {
+      const { chat, created } = turn
+      if (isGroup(chat) ? chat.owner !== from : body.roster) throw new VivimError('forbidden')
+      if (created || (body.roster?.revision ?? 0) > chat.revision) {
+        spend(turn, from)
+        if (body.roster && !(await takeRoster(turn, body.roster))) return
+      }
+      requireMember(turn, from)
+      const plain = await prekeys.open({ chat: body.chat, from, to: account }, body.sealed)
+      if (plain) await takeContent(turn, from, body, plain)
+      else miss(turn, from, body)
+    }
+    await withChatLock(account, body.chat, take, chatFor(message))
+  })
 
   on(wire.dataMessage, async (message) => {
     const { account, from, body } = message

@@ -7,6 +7,7 @@ import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { RESEND_AGE_MS } from './incoming.ts'
 import type { Advance } from './outgoing.ts'
+import type { Prekeys } from './prekeys.ts'
 import type { Sessions } from './sessions.ts'
 import type { WithChatLock } from './turn.ts'
 
@@ -18,11 +19,12 @@ const EMPTY_REQUEST_AGE_MS = 24 * HOUR
 interface MaintenanceDeps {
   history: History
   sessions: Sessions
+  prekeys: Prekeys
   withChatLock: WithChatLock
   advance: Advance
 }
 
-export function createMaintenance(deps: MessagesDeps, { history, sessions, withChatLock, advance }: MaintenanceDeps) {
+export function createMaintenance(deps: MessagesDeps, { history, sessions, prekeys, withChatLock, advance }: MaintenanceDeps) {
   const { records, clock, accountOf } = deps.context
   const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. */
@@ -81,6 +83,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, withC
     run,
     async isHome(account) {
       if (await delivery.isHome(account)) return true
+      prekeys.forget(account)
       if (scans.delete(account)) await sessions.deleteAll(account)
       return false
     },
@@ -92,6 +95,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, withC
     forget(account: Did): void {
       scans.delete(account)
       timers.delete(account)
+      prekeys.forget(account)
     },
     /** Advances a chat at `at`, or shortly if that has passed. */
     schedule(account: Did, chat: string, at: number): void {

@@ -17,6 +17,7 @@ import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
+import { createPrekeys } from './prekeys.ts'
 import { reconcileGroups } from './restored.ts'
 import { directChat } from './roster.ts'
 import { messageSearchSource } from './search.ts'
@@ -38,6 +39,7 @@ export function createMessages(
   const history = createHistory(deps)
   const sessions = createSessions(context)
   const keys = createKeys(deps, history)
+  const prekeys = createPrekeys(deps, sessions)
   const live = createLive(deps, stopping.signal)
   const files = createFiles(deps, stopping.signal)
   const views = createViews(deps, history, live)
@@ -50,11 +52,11 @@ export function createMessages(
     },
   })
   const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
-  const advance = createAdvance(deps, keys, schedule)
-  const maintenance = createMaintenance(deps, { history, sessions, withChatLock, advance })
-  receiveMessages(deps, { history, keys, withChatLock, advance, schedule })
+  const advance = createAdvance(deps, keys, prekeys, schedule)
+  const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
+  receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, schedule })
   reconcileGroups(deps, withChatLock, advance)
-  // Two people who follow each other exchange keys at once, so that their first message needs no round trip.
+  // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
     const prepare = async (turn: Turn): Promise<void> => {

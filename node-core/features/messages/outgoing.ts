@@ -10,6 +10,7 @@ import {
   memberOf,
   messageRecords,
   othersIn,
+  rosterOf,
   type StoredMessage,
   unsentGroup,
   unsentRecords,
@@ -17,12 +18,16 @@ import {
 import type { MessagesDeps } from './deps.ts'
 import { piecesOf } from './files.ts'
 import { type Keys, positionOf, RETRY_MS } from './keys.ts'
+import type { Prekeys } from './prekeys.ts'
 import { isHeld } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
-import { compare, dataMessage, resendMessage } from './wire.ts'
+import { compare, dataMessage, firstMessage, resendMessage } from './wire.ts'
 
 const MESSAGES_PER_TURN = 50
 const RESEND_REQUESTS_PER_HOUR = 30
+
+/** Those who can be sent messages now. A member without a leaf has a prekey. */
+type Ready = ReadonlyMap<Did, Uint8Array | undefined>
 
 /** Notes that `message` must still be encrypted for `to`. */
 export function defer(turn: Turn, { id: message, chat, time }: StoredMessage, to: Did): void {
@@ -35,6 +40,7 @@ export type Advance = (turn: Turn, fresh?: StoredMessage) => Promise<void>
 export function createAdvance(
   deps: MessagesDeps,
   keys: Keys,
+  prekeys: Prekeys,
   schedule: (account: Did, chat: string, at: number) => void,
 ): Advance {
   const { records, clock } = deps.context
@@ -68,28 +74,39 @@ export function createAdvance(
     return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
   }
 
-  async function encrypt(turn: Turn, message: StoredMessage, to: readonly Did[]): Promise<void> {
-    const before = turn.session.group
-    if (!before || to.length === 0) return
-    const plain = new TextEncoder().encode(JSON.stringify(await toContent(records(turn.account), message)))
-    const { group, mls } = await (await loadMls()).encrypt(turn.authority, before, plain)
-    turn.session.group = { ...before, ...group }
-    turn.changed = true
-    turn.send(
-      dataMessage,
-      { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time, mls },
-      to,
-      (id) => {
-        message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
-      },
-      { answers: piecesOf(message) },
-    )
+  /** Whether `who` has yet to share keys with this account. In a group, only the owner knows that the roster is current. */
+  function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean {
+    if (session.waits[who] || session.group?.members.includes(who)) return false
+    return chat.owner === account || (!isGroup(chat) && !holder?.era)
   }
 
-  async function flush(turn: Turn, ready: readonly Did[]): Promise<void> {
+  async function encrypt(turn: Turn, message: StoredMessage, ready: Ready, to: readonly Did[]): Promise<void> {
+    if (to.length === 0) return
+    const { account, session } = turn
+    const plain = new TextEncoder().encode(JSON.stringify(await toContent(records(account), message)))
+    const header = { chat: message.chat, at: positionOf(turn), id: message.id, time: message.time }
+    const options = { answers: piecesOf(message) }
+    const queued = (id: string): void => {
+      message.queued = [...(message.queued ?? []), id].slice(-chatLimits.members)
+    }
+    const joined: Did[] = []
+    for (const who of to) {
+      const prekey = ready.get(who)
+      const sealed = prekey && (await prekeys.seal({ chat: message.chat, from: account, to: who }, plain, prekey))
+      if (sealed) turn.send(firstMessage, { ...header, roster: rosterOf(turn.chat), sealed }, [who], queued, options)
+      else joined.push(who)
+    }
+    if (!session.group || joined.length === 0) return
+    const { group, mls } = await (await loadMls()).encrypt(turn.authority, session.group, plain)
+    session.group = { ...session.group, ...group }
+    turn.changed = true
+    turn.send(dataMessage, { ...header, mls }, joined, queued, options)
+  }
+
+  async function flush(turn: Turn, ready: Ready): Promise<void> {
     const { account, chat } = turn
     const backlog = []
-    for (const to of ready) {
+    for (const to of ready.keys()) {
       const options = { group: unsentGroup(chat.id, to), ascending: true, limit: MESSAGES_PER_TURN }
       const { items, next } = await records(account).list(unsentRecords, options)
       backlog.push(...items)
@@ -103,6 +120,7 @@ export function createAdvance(
         await encrypt(
           turn,
           message,
+          ready,
           to.map((one) => one.to),
         )
       turn.writes.push(async (batch) => {
@@ -118,20 +136,23 @@ export function createAdvance(
     const recipients: Did[] = []
     for (const who of othersIn(chat, account)) if (!(await people.isBlocked(account, who))) recipients.push(who)
     const [peer] = recipients
+    const hasUnsent = async (who: Did): Promise<boolean> =>
+      (await records(account).count(unsentRecords, unsentGroup(chat.id, who))) > 0
     // A direct chat stays silent until there is something to say.
-    const dormant = async (): Promise<boolean> =>
-      !peer ||
-      !(fresh || turn.holder || turn.changed || (await records(account).count(unsentRecords, unsentGroup(chat.id, peer))))
-    let ready: Did[] = []
+    const dormant = async (): Promise<boolean> => !peer || !(fresh || turn.holder || turn.changed || (await hasUnsent(peer)))
+    const ready = new Map<Did, Uint8Array | undefined>()
     if (turn.home && !isHeld(deps, account, chat) && (isGroup(chat) || !(await dormant()))) {
       await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
       requestMissed(turn)
-      ready = recipients.filter((who) => canRead(turn, who))
+      for (const who of recipients) {
+        const prekey = isNewcomer(turn, who) && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
+        if (prekey || canRead(turn, who)) ready.set(who, prekey)
+      }
       await flush(turn, ready)
     }
     if (!fresh) return
     turn.messages.push(fresh)
-    await encrypt(turn, fresh, ready)
-    for (const who of recipients) if (!ready.includes(who)) defer(turn, fresh, who)
+    await encrypt(turn, fresh, ready, [...ready.keys()])
+    for (const who of recipients) if (!ready.has(who)) defer(turn, fresh, who)
   }
 }

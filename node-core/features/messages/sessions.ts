@@ -7,6 +7,8 @@ import { deserialize, serialize } from 'node:v8'
 import type { Did } from '../../contract/ids.ts'
 import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
+import type { X25519KeyPair } from '../../crypto/x25519.ts'
+import type { Query } from '../../ports/storage.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
@@ -31,6 +33,12 @@ export interface Session {
 }
 export const emptySession = (): Session => ({ invited: {}, joined: {}, missed: {}, waits: {} })
 
+export interface StoredPrekey extends X25519KeyPair {
+  readonly created: number
+}
+/** Cannot be the id of a chat. */
+const PREKEYS = 'prekeys'
+
 export type Sessions = ReturnType<typeof createSessions>
 
 export function createSessions({ accountOf, keysOf, reader, writer, random }: FeatureContext) {
@@ -47,24 +55,30 @@ export function createSessions({ accountOf, keysOf, reader, writer, random }: Fe
       parameters: [id, new Uint8Array(keysOf(id).keyed('mls-session', chat))],
     }
   }
+  async function read<T>(account: Did, name: string): Promise<T | undefined> {
+    const { key, purpose, parameters } = rowOf(account, name)
+    const row = await reader.get<{ sealed: Uint8Array }>(
+      'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
+      parameters,
+    )
+    const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
+    return plain && deserialize(plain)
+  }
+  function upsert(account: Did, name: string, value: object): Query {
+    const { key, purpose, parameters } = rowOf(account, name)
+    const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
+      ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
+    const nonce = random(NONCE_BYTES)
+    const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(value))]))
+    return { sql, parameters: [...parameters, sealed] }
+  }
   return {
-    async get(account: Did, chat: string): Promise<Session | undefined> {
-      const { key, purpose, parameters } = rowOf(account, chat)
-      const row = await reader.get<{ sealed: Uint8Array }>(
-        'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
-        parameters,
-      )
-      const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
-      return plain && deserialize(plain)
-    },
-    put(batch: RecordBatch, account: Did, chat: string, session: Session): void {
-      const { key, purpose, parameters } = rowOf(account, chat)
-      const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
-        ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
-      const nonce = random(NONCE_BYTES)
-      const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(session))]))
-      batch.execute({ sql, parameters: [...parameters, sealed] })
-    },
+    get: read<Session>,
+    put: (batch: RecordBatch, account: Did, chat: string, session: Session): void =>
+      batch.execute(upsert(account, chat, session)),
+    getPrekeys: async (account: Did): Promise<StoredPrekey[]> => (await read<StoredPrekey[]>(account, PREKEYS)) ?? [],
+    putPrekeys: (account: Did, prekeys: readonly StoredPrekey[]): Promise<unknown> =>
+      writer.execute([upsert(account, PREKEYS, prekeys)]),
     async delete(account: Did, chat: string): Promise<void> {
       const { parameters } = rowOf(account, chat)
       await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ? AND name = ?', parameters }])

@@ -91,11 +91,14 @@ export const joinMessage = defineMessage(
 )
 export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }), inChat)
 /** `id` and `time` repeat the encrypted content, for a recipient who cannot decrypt it. */
-export const dataMessage = defineMessage('chats.data', z.object({ chat: chatId, at: position, id: chatId, time, mls: bytes }), {
+const header = z.object({ chat: chatId, at: position, id: chatId, time })
+export const dataMessage = defineMessage('chats.data', header.extend({ mls: bytes }), { ...inChat, tracked: true })
+export type Data = z.output<typeof dataMessage.schema>
+/** Like `chats.data`, for a member without a leaf: `sealed` is encrypted to the prekey on their card. */
+export const firstMessage = defineMessage('chats.first', header.extend({ roster: roster.optional(), sealed: bytes }), {
   ...inChat,
   tracked: true,
 })
-export type Data = z.output<typeof dataMessage.schema>
 /** Asks for the recipient's own messages later than `after`, encrypted at `at` or later. Era 0: the chat is unknown. */
 export const resendMessage = defineMessage('chats.resend', z.object({ chat: chatId, after: time, at: position }), inChat)
 

@@ -29,6 +29,7 @@ const fieldsSchema = z.object({
   sequence: time,
   instance: did,
   key: bytesOf(32),
+  prekey: z.object({ key: bytesOf(32), until: time }).optional(),
   urls: z.array(origin).max(cardLimits.urls),
   peers: z.array(address).max(cardLimits.peers),
   relays: z.array(address).max(cardLimits.relays),

@@ -51,6 +51,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const resolvers: Resolver[] = []
   const directories: Resolver[] = []
   const providers: Parameters<Delivery['addAddresses']>[0][] = [() => ({ urls: [publicUrl() ?? []].flat() })]
+  const prekeyProviders: Parameters<Delivery['addPrekeys']>[0][] = []
   const bridges: Bridge[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
@@ -98,7 +99,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
   const http = deps.createClient(permit)
-  const identities = createIdentities(context, addresses)
+  const identities = createIdentities(context, addresses, async (account) => prekeyProviders[0]?.(account))
   const contacts = createContacts(context, identities, tasks, grew)
   const discovery = createDiscovery(context, {
     http,
@@ -195,6 +196,7 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
     addResolver: (resolver) => void resolvers.push(resolver),
     addDirectory: (directory) => void directories.push(directory),
     addAddresses: (provider) => void providers.push(provider),
+    addPrekeys: (provider) => void prekeyProviders.push(provider),
     addBridge: (bridge) => void bridges.push(bridge),
     mode: () => mode,
     setMode(given) {

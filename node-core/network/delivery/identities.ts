@@ -10,7 +10,7 @@ import { type CardFields, inviteLink, parseCard, signCard } from './card.ts'
 import { createCredentials } from './credentials.ts'
 import { bytesOf, CLOCK_SKEW_MS, toText } from './encoding.ts'
 import type { Signer } from './proof.ts'
-import type { Addresses } from './types.ts'
+import type { Addresses, Prekey } from './types.ts'
 
 const homeSchema = z.object({
   device: did,
@@ -38,7 +38,11 @@ interface Identity {
 }
 export type Identities = ReturnType<typeof createIdentities>
 
-export function createIdentities(context: FeatureContext, addresses: () => Promise<Addresses>) {
+export function createIdentities(
+  context: FeatureContext,
+  addresses: () => Promise<Addresses>,
+  prekeyOf: (account: Did) => Promise<Prekey | undefined>,
+) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
   const loaded = new Map<Did, Promise<Identity | undefined>>()
@@ -117,7 +121,8 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
     const { chain, version } = await credentialsOf(account)
     if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
     const { urls, peers, relays } = here ? await addresses() : { ...home, peers: [] }
-    const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays])
+    const prekey = here ? await prekeyOf(account) : undefined
+    const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays, prekey?.until])
     const before = signers.get(account)
     if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
     const fields: CardFields = {
@@ -129,6 +134,7 @@ export function createIdentities(context: FeatureContext, addresses: () => Promi
       urls: [...urls],
       peers: [...peers],
       relays: [...relays],
+      ...(prekey && { prekey: { key: new Uint8Array(prekey.key), until: prekey.until } }),
       sequence: here ? nextTime(before?.card.sequence) : 0,
     }
     const key = accountOf(account).deviceKey

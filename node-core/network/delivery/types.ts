@@ -13,6 +13,11 @@ export interface Addresses {
   /** Multiaddrs of relays that keep a mailbox for the account. At most 4. */
   readonly relays: readonly string[]
 }
+/** A short-lived X25519 key for first chat messages. Senders use it before `until`. */
+export interface Prekey {
+  readonly key: Uint8Array
+  readonly until: number
+}
 /** A verified contact card. Its addresses are the account's own claim. */
 export interface Contact extends Addresses {
   readonly account: Did
@@ -22,6 +27,7 @@ export interface Contact extends Addresses {
   readonly device: Did
   /** X25519 public key. */
   readonly key: Uint8Array
+  readonly prekey?: Prekey | undefined
   readonly sequence: number
   /** The signed card. */
   readonly bytes: Uint8Array
@@ -188,6 +194,8 @@ export interface Network {
   /** Adds addresses to this node's cards. Call `addressesChanged` when the result changes. */
   addAddresses(provider: () => Partial<Addresses> | Promise<Partial<Addresses>>): void
   addressesChanged(): void
+  /** Adds a prekey to the cards of a home node. `provider` is called for every signature, also inside batches. */
+  addPrekeys(provider: (account: Did) => Promise<Prekey | undefined>): void
   /** Calls `listener` with each new card of an account whose home is this node, starting when the node starts. */
   onCard(listener: (card: Contact) => void): void
   /** The cards of the people that the account has sent messages to. */

@@ -1,0 +1,76 @@
+/** Messages to someone who has not joined the chat yet, while the two are never online together. */
+import { expect, it } from 'vitest'
+import type { Machine } from '../network/simulator/machine.ts'
+import { startTrio, type Trio } from '../network/simulator/world.ts'
+
+const DAY = 86_400_000
+const textsOf = async ({ call }: Machine, chat: string) =>
+  (await call('chats.messages', { chat })).items.flatMap(({ text, event }) => (event ? [] : text)).reverse()
+
+/** Each visit happens while the others are out of reach. */
+async function visit({ collect, wait }: Trio, machine: Machine): Promise<void> {
+  await collect(machine)
+  await wait(1000)
+}
+function separate({ machines }: Trio): void {
+  for (const [side, machine] of machines.entries()) machine.side = side
+}
+
+it('delivers a first message in one visit, whichever of the two owns the chat, and then moves to MLS', async () => {
+  await using world = await startTrio()
+  const [lowest, middle, highest] = world.machines.toSorted((a, b) => (a.did < b.did ? -1 : 1)) as [Machine, Machine, Machine]
+  separate(world)
+  for (const recipient of [lowest, highest]) {
+    const { link } = await recipient.call('delivery.invite', {})
+    const { id: chat } = await middle.call('chats.open', { who: link })
+    await middle.call('chats.send', { chat, text: 'first' })
+    await world.wait(1000)
+    await visit(world, recipient)
+    expect(await textsOf(recipient, chat)).toEqual(['first'])
+    await recipient.call('chats.send', { chat, text: 'reply' })
+    await world.wait(1000)
+    await visit(world, middle)
+    expect(await textsOf(middle, chat)).toEqual(['first', 'reply'])
+
+    await middle.call('chats.send', { chat, text: 'later' })
+    expect((await middle.call('delivery.status', {})).items.filter(({ type }) => type === 'chats.first')).toEqual([])
+    await world.wait(1000)
+    await visit(world, recipient)
+    expect(await textsOf(recipient, chat)).toEqual(['first', 'reply', 'later'])
+  }
+})
+
+it('delivers the first message of a new group in one visit, also if the group changed meanwhile', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy } = world
+  separate(world)
+  const { id: chat } = await ada.call('chats.create', { name: 'Trip', members: [bo.did] })
+  await ada.call('chats.send', { chat, text: 'before Cy' })
+  await ada.call('chats.add', { chat, who: cy.did })
+  await ada.call('chats.send', { chat, text: 'to both' })
+  await world.wait(1000)
+  for (const member of [bo, cy]) await visit(world, member)
+  expect([await textsOf(bo, chat), await textsOf(cy, chat)]).toEqual([['before Cy', 'to both'], ['to both']])
+})
+
+it.each(['a restore', '45 days'])('cannot open a first message after %s, and asks for it again', async (loss) => {
+  await using world = await startTrio()
+  const { ada, bo, phrase } = world
+  separate(world)
+  await ada.stop()
+  await world.wait(29 * DAY)
+  const { id: chat } = await bo.call('chats.open', { who: ada.did })
+  await bo.call('chats.send', { chat, text: 'first' })
+  await world.wait(1000)
+  if (loss === 'a restore') await ada.restore(ada.image(), phrase)
+  else {
+    await bo.stop()
+    await world.wait(17 * DAY)
+    await Promise.all([ada.start(), bo.start()])
+  }
+  await world.wait(1000)
+  await visit(world, ada)
+  expect(await textsOf(ada, chat)).toEqual([])
+  for (const machine of [bo, ada, bo, ada]) await visit(world, machine)
+  expect(await textsOf(ada, chat)).toEqual(['first'])
+})
