@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
 import { openLinkPackage } from '../../node-core/contract/social/share-package.ts'
 import { cardInInvite, verifyCard } from '../../node-core/network/delivery/card.ts'
+import { outboxMessages } from '../../node-core/network/delivery/outbox-records.ts'
 import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, publish, replyTexts } from '../kit/social/feed.ts'
@@ -84,6 +85,21 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
     await ada.call('shares.revoke', { share: made.circlePost })
     await settled(ada, bo)
     expect(await feedIds(bo)).not.toContain(made.circlePost)
+    expect([...ada.errors, ...bo.errors]).toEqual([])
+  })
+
+  it('reconciles a post from before the upgrade whose message was lost', async () => {
+    const start = upgradedNodes()
+    await using ada = await start('ada')
+    const records = ada.context.records(ada.did)
+    await records.update(async (batch) => {
+      for (const { value } of await batch.all(outboxMessages)) await ada.delivery.cancel(batch, value.id)
+    })
+    await using bo = await start('bo')
+    await settled(ada, bo)
+    await bo.call('reconcile.run', {})
+    expect(await feedIds(bo)).toContain(made.queuedPost)
+    expect((await bo.call('reconcile.status', {})).problems).toEqual([])
     expect([...ada.errors, ...bo.errors]).toEqual([])
   })
 

@@ -2,8 +2,10 @@
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { crc32, deflateSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
+import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { backUp, recoverFromPhrase } from '../kit/nodes/restores.ts'
 import { type SocialOptions, settled } from '../kit/nodes/social-node.ts'
@@ -20,6 +22,22 @@ const membersOf = async (node: ChatNode, circle: string) =>
   (await node.call('circles.get', { circle })).members.map(({ person }) => person.id).sort()
 const held = async (node: ChatNode) => (await node.call('reconcile.status', {})).held
 const idle = (...nodes: ChatNode[]) => Promise.all(nodes.map(({ node }) => node.idle()))
+
+/** A square PNG image that does not compress. */
+function noisePng(side: number): Buffer {
+  const u32 = (value: number) => Buffer.from(value.toString(16).padStart(8, '0'), 'hex')
+  function chunk(type: string, ...data: Uint8Array[]): Buffer {
+    const body = Buffer.concat([Buffer.from(type), ...data])
+    return Buffer.concat([u32(body.length - 4), body, u32(crc32(body))])
+  }
+  const rows = Array.from({ length: side }, () => Buffer.concat([Buffer.of(0), randomBytes(3 * side)]))
+  return Buffer.concat([
+    Buffer.from('89504e470d0a1a0a', 'hex'),
+    chunk('IHDR', u32(side), u32(side), Buffer.of(8, 2, 0, 0, 0)),
+    chunk('IDAT', deflateSync(Buffer.concat(rows))),
+    chunk('IEND'),
+  ])
+}
 
 async function join(owner: ChatNode, circle: string, member: ChatNode): Promise<void> {
   await owner.call('circles.invite', { circle, who: await member.invite() })
@@ -48,7 +66,9 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
   async function start<const Handles extends string[]>(handles: Handles, options: Record<string, SocialOptions> = {}) {
     const relay = hasMailbox ? await loopbackRelay({ relayDirectory: true }) : undefined
     const settings = relay ? { ...peerSettings, relays: [relay.address], listed: true } : {}
-    const nodes = await Promise.all(handles.map((handle) => chatNode({ handle, settings, ...options[handle] })))
+    const nodes = await Promise.all(
+      handles.map((handle) => chatNode({ handle, settings, startWriter: inlineWriter(systemClock), ...options[handle] })),
+    )
     onTestFinished(async () => {
       await Promise.all(nodes.map((node) => node.close()))
       await relay?.[Symbol.asyncDispose]()
@@ -244,17 +264,17 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect((await ada.call('delivery.status', {})).clock).toBeNull()
   })
 
-  it('opens a long share and a chat’s file while their author is offline', async () => {
+  it('opens a share’s image and a chat’s file while their author is offline', async () => {
     const [ada, bo, cy] = await start(['ada', 'bo', 'cy'])
-    await befriend(ada, bo)
+    await bo.call('people.follow', { who: await ada.invite() })
     const circle = await circleOf(ada, bo, cy)
     const { id: chat } = await ada.call('chats.open', { who: bo.did })
     // With a mailbox, Bo is never online with Ada again, and this is their first message. Without one, Cy gets everything from Bo.
     await Promise.all([cy.stop(), hasMailbox && bo.stop()])
-    const text = `Tides ${'rise and fall '.repeat(4000)}twice a day`
-    // Together they are too large to be part of the message.
-    const captures = await Promise.all([1, 2, 3].map((n) => ada.call('library.capture', { text: `${n} ${text}` })))
-    const { id: post } = await ada.call('shares.create', { items: captures.map(({ id }) => id), policy: { circles: [circle] } })
+    // Too large to be part of the message.
+    const picture = noisePng(300)
+    const stored = await ada.client().upload('shares.add-picture', {}, Readable.from([picture]))
+    const { id: post } = await ada.call('shares.create', { pictures: [{ blob: stored.blob }], policy: { circles: [circle] } })
     const file = randomBytes(600_000)
     const { blob } = await ada.client().upload('chats.upload', {}, Readable.from([file]))
     const { id: message } = await ada.call('chats.send', { chat, text: 'file', files: [{ blob, name: 'noise.bin' }] })
@@ -272,7 +292,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     if (!hasMailbox) await cy.call('reconcile.run', {})
     for (const reader of [bo, cy]) {
       await eventually(() => feedIds(reader)).toContain(post)
-      expect(JSON.stringify(await reader.call('posts.open', { post })).includes(text)).toBe(true)
+      expect((await buffer((await reader.client().download('posts.file', { post, index: 0 })).bytes)).equals(picture)).toBe(true)
     }
   })
 })

@@ -21,6 +21,7 @@ export interface SharingServices {
     | 'card'
     | 'isHome'
     | 'on'
+    | 'onCard'
     | 'onContact'
     | 'claimedSigner'
     | 'outstanding'

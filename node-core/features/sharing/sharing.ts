@@ -10,6 +10,7 @@ import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
 import { createDownloads } from './downloads.ts'
+import { signEarlierShares } from './earlier-shares.ts'
 import { createPostEvents } from './events.ts'
 import { sentTo } from './fan-out.ts'
 import { reconcilePosts } from './forwarding.ts'
@@ -60,7 +61,7 @@ export function createSharing(context: FeatureContext, services: SharingServices
 
   return {
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [task, downloads.task, { stop: () => stopping.abort() }],
+    tasks: [task, downloads.task, signEarlierShares(deps), { stop: () => stopping.abort() }],
     ...events,
     ...reader,
     keepPackage: downloads.keepPackage,

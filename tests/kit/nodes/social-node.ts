@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { type Dialer, directDialer } from '../../../node-core/adapters/web/connections.ts'
 import type { OutboundAdapters } from '../../../node-core/app/network/outbound.ts'
-import { createNode, type VivimNode } from '../../../node-core/app/node.ts'
+import { createNode, type NodeAdapters, type VivimNode } from '../../../node-core/app/node.ts'
 import type { NodeClient } from '../../../node-core/bin/client/client.ts'
 import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
 import { readConfig, type Settings } from '../../../node-core/config.ts'
@@ -24,6 +24,7 @@ export interface SocialOptions {
   clock?: Clock
   /** An existing data directory to open instead of a temporary one. It is not deleted. */
   store?: string
+  startWriter?: NodeAdapters['startWriter']
   /** Fills the data directory before the first start. */
   prepare?(data: string, keychain: Keychain): Promise<unknown>
   /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
@@ -43,6 +44,7 @@ export async function socialNode({
   outbound,
   clock,
   store,
+  startWriter,
   prepare,
   keychain: openKeychain,
   setup,
@@ -57,7 +59,13 @@ export async function socialNode({
 
   async function open(): Promise<VivimNode> {
     const config = readConfig({ data, port: new URL(url).port, allowLoopbackPeers: true, deviceName: 'test node', ...settings })
-    const opened = await createNode(config, { keychain, logger, ...(clock && { clock }), outbound: { ...offline, ...outbound } })
+    const opened = await createNode(config, {
+      keychain,
+      logger,
+      ...(clock && { clock }),
+      ...(startWriter && { startWriter }),
+      outbound: { ...offline, ...outbound },
+    })
     setup?.(opened)
     url = (await opened.listen()).url
     running = true
