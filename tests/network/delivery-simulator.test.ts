@@ -14,5 +14,5 @@ afterAll(() => prepared[Symbol.dispose]())
 
 it.each(Array.from({ length: schedules }, (_, n) => first + n))(
   'converges in a simulated network without leaking to outsiders or undoing a revocation (DELIVERY_SEED=%i)',
-  (seed) => runSchedule(prepared, seed),
+  async (seed) => void (await runSchedule(prepared, seed)),
 )

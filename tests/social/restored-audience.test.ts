@@ -97,3 +97,20 @@ it('drops a former member whom only the restored owner still lists', async () =>
   await wait(1000)
   expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
 })
+
+it('repeats a revocation to a restored recipient, although its author crashed right after making it', async () => {
+  await using world = await startTrio()
+  const { ada, bo, wait } = world
+  const { id: share } = await ada.call('shares.create', { comment: 'For Bo', policy: { people: [bo.did] } })
+  await wait(1000)
+  const [backup, { phrase }] = [bo.image(), await bo.call('account.phrase', {})]
+  await ada.call('shares.revoke', { share })
+  // The first commit that follows is the crash.
+  ada.crashIn = 1
+  await wait(1000)
+  await ada.start()
+  await wait(1000)
+  await bo.restore(backup, phrase)
+  await wait(1000)
+  expect((await bo.call('feed.list', {})).items).toEqual([])
+})

@@ -2,9 +2,10 @@
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Did } from '../../contract/ids.ts'
-import type { Statement } from '../../ports/storage.ts'
+import type { Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { FeatureContext } from '../feature.ts'
+import type { RecordBatch } from '../records/index.ts'
 import type { Scheduler } from '../scheduler.ts'
 import { createTree, supersedes, type Tree } from './tree.ts'
 import type { Head, Item } from './types.ts'
@@ -20,6 +21,8 @@ interface Row {
 }
 export type Ledger = ReturnType<typeof createLedger>
 
+const toHead = ({ id, version, removed, epoch }: Item): Head => ({ id, version, removed, epoch })
+
 export function createLedger(context: FeatureContext, tasks: Scheduler) {
   const { reader, writer } = context
   const exclusive = createLocks()
@@ -28,6 +31,8 @@ export function createLedger(context: FeatureContext, tasks: Scheduler) {
     maxSize: ITEMS_IN_MEMORY,
     sizeCalculation: (tree) => Math.min(ITEMS_IN_MEMORY / 2, tree.branch('', 0).count + 10),
   })
+
+  let loading = 0
 
   function rowsOf(account: Did, scope: string) {
     const { id } = context.accountOf(account)
@@ -49,24 +54,27 @@ export function createLedger(context: FeatureContext, tasks: Scheduler) {
     return row && { ...headOf(row), scope, proof: proofOf(row) }
   }
 
+  function upsert({ parameters, nameOf, seal }: ReturnType<typeof rowsOf>, item: Item): Query {
+    const name = nameOf(item.id)
+    const head = seal('head', name, Buffer.from(JSON.stringify(toHead(item))))
+    return {
+      sql: `INSERT INTO ledger (account, scope, name, expires, head, proof) VALUES (?, ?, ?, ?, ?, ?)
+        ON CONFLICT (account, scope, name) DO UPDATE SET expires = excluded.expires, head = excluded.head, proof = excluded.proof`,
+      parameters: [...parameters, name, item.expires ?? null, head, item.proof ? seal('proof', name, item.proof) : null],
+    }
+  }
+
   async function write(account: Did, items: readonly Item[]): Promise<void> {
-    const statements: Statement[] = []
+    const statements: Query[] = []
     const written: [scope: string, head: Head][] = []
     let current: { scope: string; rows: ReturnType<typeof rowsOf> } | undefined
-    for (const { scope, proof, expires = null, id, version, removed, epoch } of items) {
-      const head = { id, version, removed, epoch }
+    for (const item of items) {
+      const { scope, id } = item
       const tree = trees.peek(`${account} ${scope}`)
-      if (!supersedes(head, tree ? tree.get(id) : await read(account, scope, id))) continue
+      if (!supersedes(item, tree ? tree.get(id) : await read(account, scope, id))) continue
       if (current?.scope !== scope) current = { scope, rows: rowsOf(account, scope) }
-      const { parameters, nameOf, seal } = current.rows
-      const name = nameOf(id)
-      const sealed = [seal('head', name, Buffer.from(JSON.stringify(head))), proof ? seal('proof', name, proof) : null]
-      statements.push({
-        sql: `INSERT INTO ledger (account, scope, name, expires, head, proof) VALUES (?, ?, ?, ?, ?, ?)
-          ON CONFLICT (account, scope, name) DO UPDATE SET expires = excluded.expires, head = excluded.head, proof = excluded.proof`,
-        parameters: [...parameters, name, expires, ...sealed],
-      })
-      written.push([scope, head])
+      statements.push(upsert(current.rows, item))
+      written.push([scope, toHead(item)])
     }
     if (statements.length > 0) await writer.execute(statements)
     for (const [scope, head] of written) trees.peek(`${account} ${scope}`)?.put(head)
@@ -94,13 +102,26 @@ export function createLedger(context: FeatureContext, tasks: Scheduler) {
     return tree
   }
 
+  function note(account: Did, item: Item): void {
+    const items = unwritten.get(account) ?? new Map<string, Item>()
+    const key = `${item.scope}\0${item.id}`
+    if (supersedes(item, items.get(key))) unwritten.set(account, items.set(key, item))
+    tasks.soon(`ledger ${account}`, FLUSH_MS, () => flush(account))
+  }
+
   return {
     flush,
-    note(account: Did, item: Item): void {
-      const items = unwritten.get(account) ?? new Map<string, Item>()
-      const key = `${item.scope}\0${item.id}`
-      if (supersedes(item, items.get(key))) unwritten.set(account, items.set(key, item))
-      tasks.soon(`ledger ${account}`, FLUSH_MS, () => flush(account))
+    note,
+    record(batch: RecordBatch, account: Did, item: Item): void {
+      const treeOf = (): Tree | undefined => trees.peek(`${account} ${item.scope}`)
+      if (!supersedes(item, treeOf()?.get(item.id))) return
+      batch.execute(upsert(rowsOf(account, item.scope), item))
+      batch.afterCommit(() => {
+        const tree = treeOf()
+        if (tree) tree.put(toHead(item))
+        // A tree that is being read from disk may miss the row.
+        else if (loading > 0) note(account, item)
+      })
     },
     async find(account: Did, scope: string, id: string): Promise<Item | undefined> {
       const noted = unwritten.get(account)?.get(`${scope}\0${id}`)
@@ -110,7 +131,12 @@ export function createLedger(context: FeatureContext, tasks: Scheduler) {
     /** A scope is read from disk once, and then kept up to date. */
     async tree(account: Did, scope: string): Promise<Tree> {
       await flush(account)
-      return await exclusive(account, async () => trees.get(`${account} ${scope}`) ?? (await load(account, scope)))
+      loading++
+      try {
+        return await exclusive(account, async () => trees.get(`${account} ${scope}`) ?? (await load(account, scope)))
+      } finally {
+        loading--
+      }
     },
     forgetScope: (account: Did, scope: string): void =>
       tasks.run(`forget ${account} ${scope}`, async () => {

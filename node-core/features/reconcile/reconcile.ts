@@ -119,6 +119,7 @@ export function createReconcile(context: FeatureContext, deps: ReconcileDeps): R
     addKind: (kind) => void kinds.push(kind),
     addGroups: restored.addGroups,
     note: ledger.note,
+    record: ledger.record,
     find: ledger.find,
     forgetScope: ledger.forgetScope,
     request,

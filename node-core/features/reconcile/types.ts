@@ -1,5 +1,6 @@
 /** The interface of reconciliation for the features above it. */
 import type { Did } from '../../contract/ids.ts'
+import type { RecordBatch } from '../records/index.ts'
 
 /** A summary's entry for one post or reply. The highest version wins, and in a tie the tombstone. */
 export interface Head {
@@ -63,6 +64,8 @@ export interface Reconcile {
   addGroups(source: GroupSource): void
   /** Records an item shortly afterwards, unless a newer version is known. A crash before then only repeats a fetch. */
   note(account: Did, item: Item): void
+  /** Records the account's own new item as part of `batch`, because nobody else may have it to fetch from. */
+  record(batch: RecordBatch, account: Did, item: Item): void
   find(account: Did, scope: string, id: string): Promise<Item | undefined>
   forgetScope(account: Did, scope: string): void
   /** Compares with one account in the background. */

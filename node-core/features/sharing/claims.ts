@@ -7,7 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { circleScope } from '../circles/index.ts'
-import { pairScope } from '../reconcile/index.ts'
+import { type Item, pairScope } from '../reconcile/index.ts'
 import { encodable } from '../records/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { type Claim, type PostProof, postIdOf, postStatement, wirePost } from './messages.ts'
@@ -38,9 +38,9 @@ export const itemId = (post: string): string => `post ${post}`
 export const scopeOf = ({ scope }: Pick<Claim, 'scope'>, author: string, recipient: string): string =>
   scope === 'public' ? `public ${author}` : scope === 'direct' ? pairScope('direct', author, recipient) : circleScope(scope)
 
-export function noteProof({ reconcile }: SharingDeps, account: Did, author: string, recipient: string, proof: PostProof): void {
+export function itemOf(author: string, recipient: string, proof: PostProof): Item {
   const { key, version, state, scope, epoch } = proof.claim
-  reconcile.note(account, {
+  return {
     scope: scopeOf(proof.claim, author, recipient),
     id: itemId(postIdOf(author, key)),
     version,
@@ -48,8 +48,10 @@ export function noteProof({ reconcile }: SharingDeps, account: Did, author: stri
     epoch,
     proof: toBytes(proof),
     expires: scope === 'public' ? (Math.min(epoch, 1e6) + PUBLIC_DAYS + 2) * DAY : undefined,
-  })
+  }
 }
+export const noteProof = ({ reconcile }: SharingDeps, account: Did, author: string, recipient: string, proof: PostProof): void =>
+  reconcile.note(account, itemOf(author, recipient, proof))
 
 /** Signs each distinct claim once. */
 export function createSigner({ delivery }: SharingDeps, account: Did): (claim: Claim) => Promise<PostProof> {

@@ -6,7 +6,7 @@ import { withAllowance } from '../allowance.ts'
 import type { FeatureHooks } from '../feature.ts'
 import { defineCollection, type RecordBatch } from '../records/index.ts'
 import { loadAccess, postOf, stateOf } from './access.ts'
-import { createSigner, digestOf, noteProof } from './claims.ts'
+import { createSigner, digestOf, itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { audienceOf, editionOf, scopesOf, sentTo } from './fan-out.ts'
 import { progresses } from './store.ts'
@@ -32,7 +32,7 @@ export function signEarlierShares(deps: SharingDeps): FeatureHooks {
     async function note(scope: string, to?: Did): Promise<void> {
       const claim = { key, scope, epoch: scopes[scope] ?? 0, version: progress.revision, state: 'live', live } as const
       const proof = await signer(to ? { ...claim, to } : claim)
-      batch.afterCommit(() => noteProof(deps, account, account, to ?? account, proof))
+      deps.reconcile.record(batch, account, itemOf(account, to ?? account, proof))
     }
     for (const scope of Object.keys(scopes)) await note(scope)
     const sent = await sentTo(batch, id)

@@ -9,7 +9,7 @@ import type { Roster } from '../circles/index.ts'
 import { deliveryStateOf } from '../people/index.ts'
 import type { RecordBatch, RecordReader } from '../records/index.ts'
 import { type Access, ignoringViews, knownViewer, postOf, stateOf } from './access.ts'
-import { createSigner, dayOf, digestOf, noteProof } from './claims.ts'
+import { createSigner, dayOf, digestOf, itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import {
   type Claim,
@@ -197,11 +197,12 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   }
 
   const sign = createSigner(deps, account)
+  const recorded = new Set<PostProof>()
   async function prove(claim: Omit<Claim, 'key'>, recipients: readonly string[] = [account]): Promise<PostProof> {
     const proof = await sign({ ...claim, key })
-    batch.afterCommit(() => {
-      for (const id of recipients) noteProof(deps, account, account, id, proof)
-    })
+    if (claim.scope === 'direct' || !recorded.has(proof))
+      for (const id of recipients) deps.reconcile.record(batch, account, itemOf(account, id, proof))
+    recorded.add(proof)
     return proof
   }
   const state = share.snapshot ? 'removed' : 'revoked'
