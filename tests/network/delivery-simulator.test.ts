@@ -3,8 +3,10 @@ import { sized, testSeed } from '../kit/soak.ts'
 import { runSchedule } from './simulator/schedule.ts'
 import { type Prepared, prepare } from './simulator/world.ts'
 
-const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(8, 10_000))
+const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(12, 10_000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
+/** These found faults: a lost removal, a lost ledger entry, and a restore under a wrong clock. */
+const REGRESSIONS = [48, 1063, 2054]
 let prepared: Prepared
 
 beforeAll(async () => {
@@ -12,7 +14,7 @@ beforeAll(async () => {
 }, 120_000)
 afterAll(() => prepared[Symbol.dispose]())
 
-it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIONS])(
   'converges in a simulated network without leaking to outsiders or undoing a revocation (DELIVERY_SEED=%i)',
   async (seed) => void (await runSchedule(prepared, seed)),
 )

@@ -99,7 +99,11 @@ export async function createDelivery(context: FeatureContext, deps: DeliveryDeps
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
   const http = deps.createClient(permit)
-  const identities = createIdentities(context, addresses, async (account) => prekeyProviders[0]?.(account))
+  const identities = createIdentities(context, {
+    addresses,
+    prekeyOf: async (account) => prekeyProviders[0]?.(account),
+    onMisdated: (account): void => maintenance.review(account),
+  })
   const contacts = createContacts(context, identities, tasks, grew)
   const discovery = createDiscovery(context, {
     http,

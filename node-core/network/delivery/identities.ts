@@ -38,11 +38,14 @@ interface Identity {
 }
 export type Identities = ReturnType<typeof createIdentities>
 
-export function createIdentities(
-  context: FeatureContext,
-  addresses: () => Promise<Addresses>,
-  prekeyOf: (account: Did) => Promise<Prekey | undefined>,
-) {
+interface IdentityDeps {
+  addresses(): Promise<Addresses>
+  prekeyOf(account: Did): Promise<Prekey | undefined>
+  /** Called when the home record was dated by a clock that has since been set back. Contacts refuse cards until it is replaced. */
+  onMisdated(account: Did): void
+}
+
+export function createIdentities(context: FeatureContext, { addresses, prekeyOf, onMisdated }: IdentityDeps) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
   const loaded = new Map<Did, Promise<Identity | undefined>>()
@@ -121,6 +124,7 @@ export function createIdentities(
     const { chain, version } = await credentialsOf(account)
     if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
     const { urls, peers, relays } = here ? await addresses() : { ...home, peers: [] }
+    if (here && isFuture(home.term)) onMisdated(account)
     const prekey = here ? await prekeyOf(account) : undefined
     const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays, prekey?.until])
     const before = signers.get(account)
