@@ -18,6 +18,8 @@ export interface Language {
   mayEnd?(rest: string): boolean
   /** Words that frame a question without saying what it is about. */
   stopWords: ReadonlySet<string>
+  /** The grammar in a word like `can't` or `l'eau`. It is matched against the word's terms, joined by spaces. */
+  contraction?: RegExp
   /** A very frequent word that the other languages lack. Latin script only. */
   marker?: string
 }
@@ -30,6 +32,8 @@ const englishLanguage: Language = {
   stem: english,
   mayEnd: (rest) => rest.length < 2 || /(?:[ceilsy]|ed|ng|er|nt|on|ou|sm|or)$/.test(rest),
   marker: 'and',
+  contraction:
+    /^(?:ca|are|could|did|do|does|had|has|have|is|should|was|were|wo|would)n t$|^(?:i|you|he|she|it|we|they) (?:d|ll|m|re|ve)$/,
   stopWords: words(`a about after again all also am an and any are as at be because been before being between both but by can
     could did do does doing during each ever for from had has have having he her here hers him his how i if in into is it its
     many me might much must my no nor not of on or other our s shall she should so some such than that the their them then
@@ -59,6 +63,7 @@ export const latinLanguages: readonly Language[] = [
     letters: latin,
     stem: (term) => french(term.replace(/(?<=...)ee(s?)$/, 'ée$1')),
     marker: 'et',
+    contraction: /^(?:[cdjlmns]|qu) | (?:t )?(?:ce|elles?|ils?|je|nous|on|tu|vous)$/g,
     stopWords: words(`a ai au aux avec c ce ces cette combien comment d dans de des du elle en est et etait il j je l la le les ma
       me mes mon ne nous on ou par pas pour pourquoi qu quand que quel quelle quelles quels qui quoi sa se ses son sont sur tu un
       une vous`),
@@ -67,6 +72,7 @@ export const latinLanguages: readonly Language[] = [
     letters: latin,
     stem: italian,
     marker: 'che',
+    contraction: /^(?:[cdl]|(?:a|da|de|ne|su)ll|un) /,
     stopWords:
       words(`a al alla che chi come con cosa da dei del della di dove e era gli ha ho i il in io l la le lo mi mia mio nel
       non o per perche posso qual quale quando quanto si sono su sul un una uno`),

@@ -1,6 +1,6 @@
 /** Reads a query as a question, for when no document has all its words. */
 import { isStopWord, type Language } from './languages.ts'
-import { allowedTypos, type Clause, isIdeograph, MAX_CLAUSES, type Query } from './query.ts'
+import { allowedTypos, type Clause, isIdeograph, MAX_CLAUSES, type Phrase, type Query } from './query.ts'
 import { formsOf } from './spellings.ts'
 
 /** The query without its stop words. Quoted words and `OR` groups stay whole. Undefined if there is no word to give up. */
@@ -19,9 +19,13 @@ const isLoose = (clause: Clause): boolean => clause.forms !== undefined && !clau
 function wordsOf(clause: Clause, language: Language): Clause[] {
   if (clause.kind === 'word' || !isLoose(clause)) return [clause]
   const terms = clause.parts.map(({ term }) => term)
-  const [first = '', second] = terms
-  const isElided = /^(?:[cdjl]|qu)$/.test(first) && language.stopWords.has(first)
-  const isSplit = (terms.length === 2 && (second === 's' || isElided)) || terms.some((term) => isIdeograph([...term][0] ?? ''))
-  if (!isSplit) return [clause]
-  return clause.parts.map(({ term, prefix }) => ({ kind: 'word', term, prefix, typos: allowedTypos(term), forms: formsOf(term) }))
+  if ((terms.length === 2 && terms[1] === 's') || terms.some((term) => isIdeograph([...term][0] ?? '')))
+    return clause.parts.map(wordOf)
+  if (!language.contraction) return [clause]
+  const rest = terms.join(' ').replace(language.contraction, '')
+  return rest.includes(' ') ? [clause] : clause.parts.filter(({ term }) => term === rest).map(wordOf)
+}
+
+function wordOf({ term, prefix }: Phrase['parts'][number]): Clause {
+  return { kind: 'word', term, prefix, typos: allowedTypos(term), forms: formsOf(term) }
 }
