@@ -120,7 +120,10 @@ it('exports a library that another store imports', async () => {
   await windows.vivim(['export', `${documents}\\tout.zip`])
   const other = ['--data', `${documents}\\importé`]
   await windows.vivim(['import', `${documents}\\tout.zip`, ...other])
-  expect(await hits(word, ...other)).toBe(await hits(word))
+  const expected = await hits(word)
+  expect(expected).toBeGreaterThan(0)
+  expect(await hits(word, ...other)).toBe(expected)
+  expect(await hits('écureuil', ...other)).toBeGreaterThan(0)
 })
 
 it('restores a full and an incremental backup into a new directory', async () => {
@@ -144,4 +147,15 @@ it('keeps its library after a kill, and stops cleanly on Ctrl-C', async () => {
   expect(await hits('quinces')).toBeGreaterThan(0)
   expect(await serving.stop('SIGINT')).toMatchObject({ code: 0 })
   expect(await readdir(windows.pathOf(`${data}\\run`))).not.toContain('pipe')
+})
+
+it('starts without WebRTC, and reports that, if localhost does not resolve', async () => {
+  // Z: is the root of Wine's own Debian, in this test's overlay.
+  await windows.script(`require('node:fs').writeFileSync('Z:/etc/hosts', '')`)
+  serving = await windows.serve(flags)
+  const missing = expect.objectContaining({ text: 'WebRTC and QUIC could not be started.' })
+  await expect.poll(async () => (await ask('peers')).diagnosis, longPoll).toContainEqual(missing)
+  const listening = (await ask('peers')).addresses.join()
+  expect(listening).toContain('/tcp/')
+  expect(listening).not.toContain('/webrtc')
 })

@@ -58,7 +58,7 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
       missing.push('QUIC')
     }
   }
-  if (wants('/webrtc-direct') && !supportsWebRtc()) missing.push('WebRTC')
+  if (wants('/webrtc-direct') && !(await supportsWebRtc())) missing.push('WebRTC')
   else if (wants('/webrtc-direct')) {
     try {
       const { webRTC } = await import('@libp2p/webrtc')

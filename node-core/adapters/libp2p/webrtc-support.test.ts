@@ -7,6 +7,13 @@ it.each([
   ['darwin', 'arm64', '22.6.0', false],
   ['darwin', 'arm64', '23.0.0', true],
   ['linux', 'x64', '6.1.0', true],
-])('decides whether WebRTC works on %s %s with kernel %s: %s', (platform, arch, kernel, expected) => {
-  expect(supportsWebRtc(platform, arch, kernel)).toBe(expected)
+])('decides whether WebRTC works on %s %s with kernel %s: %s', async (platform, arch, kernel, expected) => {
+  expect(await supportsWebRtc(platform, arch, kernel)).toBe(expected)
+})
+
+it('turns WebRTC off on Windows, and only there, if localhost does not resolve', async () => {
+  const unknown = () => Promise.reject(new Error('ENOTFOUND'))
+  expect(await supportsWebRtc('win32', 'x64', '10.0', async () => ({ address: '::1' }))).toBe(true)
+  expect(await supportsWebRtc('win32', 'x64', '10.0', unknown)).toBe(false)
+  expect(await supportsWebRtc('linux', 'x64', '6.1.0', unknown)).toBe(true)
 })

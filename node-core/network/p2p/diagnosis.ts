@@ -3,7 +3,7 @@ import type { NetworkFinding, NetworkStatus } from '../../contract/api/network.t
 
 const loadRemedies: Partial<Record<NodeJS.Platform, string>> = {
   darwin: 'WebRTC needs macOS 14 on Apple silicon, or macOS 26 on Intel. If you have that, reinstall VIVIM.',
-  win32: 'Install the Microsoft Visual C++ Redistributable (x64), or reinstall VIVIM.',
+  win32: 'Install the Microsoft Visual C++ Redistributable (x64), or reinstall VIVIM. WebRTC also needs “localhost” to resolve.',
 }
 
 interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly' | 'ipfs'> {
