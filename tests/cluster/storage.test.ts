@@ -221,6 +221,20 @@ describe('the product’s schema', () => {
     }
   }
 
+  it('keeps its keys and gets the current fences when it is upgraded from version 18', async () => {
+    const url = await emptySchema()
+    const released = productMigrations.filter(({ version }) => version <= 18)
+    await (await open(url, { migrations: released }))[Symbol.asyncDispose]()
+    // That version's fence on keys was narrower, and needed no such index.
+    await sql(url, 'DROP INDEX device_by_did; DROP TRIGGER fence_account ON keychain_entry')
+    await sql(url, "INSERT INTO keychain_entry VALUES ('node:laptop', 'a')")
+    await using upgraded = await open(url, { migrations: productMigrations })
+    expect(await upgraded.all('SELECT name FROM keychain_entry')).toEqual([{ name: 'node:laptop' }])
+    const triggers = `SELECT tgname FROM pg_trigger WHERE tgrelid IN ('keychain_entry'::regclass, 'small_blob'::regclass)
+      ORDER BY tgname`
+    expect((await sql(url, triggers)).flatMap(Object.values)).toEqual(['fence_account', 'fence_delete', 'fence_write'])
+  })
+
   it('prepares every statement that SQLite prepares, with the same column names', async () => {
     const sqlite = new Database(':memory:')
     for (const step of productMigrations) if ('sql' in step) sqlite.exec(step.sql)
