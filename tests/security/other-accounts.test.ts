@@ -29,11 +29,11 @@ const idFields = [
   'cursor',
   'lastEventId',
 ] as const
-const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'token']
+const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'token']
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group
+  `accountOnly suspended uses group count member
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   stream subscription route input place pictures
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles
