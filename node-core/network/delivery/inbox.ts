@@ -156,7 +156,9 @@ export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
   /** Only contacts count, so that strangers cannot raise a false alarm. Mail tells the time only if it is dated ahead. */
   async function noteDate(dated: ReturnType<typeof dateOf>, via?: 'mailbox'): Promise<void> {
     if (!dated || (via && dated.time < clock.now()) || !(await identities.isHome(dated.to))) return
-    if (await contacts.isSaved(dated.to, dated.sender.account)) deps.clocks.note(dated.sender.instance, dated.time)
+    const { account, instance, urls, peers } = dated.sender
+    const peerIds = peers.flatMap((address) => address.split('/p2p/').slice(1).slice(-1))
+    if (await contacts.isSaved(dated.to, account)) deps.clocks.note(instance, dated.time, [...urls, ...peerIds])
   }
 
   async function verified(json: unknown, via?: 'mailbox'): Promise<ReturnType<typeof verifyEnvelope>> {
