@@ -74,3 +74,34 @@ it.each(['a restore', '45 days'])('cannot open a first message after %s, and ask
   for (const machine of [bo, ada, bo, ada]) await visit(world, machine)
   expect(await textsOf(ada, chat)).toEqual(['first'])
 })
+
+it('holds a stranger’s first message as a request, and ignores a replay after it was declined', async () => {
+  await using world = await startTrio()
+  const { bo, cy } = world
+  separate(world)
+  const { id: chat } = await bo.call('chats.open', { who: (await cy.call('delivery.invite', {})).link })
+  await bo.call('chats.send', { chat, text: 'first' })
+  await world.wait(1000)
+  const recorded = [...cy.mailbox]
+  await visit(world, cy)
+  expect(await cy.call('chats.get', { chat })).toMatchObject({ state: 'request', last: { text: 'first' } })
+  await cy.call('chats.delete', { chat })
+  cy.mailbox.push(...recorded)
+  await visit(world, cy)
+  expect(await cy.call('chats.unread', {})).toEqual({ messages: 0, requests: 0 })
+})
+
+it('stores nothing from a blocked person’s first message or new group', async () => {
+  await using world = await startTrio()
+  const { ada, bo } = world
+  separate(world)
+  const chats = [
+    await bo.call('chats.open', { who: ada.did }),
+    await bo.call('chats.create', { name: 'Trip', members: [ada.did] }),
+  ]
+  for (const { id: chat } of chats) await bo.call('chats.send', { chat, text: 'first' })
+  await world.wait(1000)
+  await ada.call('people.block', { who: bo.did })
+  await visit(world, ada)
+  for (const { id: chat } of chats) await expect(ada.call('chats.get', { chat })).rejects.toMatchObject({ code: 'not-found' })
+})
