@@ -10,10 +10,10 @@ it('shares with a circle on another node from the command line', async () => {
   await using cleanup = new AsyncDisposableStack()
   async function user(handle: string) {
     const machine = cleanup.use(await newMachine())
-    const { origin } = await machine.serve(['--allow-loopback-peers'])
+    const { origin, stop } = await machine.serve(['--allow-loopback-peers'])
     const run = async (...args: string[]) => (await machine.done([...args, '--json'])).json()
     await run('profile', 'set', '--handle', handle)
-    return { machine, run, address: `${handle}@${new URL(origin).host}` }
+    return { machine, run, stop, address: `${handle}@${new URL(origin).host}` }
   }
   const [ada, bo] = await Promise.all([user('ada'), user('bo')])
   await ada.run('circle', 'create', 'Bakers')
@@ -35,8 +35,18 @@ it('shares with a circle on another node from the command line', async () => {
   await expect
     .poll(async () => (await bo.run('feed')).items)
     .toMatchObject([{ text: 'Flour\n\n[redacted] [redacted] from [redacted email]' }])
+  const text = async (...args: string[]) => (await ada.machine.done(args)).stdout
+  await expect.poll(() => text('share', 'list')).toContain('delivered to 1 of 1')
   await ada.run('share', 'revoke', id)
   await expect.poll(async () => (await bo.run('feed')).items).toEqual([])
+
+  await ada.run('follow', bo.address)
+  await bo.stop()
+  await ada.run('message', 'send', 'bo', 'Are you there?')
+  expect(await text('message', 'list', 'bo')).toContain('(waiting for bo)')
+  expect(await text('delivery')).toContain(bo.address.replace('@', ' at '))
+  await ada.run('message', 'group', 'Bo')
+  expect((await ada.machine.vivim(['message', 'send', 'bo', 'For Bo only'])).stderr).toContain('Several chats have that name')
 })
 
 it('redacts chosen words and accepted possible secrets, and offers to revoke the shares of a deleted conversation', async (test) => {

@@ -1,5 +1,6 @@
 /** Options and output that the social commands share. */
 
+import type { DeliveryState } from '../../contract/api/delivery.ts'
 import { cursor } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
@@ -21,6 +22,20 @@ export const oneOf = (values: readonly string[]): Validator => ({
   accepts: (text) => values.includes(text),
 })
 export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
+
+const undelivered = { waiting: 'waiting for', 'on-its-way': 'on its way to', failed: 'failed for' } as const
+/** For example: “delivered to 1 of 3; waiting for Bo, Cy”. */
+export function describeDelivery({ total, delivered, outstanding }: DeliveryState): string {
+  const lacking = [...Map.groupBy(outstanding, ({ state }) => state)].map(
+    ([state, some]) => `${undelivered[state]} ${oneLine(some.map(({ person }) => person.name).join(', '))}`,
+  )
+  const unlisted = total - delivered - outstanding.length
+  return [
+    ...(delivered > 0 ? [`delivered to ${delivered} of ${total}`] : []),
+    ...lacking,
+    ...(unlisted > 0 ? [`${unlisted} more not delivered`] : []),
+  ].join('; ')
+}
 
 export const pageOptions = {
   limit: { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },

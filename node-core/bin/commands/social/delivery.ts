@@ -46,10 +46,14 @@ const status = command({
     terminal.print(`${number(result.pending)} pending, ${number(result.failed)} failed`)
     if (result.onItsWay > 0) terminal.print(`${number(result.onItsWay)} on their way, without a receipt yet`)
     for (const { what, remedy } of await deliveryWarnings(node, signal)) terminal.say(`${what} ${remedy}`)
+    const names = new Map<string, string>()
+    for (const person of new Set(result.items.map(({ to }) => to)))
+      if (person.startsWith('did:')) names.set(person, (await node.call('people.get', { person }, signal)).name)
     for (const { state, created, type, host, to, error } of result.items) {
+      const recipient = [names.get(to), host].filter(Boolean).join(' at ') || to
       const reason = error ? errorOf({ code: error, text: '' }).message : ''
       terminal.print(
-        `${state.padEnd(7)}  ${formatDateTime(created)}  ${oneLine(type)}  ${oneLine(host ?? to)}  ${reason}`.trimEnd(),
+        `${state.padEnd(7)}  ${formatDateTime(created)}  ${oneLine(type)}  ${oneLine(recipient)}  ${reason}`.trimEnd(),
       )
     }
     if (result.pending === 0) return 0

@@ -5,11 +5,11 @@ import { basename, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { type Chat, type ChatMessage, chatId, reactionEmoji } from '../../../contract/api/chats.ts'
 import { did, targetId } from '../../../contract/api/fields.ts'
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import { validators } from '../../cli/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
@@ -41,7 +41,7 @@ const messageLines = ({
   files,
   shared,
   event,
-  waiting,
+  delivery,
   call,
   reply,
   reactions,
@@ -56,7 +56,7 @@ const messageLines = ({
     call && `(${call.seconds === undefined ? call.outcome : pluralize(call.seconds, 'second')})`,
     edited && '(edited)',
     deleted && '(deleted)',
-    waiting > 0 && '(waiting)',
+    delivery && delivery.state !== 'delivered' && `(${describeDelivery(delivery)})`,
   ]
     .filter(Boolean)
     .join('  '),
@@ -72,17 +72,30 @@ async function allChats(node: NodeClient, signal: AbortSignal): Promise<Chat[]> 
   return [...(await list(true)), ...(await list(false))]
 }
 
-/** Resolves a chat id, a person, or a group's name. A person comes first, so that no group can pose as one. */
+/** The contact who has this name or handle. A name is never looked up on the network. */
+async function contactNamed(node: NodeClient, who: string, signal: AbortSignal): Promise<string | undefined> {
+  if (!/^@?[^@:/.]{1,100}$/.test(who)) return undefined
+  try {
+    return (await node.call('people.lookup', { who }, signal)).id
+  } catch (error) {
+    if (isVivimError(error, 'not-found', 'profile-needed')) return undefined
+    throw error
+  }
+}
+
+/** Resolves a chat id, a person, or a group's name. No group can pose as a person: an address wins, and a name must be unique. */
 async function findChat(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
   if (chatId.safeParse(wanted).success) return wanted
   if (!/^\S+@\S+$|^(did|vivim|https?):/.test(wanted)) {
     const named = (await allChats(node, signal)).filter(
       ({ kind, name }) => kind === 'group' && name.toLowerCase() === wanted.toLowerCase(),
     )
-    if (named.length > 1)
-      throw new VivimError('bad-request', 'Several groups have that name. Use the id from “vivim message chats”.')
+    const contact = await contactNamed(node, wanted, signal)
+    if (named.length + (contact ? 1 : 0) > 1)
+      throw new VivimError('bad-request', 'Several chats have that name. Use handle@host, or the id from “vivim message chats”.')
     if (named[0]) return named[0].id
-    if (!wanted.includes('.')) throw new VivimError('not-found', `There is no group “${wanted}”. For a person, use handle@host.`)
+    if (!contact && !wanted.includes('.'))
+      throw new VivimError('not-found', `There is no group or contact “${wanted}”. For anyone else, use handle@host.`)
   }
   return (await node.call('chats.open', { who: wanted }, signal)).id
 }

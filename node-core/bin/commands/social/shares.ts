@@ -12,7 +12,7 @@ import { importLastSession } from '../../cli/last-session.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/share-file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/share-options.ts'
 import { previewLines } from '../../cli/share-preview.ts'
-import { indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const shareLines = ({ id, state, title, summary, link, url, stakeholders }: Share): string[] => [
@@ -109,14 +109,17 @@ export const shareCommands: readonly Command[] = [
   }),
   command({
     name: 'share list',
-    summary: 'lists your shares and drafts',
+    summary: 'lists your shares and drafts, and who has received them',
     options: pageOptions,
     examples: [['share list', 'newest first']],
     run: ({ values, context }) =>
       printResult(
         context,
         (node, signal) => readPages(values, (page) => node.call('shares.list', page, signal)),
-        pageLines('Nothing shared yet.', shareLines),
+        pageLines('Nothing shared yet.', (share: Share) => [
+          ...shareLines(share),
+          ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),
+        ]),
       ),
   }),
   command({
