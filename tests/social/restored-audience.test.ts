@@ -98,6 +98,28 @@ it('drops a former member whom only the restored owner still lists', async () =>
   expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
 })
 
+it('ends the hold without a removed member, when only that member’s node knows of the removal', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy, wait, phrase } = world
+  const circle = await circleOfThree(world)
+  const backup = ada.image()
+  await bo.stop()
+  await ada.call('circles.remove', { circle, who: cy.did })
+  await wait(1000)
+  bo.mailbox.length = 0
+  await ada.restore(backup, phrase)
+  const { id } = await ada.call('shares.create', { comment: 'After the restore', policy: { circles: [circle] } })
+  await ada.call('reconcile.run', {})
+  await wait(10_000)
+  expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
+  expect((await ada.call('reconcile.status', {})).held).toMatchObject([{ silent: [{ id: bo.did }] }])
+  await bo.start()
+  await ada.call('reconcile.run', {})
+  await wait(10_000)
+  expect(await activeIn(bo, circle)).toEqual([ada.did, bo.did].sort())
+  expect((await ada.call('shares.get', { share: id })).delivery).toMatchObject({ total: 1, delivered: 1 })
+})
+
 it('repeats a revocation to a restored recipient, although its author crashed right after making it', async () => {
   await using world = await startTrio()
   const { ada, bo, wait } = world

@@ -45,6 +45,8 @@ import type { Circles } from './types.ts'
 const KEY_MESSAGES_PER_CIRCLE_AND_HOUR = 30
 const CARDS_PER_ANSWER = 100
 const CARD_BYTES_PER_ANSWER = 300 * 1024
+/** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
+const HELD = 'held'
 
 interface ForwardingDeps extends CirclesDeps {
   offers: Offers<Invitation>
@@ -188,6 +190,8 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
   }
 
   async function update(account: Did, peer: Did, id: string, mark: string, signal: AbortSignal): Promise<void> {
+    // If this node was restored too, it may have joined again since its backup.
+    if (mark === HELD) return reconcile.isHeld(account, id) ? undefined : await leaveAgain(account, peer, id)
     const [number = '', epochId = ''] = mark.split(' ')
     async function isBehind(): Promise<boolean> {
       const known = await records(account).get(circles, id)
@@ -211,11 +215,15 @@ export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): P
     name: 'circles',
     peers: async (account) => (await joinedCircles(records(account), account)).flatMap((circle) => othersIn(circle, account)),
     async summarize(account, peer) {
-      const shared = (await joinedCircles(records(account), account)).filter(
+      const marks = new Map<string, string>()
+      for (const circle of await joinedCircles(records(account), account)) {
+        const { id, owner, epoch } = circle
+        if (!can(findMember(circle, peer), 'view')) continue
         // A list that is itself in doubt confirms nothing, except to the owner, who may have nobody else to ask.
-        (circle) => can(findMember(circle, peer), 'view') && (peer === circle.owner || !reconcile.isHeld(account, circle.id)),
-      )
-      return new Map(shared.map(({ id, epoch }) => [id, `${epoch.number} ${epoch.id}`]))
+        if (peer === owner || !reconcile.isHeld(account, id)) marks.set(id, `${epoch.number} ${epoch.id}`)
+        else if (owner === account) marks.set(id, HELD)
+      }
+      return marks
     },
     async update(account, peer, theirs, signal) {
       for (const [id, mark] of theirs) await update(account, peer, id, mark, signal)

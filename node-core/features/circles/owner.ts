@@ -1,7 +1,7 @@
 /** The owner's side of a circle: it applies every change, makes the keys and informs the members. */
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { Parked } from '../../network/delivery/index.ts'
+import { isDid, Parked } from '../../network/delivery/index.ts'
 import { markProtective, storeIfRoom } from '../allowance.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
@@ -153,9 +153,9 @@ export function createOwner(
       const circle = await batch.get(circles, id)
       if (circle?.owner !== account) throw new VivimError('not-found')
       const member = applyCommand(circle, from, command)
-      // The owner can always remove someone. Other changes would hand a new key to a list that may be out of date.
-      if (reconcile.isHeld(account, id) && !(from === account && command.action === 'remove'))
-        throw new VivimError('members-awaited')
+      // Anyone can leave, and the owner can remove. Other changes would hand a new key to a list that may be out of date.
+      const isAlwaysAllowed = command.action === 'leave' || (from === account && command.action === 'remove')
+      if (reconcile.isHeld(account, id) && !isAlwaysAllowed) throw new VivimError('members-awaited')
       if (member && isReduction(findMember(circle, member.id), member)) markProtective()
       if (card) await delivery.learn(account, card)
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
@@ -184,8 +184,11 @@ export function createOwner(
     if (reconcile.isHeld(account, id) && (await context.records(account).get(circles, id))) throw new Parked(circleScope(id))
   }
   delivery.on(circleCommand, async ({ account, from, body }) => {
-    await parkIfHeld(account, body.circle)
+    const isLeaving = body.command.action === 'leave'
+    if (!isLeaving) await parkIfHeld(account, body.circle)
     await execute(account, body.circle, from, body.command, body.card, body.proof)
+    // A former member never confirms the list, so the hold must not wait for them.
+    if (isLeaving && isDid(from)) await reconcile.heard(account, body.circle, from)
   })
   delivery.on(circleRefresh, async ({ account, from, body }) => {
     await parkIfHeld(account, body.circle)
