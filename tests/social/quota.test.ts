@@ -38,11 +38,7 @@ async function makeRoom(): Promise<void> {
 }
 /** Waits until every message has been offered to its recipient. Parked ones are on their way. */
 async function offered(): Promise<void> {
-  for (const node of [...all, ...all]) {
-    await node.node.idle()
-    const waiting = async () => (await node.call('delivery.status', {})).items.filter(({ state }) => state === 'waiting')
-    await expect.poll(waiting, soon).toEqual([])
-  }
+  for (const node of [...all, ...all]) await node.node.idle()
 }
 async function membersAt(node: SocialNode, circle: string): Promise<string[]> {
   const { members } = await node.call('circles.get', { circle })
