@@ -49,7 +49,7 @@ describe('settings', () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
     await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()
-    await page.getByText(`VIVIM runs at ${node.origin}, where only programs on this machine can reach it.`).waitFor()
+    await page.getByText(`VIVIM runs at ${node.origin}, where only programs on this machine can reach it directly.`).waitFor()
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })
 

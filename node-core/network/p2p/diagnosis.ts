@@ -33,7 +33,10 @@ export function diagnose({
 }: Facts): NetworkFinding[] {
   if (torOnly)
     return [finding('tor-only', 'info', 'Tor-only mode is on, so peer-to-peer is off.', 'Use the Tor tunnel to be reachable.')]
-  if (mode === 'off') return [finding('off', 'info', 'Networking is off.', 'Choose a network mode to share with other people.')]
+  if (mode === 'off')
+    return [
+      finding('off', 'info', 'Peer-to-peer connections are off.', 'You need them to share, unless you have a public address.'),
+    ]
   if (state === 'failed')
     return [finding('start-failed', 'error', failure, 'Check the listening addresses, then choose the mode again.')]
   if (state !== 'running') return []

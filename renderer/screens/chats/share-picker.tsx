@@ -90,7 +90,7 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
       {shown && <Preview preview={shown} source={source} change={change} />}
       <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       <p className={social.soft}>{text('chat.share.copy')}</p>
-      <div className={dialog.actions}>
+      <div className={`${dialog.actions} ${social.footer}`}>
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"

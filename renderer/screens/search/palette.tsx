@@ -186,6 +186,7 @@ export default function Palette({ close }: { close: () => void }) {
                 <span className={css.name} dir="auto">
                   {social.title ?? social.person.name}
                 </span>
+                {social.title && social.title !== social.person.name && <small dir="auto">{social.person.name}</small>}
                 <span className={css.snippet} dir="auto">
                   <Highlighted {...stripMarkdown(snippet)} />
                 </span>
