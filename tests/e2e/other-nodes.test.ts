@@ -149,9 +149,9 @@ describe('other nodes in the page', () => {
 
   it('are named in the list of what the node contacts and what leaves the machine', async () => {
     await a.goto(`${there.origin}/settings/status`)
-    await a.getByText('It syncs with no other node.').waitFor()
+    await a.getByText('It syncs with no other computer.').waitFor()
     await b.goto(`${here.origin}/settings/status`)
-    await b.getByText('It syncs with your other node.').waitFor()
+    await b.getByText('It syncs with your other computer.').waitFor()
     await b.goto(`${here.origin}/settings/privacy`)
     await b.getByText('Data synced to the 2 devices you approved.').waitFor()
     expect(await b.getByText('Nothing, until you turn on networking').count()).toBe(0)

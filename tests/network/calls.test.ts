@@ -133,7 +133,7 @@ it('holds a video call and sends a file through coturn when relaying is forced',
   await press(ada.card, 'Accept')
   for (const user of [ada, bo]) {
     await seesAndHears(user.page)
-    await shows(user, 'Connected through a relay')
+    await shows(user, 'Connected through a server')
     expect((await statsOf(user.page)).candidates).toEqual(['relay'])
   }
   await press(bo.card, 'Hang up')
