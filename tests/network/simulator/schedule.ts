@@ -22,7 +22,8 @@ interface Post {
   dropped: Set<Machine>
   /** Whether the author's present store has confirmed the post, or its revocation, to the user. */
   confirmed?: 'active' | 'revoked' | undefined
-  isRevoked?: boolean
+  /** `requested` until the author's store is seen to hold it, because a crash before the commit discards it. */
+  revocation?: 'requested' | 'stored'
 }
 
 /** An action may be refused, for example on a node that does not know yet that it is no longer a member. */
@@ -31,6 +32,8 @@ const allowRefusal = (error: unknown): undefined => {
 }
 const namesOf = (machines: readonly Machine[]): string[] => machines.map(({ name }) => name)
 const feedOf = async ({ call }: Machine): Promise<string[]> => (await call('feed.list', { limit: 200 })).items.map(({ id }) => id)
+const stateOf = async ({ author, id }: Post): Promise<string | undefined> =>
+  (await author.call('shares.get', { share: id }).catch(allowRefusal))?.state
 
 /** Returns the number of crashes. */
 export async function runSchedule({ circle, images, phrases }: Prepared, seed: number): Promise<number> {
@@ -46,14 +49,22 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
   const removed = new Set<Machine>()
   /** Removed, as every remaining member knows. */
   const expelled = new Set<Machine>()
+  /** Includes removals that were lost in a restore. */
+  const everRemoved = new Set<Machine>()
 
   async function membersAt({ call }: Machine): Promise<Machine[]> {
     const { members = [] } = (await call('circles.get', { circle }).catch(allowRefusal)) ?? {}
     return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && state === 'active'))
   }
 
+  /** An author also withdraws circle posts from a removed member, so that loss does not prove that a revocation was stored. */
+  const showsRevocation = ({ revocation, isDirect }: Post, reader: Machine): boolean =>
+    revocation === 'stored' || (revocation === 'requested' && (isDirect || !everRemoved.has(reader)))
+
   /** Checks who reads what, and notes which removals and revocations have been acknowledged. */
   async function observe(): Promise<void> {
+    for (const post of posts)
+      if (post.revocation === 'requested' && (await stateOf(post)) === 'revoked') post.revocation = 'stored'
     for (const machine of posts.length > 0 ? running().filter(({ hasChanged }) => hasChanged) : []) {
       machine.hasChanged = false
       const feed = await feedOf(machine)
@@ -62,7 +73,8 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
           assert(post.audience.has(machine), `Outsider: ${machine.name} reads post ${index}`)
           assert(!post.dropped.has(machine), `Revocation undone: post ${index} is back for ${machine.name}`)
           post.readers.add(machine)
-        } else if (post.isRevoked && machine !== post.author && post.readers.has(machine)) post.dropped.add(machine)
+        } else if (showsRevocation(post, machine) && machine !== post.author && post.readers.has(machine))
+          post.dropped.add(machine)
       }
     }
     if (removed.size === expelled.size || running().length < machines.length) return
@@ -93,7 +105,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       const post: Post | undefined = pick(posts)
       if (!post) return
       await post.author.call('shares.revoke', { share: post.id })
-      post.isRevoked = true
+      post.revocation = post.author.node ? 'stored' : (post.revocation ?? 'requested')
       post.confirmed = post.author.node && 'revoked'
     },
     async invite() {
@@ -107,6 +119,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       if (member === owner || !(await membersAt(owner)).includes(member)) return
       await owner.call('circles.remove', { circle, who: member.did })
       removed.add(member)
+      everRemoved.add(member)
     },
     'rotate': () => owner.call('circles.rotate', { circle }),
     'reconcile': ({ call }) => call('reconcile.run', {}),
@@ -170,8 +183,9 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
     for (const member of members)
       assert.deepEqual(namesOf(await membersAt(member)), namesOf(members), `No convergence: ${member.name}’s member list`)
     const feeds = await Promise.all(machines.map(feedOf))
-    for (const [index, { id, author, isDirect, audience, dropped, confirmed }] of posts.entries()) {
-      const { state } = (await author.call('shares.get', { share: id }).catch(allowRefusal)) ?? {}
+    for (const [index, post] of posts.entries()) {
+      const { id, author, isDirect, audience, dropped, confirmed } = post
+      const state = await stateOf(post)
       const holders = machines.filter((_, at) => feeds[at]?.includes(id))
       assert.equal(state, confirmed ?? state, `Lost in a crash: post ${index} is not ${confirmed}`)
       const reached = isDirect ? machines : members.includes(author) ? members : []
