@@ -264,15 +264,17 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect((await ada.call('delivery.status', {})).clock).toBeNull()
   })
 
-  it.skipIf(hasMailbox)('warns when the clock of the only contact goes back two hours after a handshake', async () => {
-    let behind = 0
-    const clock = { ...systemClock, now: () => systemClock.now() - behind }
-    const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })
-    await befriend(ada, bo)
-    behind = 2 * HOUR
-    await share(ada, 'From the past', { people: [bo.did] })
-    await eventually(async () => Math.round(((await bo.call('delivery.status', {})).clock?.aheadMs ?? 0) / HOUR)).toBe(2)
-  })
+  // Only HTTPS has a handshake.
+  if (!hasMailbox)
+    it('warns when the clock of the only contact goes back two hours after a handshake', async () => {
+      let behind = 0
+      const clock = { ...systemClock, now: () => systemClock.now() - behind }
+      const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })
+      await befriend(ada, bo)
+      behind = 2 * HOUR
+      await share(ada, 'From the past', { people: [bo.did] })
+      await eventually(async () => Math.round(((await bo.call('delivery.status', {})).clock?.aheadMs ?? 0) / HOUR)).toBe(2)
+    })
 
   it('opens a share’s image and a chat’s file while their author is offline', async () => {
     const [ada, bo, cy] = await start(['ada', 'bo', 'cy'])

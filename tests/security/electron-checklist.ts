@@ -358,7 +358,7 @@ export const points: readonly Point[] = [
               ts.isPropertyAccessExpression(node.parent) && node.parent.name === node ? node.parent.parent : node.parent
             return ts.isPropertyAccessExpression(used) || ts.isImportSpecifier(used) ? [] : [`${path}: ${used.getText()}`]
           }),
-      must(/hear = \(_(: \w+)?, event(: unknown)?\)(: void)? => listener\(event\)/, 'the page gets the event of Electron’s'),
+      must(/onMessage = \(_(: \w+)?, event(: unknown)?\)(: void)? => listener\(event\)/, 'the page gets the event of Electron’s'),
       must(/filter\(\(name\) => name !== pathMethod\)/, 'the page may name paths'),
     ),
     without: [

@@ -39,7 +39,9 @@ export function createFederation(context: FeatureContext, { hosting, fediverse, 
     deliver: async (message, to, signal) => (await bridge()).deliver(message, to, signal),
     receive: async (request) => (await bridge()).receive(request),
   })
-  delivery.onCard(({ account }) => void announceMove(context, deps, account).catch(context.failed('announcing a new address')))
+  delivery.onCard(({ account }) =>
+    tasks.run(`move ${account}`, () => announceMove(context, deps, account).catch(context.failed('announcing a new address'))),
+  )
 
   return {
     routes: publicRoutes(async () => (await bridge()).site),
