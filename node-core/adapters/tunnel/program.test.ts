@@ -1,4 +1,4 @@
-/** What the user reads when a provider's program is missing or fails. */
+/** The messages for a provider's program that is missing or fails. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

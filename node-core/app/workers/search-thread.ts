@@ -30,7 +30,7 @@ export interface SearchThread {
   release(): Promise<void>
   close(): Promise<void>
 }
-/** What the thread asks of the main thread, which owns the blob store and keeps the facets between searches. */
+/** Requests to the main thread, which owns the blob store and keeps the facets between searches. */
 export interface SearchHost extends FacetLookup {
   readBlob(owner: Did, id: string): Promise<Uint8Array>
 }

@@ -67,7 +67,7 @@ export function createResponses(context: FeatureContext, people: People) {
     (await records(account).count(loggedResponses, `${post} ${kind}`)) +
     (await cache.count(account, { group: `${post} ${kind}` }))
 
-  /** What each post's card shows, in four queries. */
+  /** Loads the responses shown on each post's card, in four queries. */
   async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
     const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
     const ownIds = posts.flatMap((post) => [reactionId('like', post, account), reactionId('reshare', post, account)])

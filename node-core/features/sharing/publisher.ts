@@ -83,7 +83,7 @@ async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Pr
   return JSON.stringify(progress) === JSON.stringify(found.progress) ? found : { ...found, progress: { ...progress, revision } }
 }
 
-/** The next time at which the share's state changes by itself. */
+/** The time of the share's next scheduled change of state. */
 function nextChange({ share: { snapshot, policy }, facts }: Access): number {
   return snapshot ? Math.min(...[policy.starts ?? 0, policy.expires ?? 0].filter((time) => time > facts.now)) : Infinity
 }

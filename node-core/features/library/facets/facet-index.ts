@@ -18,7 +18,7 @@ export interface FacetIndex {
   release(): void
 }
 
-/** What search needs of the index, as plain data that can be sent to its thread. */
+/** The part of the index that search needs, as plain data that can be sent to its thread. */
 export interface FacetLookup {
   having(account: number, kind: FacetKind, names: readonly string[]): Promise<Iterable<number>>
   /** Every tag with the conversations that have it. */

@@ -262,7 +262,7 @@ export function findLabelled(text: string): Span[] {
     const name = qualifier + text.slice(start, end)
     if (!known.has(name)) known.set(name, labelOf(name))
     const named = known.get(name)
-    // What a bare "key" is for is said before it.
+    // The words before a bare "key" say which kind of key it is.
     const label =
       named === 'key' && /^key$/i.test(text.slice(start, end)) && keyPurpose.test(before(text, start, 60)) ? 'token' : named
     const value = label && !(text[start - 1] === '/' && name === 'passwd') ? valueAfter(text, start, end, label) : undefined
