@@ -84,7 +84,7 @@ it('replies, reacts, edits, finds and deletes a message', async () => {
 
   await bo.page.keyboard.press('Control+k')
   await bo.page.getByRole('combobox').fill('gladly')
-  await bo.page.getByRole('option', { name: 'Ada Gladly' }).click()
+  await bo.page.getByRole('option', { name: /^Ada .*Gladly/ }).click()
   await bo.page.locator(':focus').getByText('Gladly').waitFor()
 
   await choose(bo, 'Delete for everyone')
