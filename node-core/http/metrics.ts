@@ -5,10 +5,14 @@ export type Metrics = ReturnType<typeof createMetrics>
 /** Records a completed request and its duration. */
 export type Meter = (status: number, seconds: number) => void
 
+/** The process's metrics cannot be stopped, so they have their own registry. In a node's, they would keep it in memory for good. */
+const processMetrics = new Registry()
+
 export function createMetrics() {
-  const registry = new Registry()
   // The default 10 ms event-loop sampling would keep an idle machine awake.
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 1000 })
+  if (processMetrics.getMetricsAsArray().length === 0)
+    collectDefaultMetrics({ register: processMetrics, eventLoopMonitoringPrecision: 1000 })
+  const registry = Registry.merge([processMetrics])
   const requests = new Counter({
     name: 'vivim_http_requests_total',
     help: 'Completed HTTP requests.',
