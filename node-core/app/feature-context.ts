@@ -17,7 +17,7 @@ export function createFeatureContext(
   { blobs, instance, metrics, host }: Pick<FeatureContext, 'instance' | 'metrics' | 'host'> & { blobs: Blobs },
   { pubsub, presence }: SharedState,
 ): FeatureContext {
-  const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append } = store
+  const { config, logger, clock, random, after, failed, accountOf, keysOf, reader, writer, onCommit, append, write } = store
   const recordStores = new Map<number, Records>()
   store.onClose(({ id }) => recordStores.delete(id))
   // This listener precedes those of the features, which may read at once.
@@ -38,7 +38,7 @@ export function createFeatureContext(
     writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
     scheduler: store.scheduler,
     instance,
-    blobs: meteredBlobs(blobs, { ...store, beforeProtective: () => makeRoom(config.dataDirectory) }),
+    blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

@@ -73,7 +73,7 @@ export const features = featureList<Core>()
     async create({ blobs, failed }, { store }) {
       const { createBackups } = await import('../features/backup/handlers.ts')
       const clustered = store.cluster !== undefined
-      const { handlers, close } = await createBackups({ ...store, clustered, blobs, onError: failed('backing up') })
+      const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
       return { handlers, stop: close }
     },
   })

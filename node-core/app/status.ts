@@ -1,6 +1,6 @@
 /** Wires up the node's status, disk usage and metrics. */
 import { statusHandlers } from '../features/admin/status.ts'
-import type { FeatureContext } from '../features/feature.ts'
+import type { ContextWith } from '../features/feature.ts'
 import { stagedBytes } from '../features/imports/staged.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import type { Blobs } from '../ports/blobs.ts'
@@ -20,7 +20,10 @@ interface StatusDeps {
   urls: NodeUrls
 }
 
-export function createStatus({ metrics, host, instance }: FeatureContext, { store, blobs, imports, sync, urls }: StatusDeps) {
+export function createStatus(
+  { metrics, host, instance }: ContextWith<'host' | 'instance' | 'metrics'>,
+  { store, blobs, imports, sync, urls }: StatusDeps,
+) {
   const { config, reader, writer, keysOf, clock, keyring, keychain, missing, accountDeps, started, integrity } = store
   const isLoopback = config.host === 'localhost' || isLoopbackAddress(config.host)
   registerMetrics(metrics, store, imports, sync)

@@ -62,6 +62,10 @@ export interface FeatureContext {
   onCommit(listener: CommitListener): void
 }
 
+type Expanded<Part> = Part extends 'storage' ? 'accountOf' | 'keysOf' | 'reader' | 'writer' : Part
+/** The parts of the context that a feature uses. `storage` stands for the four that read and write encrypted rows. */
+export type ContextWith<Part extends keyof FeatureContext | 'storage'> = Pick<FeatureContext, Expanded<Part>>
+
 /** Hands connections that did not arrive at the node's own port to its HTTP server. */
 export interface Listeners {
   acceptPeer(socket: Duplex): void

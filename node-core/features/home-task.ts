@@ -1,6 +1,6 @@
 /** Background work that an account's home node runs at startup, after commits, and at a time that the work names. */
 import type { Did } from '../contract/ids.ts'
-import type { FeatureContext, FeatureHooks } from './feature.ts'
+import type { ContextWith, FeatureHooks } from './feature.ts'
 
 /** Spaces out the runs during a stream of commits, such as an import. */
 const COMMIT_DELAY = 250
@@ -17,7 +17,10 @@ interface HomeTask {
   run(account: Did): Promise<number>
 }
 
-export function createHomeTask(context: FeatureContext, { name, isHome, watches = [''], run }: HomeTask): FeatureHooks {
+export function createHomeTask(
+  context: ContextWith<'accounts' | 'clock' | 'onCommit' | 'scheduler'>,
+  { name, isHome, watches = [''], run }: HomeTask,
+): FeatureHooks {
   const tasks = context.scheduler.scope(name)
   let started = false
   const isOpenHome = async (account: Did): Promise<boolean> =>

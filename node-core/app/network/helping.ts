@@ -1,7 +1,7 @@
 /** Wires up help between friends: this node as their relay and mailbox, and their offers to it. */
 import type { helpOffers } from '../../contract/api/invites.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { People } from '../../features/people/index.ts'
 import type { Contact, Delivery } from '../../network/delivery/index.ts'
 import { isHelping, type PeerHost, type PeerSettings } from '../../network/p2p/index.ts'
@@ -22,12 +22,13 @@ interface HelpingDeps {
 }
 
 export function createHelping(
-  context: FeatureContext,
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'host' | 'onCommit' | 'scheduler'>,
   { delivery, people, host, applySettings }: HelpingDeps,
 ): Feature<typeof helpOffers> {
+  const { clock, scheduler } = context
   const owner = context.host.first
   const closing = createCleanupStack(context.failed('closing the mailboxes'))
-  const tasks = context.scheduler.scope('following a helping friend’s address')
+  const tasks = scheduler.scope('following a helping friend’s address')
 
   async function friends(): Promise<Contact[]> {
     if (!context.accounts().some(({ did }) => did === owner)) return []
@@ -47,7 +48,7 @@ export function createHelping(
 
   host.configure((settings) => (isHelping(settings) ? { relayFor: isMember, relayQuota } : {}))
   const mailboxTotalBytes = Math.min(context.config.mailboxTotalBytes, MAX_MAILBOX_TOTAL_BYTES)
-  const serving = { ...context, config: { ...context.config, mailboxTotalBytes, relayDirectory: false } }
+  const serving = { clock, scheduler, config: { ...context.config, mailboxTotalBytes, relayDirectory: false } }
   let store: RelayStore | undefined
   host.use(async (peer) => {
     if (!isHelping(host.settings())) return

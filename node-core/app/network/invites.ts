@@ -1,7 +1,7 @@
 /** Wires up invites and their public page. */
 import type { circles as circleMethods } from '../../contract/api/circles.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { Hosting } from '../../features/hosting/hosting.ts'
 import type { InvitesDeps } from '../../features/invites/deps.ts'
 import { createInvites } from '../../features/invites/invites.ts'
@@ -12,7 +12,10 @@ interface Deps extends Omit<InvitesDeps, 'acceptCircle'> {
   hosting: Pick<Hosting, 'isActive'>
 }
 
-export function createInvitesFeature(context: FeatureContext, { hosting, ...deps }: Deps): ReturnType<typeof createInvites> {
+export function createInvitesFeature(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
+  { hosting, ...deps }: Deps,
+): ReturnType<typeof createInvites> {
   const { circles, people, delivery } = deps
   const acceptCircle = (account: Did, circle: string) =>
     circles.handlers['circles.accept'](

@@ -2,7 +2,7 @@
 import { changeSettings } from '../../bin/change-settings.ts'
 import type { network } from '../../contract/api/network.ts'
 import { browserProtocol } from '../../contract/http/framed-http.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../../network/p2p/delivery-link.ts'
@@ -20,7 +20,10 @@ export interface P2p extends Feature<typeof network> {
   applySettings(changes: Partial<PeerSettings>): Promise<void>
 }
 
-export function createP2p(context: FeatureContext, { delivery, host }: { delivery: Delivery; host: PeerHost }): P2p {
+export function createP2p(
+  context: ContextWith<'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler'>,
+  { delivery, host }: { delivery: Delivery; host: PeerHost },
+): P2p {
   const { config } = context
   const closing = createCleanupStack(context.failed('closing the relay'))
   if (modeOf(config) === 'manual' && delivery.mode() === 'off') delivery.setMode('lan')

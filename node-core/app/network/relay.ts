@@ -9,7 +9,7 @@ import { listenForIngress } from '../../adapters/tunnel/ingress.ts'
 import type { Config } from '../../config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, FeatureContext } from '../../features/feature.ts'
 import { createScheduler } from '../../features/scheduler.ts'
 import { listenForProbes } from '../../http/probes.ts'
 import type { Logger } from '../../http/problems.ts'
@@ -24,7 +24,7 @@ import { serveTurn } from '../../network/turn/index.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { type CleanupStack, createCleanupStack } from '../cleanup.ts'
 
-type RoleContext = Pick<FeatureContext, 'config' | 'clock' | 'failed' | 'scheduler'>
+type RoleContext = ContextWith<'config' | 'clock' | 'failed' | 'scheduler'>
 
 export interface RunningRelay extends AsyncDisposable {
   readonly peerId: string
@@ -36,13 +36,7 @@ export interface RunningRelay extends AsyncDisposable {
 const relayDirectory = (config: Config): string => join(config.dataDirectory, 'relay')
 
 /** The peer host of a node or a relay. libp2p is loaded when it first starts. */
-export function createHost({
-  config,
-  clock,
-  failed,
-  scheduler,
-  instance,
-}: RoleContext & Pick<FeatureContext, 'instance'>): PeerHost {
+export function createHost({ config, clock, failed, scheduler, instance }: RoleContext & ContextWith<'instance'>): PeerHost {
   const host: PeerHost = createPeerHost({
     instance,
     failed,
@@ -66,7 +60,10 @@ async function openIngress(config: Config, closing: CleanupStack): Promise<((pee
   return (peer) => ingress.serve(peer, config.ingressPublicPort ?? port)
 }
 
-export async function openRelayStore({ config, clock }: RoleContext, closing: CleanupStack): Promise<RelayStore> {
+export async function openRelayStore(
+  { config, clock }: ContextWith<'clock' | 'config'>,
+  closing: CleanupStack,
+): Promise<RelayStore> {
   const storage = await openSqliteStorage({ directory: relayDirectory(config), migrations: relayMigrations })
   closing.push(() => storage[Symbol.asyncDispose]())
   return createRelayStore(storage, clock, config)

@@ -5,7 +5,7 @@ import { changeSettings } from '../../bin/change-settings.ts'
 import type { TunnelStatus } from '../../contract/api/tunnel.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { type TunnelProviderName, type TunnelSettings, traitsOf } from '../../contract/tunnel.ts'
-import type { FeatureContext, Listeners } from '../../features/feature.ts'
+import type { ContextWith, Listeners } from '../../features/feature.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import type { TorRoute } from '../../network/tunnel/index.ts'
@@ -15,6 +15,11 @@ import { createTunnel, type Tunnel } from '../../network/tunnel/tunnel.ts'
 import type { TunnelEndpoint, TunnelProvider } from '../../ports/tunnel.ts'
 import type { Outbound } from './outbound.ts'
 
+interface NodeTunnelDeps {
+  delivery: Pick<Delivery, 'allowsHost' | 'publicUrl' | 'setPublicUrl'>
+  host: PeerHost
+  outbound: Outbound
+}
 export interface NodeTunnel extends Tunnel {
   readonly torRoute: TorRoute
 }
@@ -22,8 +27,8 @@ export interface NodeTunnel extends Tunnel {
 const order: OrderCertificate = async (request) => (await import('../../adapters/tunnel/acme.ts')).orderCertificate(request)
 
 export function createNodeTunnel(
-  context: FeatureContext,
-  { delivery, host, outbound }: { delivery: Delivery; host: PeerHost; outbound: Outbound },
+  context: ContextWith<'clock' | 'config' | 'failed' | 'instance' | 'random' | 'scheduler'>,
+  { delivery, host, outbound }: NodeTunnelDeps,
 ): NodeTunnel {
   const { config, clock, random, instance } = context
   const directory = join(config.dataDirectory, 'tunnel')

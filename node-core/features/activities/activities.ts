@@ -6,7 +6,7 @@ import type { ActivityEvent, activities } from '../../contract/api/activities.ts
 import type { FeedItem } from '../../contract/api/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { Feed } from '../feed/index.ts'
 import type { People } from '../people/index.ts'
 
@@ -47,7 +47,7 @@ function activityOf(position: number, { id, author, published, audience, text, c
 }
 
 export function createActivities(
-  context: FeatureContext,
+  context: ContextWith<'clock' | 'pubsub' | 'scheduler' | 'storage'>,
   { feed, people }: { feed: Feed; people: People },
 ): Feature<typeof activities> {
   const { clock, pubsub } = context

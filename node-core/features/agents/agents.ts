@@ -9,14 +9,17 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
 import type { Call, Input, Output } from '../../contract/method.ts'
 import { createLock } from '../../util/lock.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { continuationOf, type HistoryMessage } from './history.ts'
 import { writeSession } from './new-session.ts'
 
 type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>
 type Prepare = (typeof agents)['continuations.prepare']
 
-export function createAgents(context: FeatureContext, apiOf: (account: Did) => ApiCall): Feature<typeof agents> {
+export function createAgents(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'random'>,
+  apiOf: (account: Did) => ApiCall,
+): Feature<typeof agents> {
   const { config, clock, random } = context
   const exclusive = createLock()
   /** The parsers are loaded only when needed. */

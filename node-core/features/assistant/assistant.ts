@@ -4,7 +4,7 @@ import type { Access, AssistantActivity, assistant } from '../../contract/api/to
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { Tokens } from '../tokens/index.ts'
 import { type ToolName, type ToolResult, toolDefinitions } from './tool-definitions.ts'
 import { type ApiCall, createTools } from './tools.ts'
@@ -14,7 +14,10 @@ interface AssistantDeps {
   apiOf(account: Did): ApiCall
 }
 
-export function createAssistant(context: FeatureContext, { tokens, apiOf }: AssistantDeps): Feature<typeof assistant> {
+export function createAssistant(
+  context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
+  { tokens, apiOf }: AssistantDeps,
+): Feature<typeof assistant> {
   const activity = createCache<AssistantActivity>(context, {
     name: 'assistant.activity',
     time: ({ time }) => time,

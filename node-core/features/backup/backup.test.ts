@@ -98,22 +98,10 @@ const handlersOf = async (node: TestStore) => {
   const fail = (error: unknown) => {
     throw error
   }
-  return (
-    await createBackups({
-      config,
-      clustered: false,
-      blobs: node.blobs,
-      keysOf: node.keyring.keysOf,
-      accountOf: () => node.account,
-      reader,
-      writer,
-      clock,
-      random,
-      workPolicy: { allows: () => true },
-      scheduler: testScheduler().scheduler,
-      onError: fail,
-    })
-  ).handlers
+  const account = { keysOf: node.keyring.keysOf, accountOf: () => node.account }
+  const background = { workPolicy: { allows: () => true }, scheduler: testScheduler().scheduler }
+  const store = { config, reader, writer, clock, random, ...account, ...background }
+  return (await createBackups(store, { clustered: false, blobs: node.blobs, onError: fail })).handlers
 }
 
 const partsFor = (phrase: string, keychain: Keychain = new MemoryKeychain(), dataDirectory = at('restored')) =>

@@ -16,16 +16,18 @@ import { backUpInto, checkFolder } from './folder.ts'
 import { readPlan, savePlan } from './plan.ts'
 import { createBackupSchedule } from './schedule.ts'
 
-export interface BackupHandlerDeps extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
-  /** Whether the database is a cluster's, which has no snapshot of the whole store. */
-  clustered: boolean
+interface BackupStore extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   keysOf: KeysOf
-  blobs: Blobs
   accountOf(did: Did): { id: number; did: Did }
   config: { readonly dataDirectory: string; readonly version: string }
   workPolicy: Pick<WorkPolicy, 'allows'>
   scheduler: Scheduler
   operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
+}
+interface BackupHandlerDeps {
+  /** Whether the database is a cluster's, which has no snapshot of the whole store. */
+  clustered: boolean
+  blobs: Blobs
   onError(error: unknown): void
 }
 export interface Backups {
@@ -34,16 +36,12 @@ export interface Backups {
 }
 
 /** Creates the handlers and resumes the saved schedule. */
-export async function createBackups({
-  config,
-  workPolicy,
-  scheduler,
-  onError,
-  operations,
-  ...parts
-}: BackupHandlerDeps): Promise<Backups> {
+export async function createBackups(
+  { config, reader, writer, clock, random, keysOf, accountOf, workPolicy, scheduler, operations }: BackupStore,
+  { clustered, blobs, onError }: BackupHandlerDeps,
+): Promise<Backups> {
   const { dataDirectory } = config
-  const whole = { ...parts, dataDirectory, product: config.version }
+  const whole = { reader, writer, clock, random, keysOf, blobs, dataDirectory, product: config.version }
   // Backups run one at a time, since they share the disk and the snapshot file.
   const exclusive = createLock()
   const inTurn = (work: () => Promise<BackupResult>): Promise<BackupResult> => {
@@ -56,7 +54,7 @@ export async function createBackups({
   }
   const schedule = createBackupSchedule({
     ...(await readPlan(dataDirectory)),
-    clock: parts.clock,
+    clock,
     workPolicy,
     make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
     keep: (currentState) => savePlan(dataDirectory, currentState),
@@ -64,14 +62,14 @@ export async function createBackups({
     onError,
   })
   const hasOthers = async (account: Did): Promise<boolean> =>
-    (await parts.reader.get('SELECT id FROM account WHERE did <> ? LIMIT 1', [account])) !== undefined
+    (await reader.get('SELECT id FROM account WHERE did <> ? LIMIT 1', [account])) !== undefined
   /** On a multi-account node, only local callers may manage the schedule. */
   async function only(caller: string, account: Did): Promise<void> {
     if (caller !== 'local' && (await hasOthers(account)))
       throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can manage backups.')
   }
   function refuseInCluster(): void {
-    if (parts.clustered)
+    if (clustered)
       throw new VivimError(
         'bad-request',
         'Back up a cluster with PostgreSQL’s own tools, or one account with “vivim account backup FILE”.',
@@ -91,8 +89,8 @@ export async function createBackups({
         )
       },
       async 'backups.get'({ accountOnly }, { caller, account }) {
-        const created = parts.clock.now()
-        const single = accountOnly || parts.clustered || (caller !== 'local' && (await hasOthers(account)))
+        const created = clock.now()
+        const single = accountOnly || clustered || (caller !== 'local' && (await hasOthers(account)))
         const limits = caller === 'local' ? {} : { only: account }
         const subject = single ? account : 'store'
         return {
@@ -103,7 +101,7 @@ export async function createBackups({
             if (downloading.has(subject)) throw new VivimError('storage-busy', 'Another backup is being downloaded.')
             downloading.add(subject)
             try {
-              if (single) yield* accountBackupBytes(whole, parts.accountOf(account), created, signal)
+              if (single) yield* accountBackupBytes(whole, accountOf(account), created, signal)
               else yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
               operations?.succeeded('backup')
             } catch (error) {

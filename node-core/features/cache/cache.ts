@@ -8,7 +8,7 @@ import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { type ListedPage, openPage } from '../records/index.ts'
 
 interface Limits {
@@ -64,7 +64,7 @@ const sealedValue = 'v.name, (SELECT c.sealed FROM cached c WHERE c.account = v.
 const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = v.account AND g.grouped = v.name) AS count'
 
 export function createCache<T>(
-  { accountOf, keysOf, reader, writer, clock }: Pick<FeatureContext, 'accountOf' | 'keysOf' | 'reader' | 'writer' | 'clock'>,
+  { accountOf, keysOf, reader, writer, clock }: ContextWith<'clock' | 'storage'>,
   options: CacheOptions<T>,
 ): Cache<T> {
   const collection = options.name

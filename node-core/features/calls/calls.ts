@@ -9,7 +9,7 @@ import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { queueEvents } from '../../util/async-queue.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Circles } from '../circles/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { PresenceService } from '../presence/index.ts'
@@ -46,7 +46,10 @@ interface CallsDeps {
 const refused = (): VivimError => new VivimError('forbidden', 'This person does not accept calls or files from you.')
 const noticeOf = ({ id, peer }: Omit<Call, 'stage'>) => ({ kind: 'call' as const, from: peer, key: id })
 
-export function createCalls(context: FeatureContext, deps: CallsDeps): Feature<typeof calls> {
+export function createCalls(
+  context: ContextWith<'clock' | 'config' | 'presence' | 'pubsub' | 'random' | 'records'>,
+  deps: CallsDeps,
+): Feature<typeof calls> {
   const { clock, random, records } = context
   const { delivery, people, circles, notifications } = deps
   /** WebRTC would reveal the user's IP address. */

@@ -5,7 +5,7 @@ import type { Json } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EventSource } from '../../util/async-queue.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 
 /** A call only moves forward. The store's counter makes each step happen once, whichever device or process tries. */
 const stages = {
@@ -16,7 +16,7 @@ const stages = {
 
 export type Call = { id: string; peer: Did; kind: CallKind; outgoing: boolean; stage: keyof typeof stages; answered?: number }
 
-export function createCallStore({ clock, pubsub, presence: store }: FeatureContext) {
+export function createCallStore({ clock, pubsub, presence: store }: ContextWith<'clock' | 'presence' | 'pubsub'>) {
   const exclusive = createLocks()
   let position = 0
   const callScope = (account: Did): string => `calls/${account}`

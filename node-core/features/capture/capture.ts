@@ -5,7 +5,7 @@ import { captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { ImportJobs } from '../imports/index.ts'
 import { fetchShare, linkIn } from './share-links.ts'
 
@@ -36,7 +36,10 @@ async function* wrapped(bytes: Bytes, time: number): AsyncIterable<Uint8Array> {
   yield Buffer.from(`,"time":${time}}`)
 }
 
-export function createCapture(context: FeatureContext, { jobs, web, importedBy }: CaptureDeps): Feature<typeof capture> {
+export function createCapture(
+  context: ContextWith<'accountOf' | 'after' | 'clock' | 'config'>,
+  { jobs, web, importedBy }: CaptureDeps,
+): Feature<typeof capture> {
   async function save(account: Did, name: string, bytes: Bytes, signal: AbortSignal): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')

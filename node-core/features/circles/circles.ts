@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { withAllowance } from '../allowance.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
@@ -38,7 +38,7 @@ const rosterOf = (circle: StoredCircle, isHeld: boolean): Roster => ({
 })
 
 export function createCircles(
-  context: FeatureContext,
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, people, reconcile } = deps

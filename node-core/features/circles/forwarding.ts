@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { storeMembership } from '../allowance.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
   circleCommand,
@@ -56,7 +56,7 @@ interface ForwardingDeps extends CirclesDeps {
 const othersIn = (circle: StoredCircle, account: Did): Did[] =>
   activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
 
-export function forwardRosters(context: FeatureContext, deps: ForwardingDeps): Pick<Circles, 'askForKey'> {
+export function forwardRosters(context: ContextWith<'clock' | 'records'>, deps: ForwardingDeps): Pick<Circles, 'askForKey'> {
   const { records, clock } = context
   const { delivery, reconcile, offers, changed } = deps
   const isFirstAsk = createRateLimiter(clock, 1)

@@ -5,7 +5,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { circleRoles, rolePermissions } from '../../contract/social/policy.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import type { RecordReader } from '../records/index.ts'
 import { circleCommand, circleRemoved, joinStatement } from './messages.ts'
@@ -66,7 +66,7 @@ async function editedSettings(
 }
 
 export function circleHandlers(
-  context: FeatureContext,
+  context: ContextWith<'random' | 'records'>,
   { delivery, people, owner, offers, changed, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {

@@ -3,7 +3,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeMembership } from '../allowance.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
@@ -23,7 +23,7 @@ import {
 } from './store.ts'
 
 export function receiveFromOwners(
-  context: FeatureContext,
+  context: ContextWith<'clock' | 'records'>,
   { delivery, people, notifications, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,

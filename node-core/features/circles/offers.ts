@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import type { Collection } from '../records/index.ts'
 
@@ -17,7 +17,7 @@ export interface Offers<T> {
 }
 
 export function createOffers<T extends { id: string; from: string; time: number }>(
-  context: FeatureContext,
+  context: ContextWith<'clock' | 'records' | 'storage'>,
   people: People,
   collection: Collection<T>,
 ): Offers<T> {

@@ -3,7 +3,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDid, Parked } from '../../network/delivery/index.ts'
 import { markProtective, storeIfRoom } from '../allowance.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import {
   CARDS_PER_MESSAGE,
@@ -56,7 +56,7 @@ export interface Owner {
 }
 
 export function createOwner(
-  context: FeatureContext,
+  context: ContextWith<'clock' | 'random' | 'records'>,
   { delivery, notifications, reconcile }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {

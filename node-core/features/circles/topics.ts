@@ -6,7 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { type Delivery, verifyCard } from '../../network/delivery/index.ts'
 import { joinTopic, type PeerHost, type Topic, topicName } from '../../network/p2p/index.ts'
 import type { Peer } from '../../ports/p2p.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Circles } from './types.ts'
 
 interface Membership {
@@ -17,7 +17,7 @@ interface Membership {
 const REFRESH_MS = 600_000
 
 export function linkCircleTopics(
-  { clock, random, scheduler, onCommit }: FeatureContext,
+  { clock, random, scheduler, onCommit }: ContextWith<'clock' | 'onCommit' | 'random' | 'scheduler'>,
   host: PeerHost,
   delivery: Pick<Delivery, 'learn' | 'retryNow' | 'onCard'>,
   circles: Pick<Circles, 'rosters' | 'epochKey'>,

@@ -1,9 +1,9 @@
 import type { drafts } from '../../contract/api/drafts.ts'
 import { createCache } from '../cache/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
-export function createDrafts(context: FeatureContext): Feature<typeof drafts> {
+export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
   const stored = createCache<{ text: string; time: number }>(context, {
     name: 'drafts.item',
     time: ({ time }) => time,

@@ -1,7 +1,7 @@
 /** Timeline rows that were decrypted lately. A new post moves every page, and the other posts on them are the same as before. */
 import type { Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Listed } from '../records/index.ts'
 
 const CACHE_BYTES = 3_000_000
@@ -12,7 +12,11 @@ export interface Decrypted<T> {
   forget(account: Did): void
 }
 
-export function createDecrypted<T>({ clock, accountOf, onCommit }: FeatureContext): Decrypted<T> {
+export function createDecrypted<T>({
+  clock,
+  accountOf,
+  onCommit,
+}: ContextWith<'accountOf' | 'clock' | 'onCommit'>): Decrypted<T> {
   const cache = createAccountCache<T | undefined>({
     clock,
     bytes: CACHE_BYTES,

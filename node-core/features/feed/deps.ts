@@ -1,7 +1,7 @@
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Library } from '../library/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
@@ -24,7 +24,9 @@ export interface FeedServices {
   fediverse: { post(account: Did, url: string): Promise<StoredPost> }
 }
 export interface FeedDeps extends FeedServices {
-  context: FeatureContext
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'
+  >
   responses: Responses
   /** Runs changes to one post and its responses one at a time. Not reentrant. */
   withPost<T>(account: string, post: string, task: () => Promise<T>): Promise<T>

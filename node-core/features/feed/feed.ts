@@ -5,7 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { Feature } from '../feature.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
@@ -28,7 +28,7 @@ const SWEEP_INTERVAL_MS = 3_600_000
 const PULL_WAIT_MS = 1000
 const MAX_PULLS = 50
 
-export function createFeed(context: FeatureContext, services: FeedServices): Feed & Feature<typeof feed> {
+export function createFeed(context: FeedDeps['context'], services: FeedServices): Feed & Feature<typeof feed> {
   const { people, sharing, delivery, timeline } = services
   const exclusive = createLocks()
   const responses = createResponses(context, people)

@@ -7,7 +7,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeIfRoom, withAllowance } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type RecordBatch } from '../records/index.ts'
 import { MAX_THREAD_REPLIES, postRef, type ReplyBody, replyBody, signedBytes } from './messages.ts'
@@ -43,7 +43,7 @@ export const isReply = (stored: Response | undefined): stored is StoredReply => 
 
 export type Responses = ReturnType<typeof createResponses>
 
-export function createResponses(context: FeatureContext, people: People) {
+export function createResponses(context: ContextWith<'clock' | 'records' | 'storage'>, people: People) {
   const { records, clock } = context
   const cache = createCache<Response>(context, {
     name: 'feed.response',

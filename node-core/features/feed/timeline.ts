@@ -7,7 +7,7 @@ import { type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeIfRoom } from '../allowance.ts'
 import { createCache } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection, type Entry, type RecordBatch } from '../records/index.ts'
 import { createDecrypted } from './decrypted.ts'
@@ -62,7 +62,7 @@ type Scanned = TimelineEntry | Entry<TimelineEntry | { id: string }>
 
 export type Timeline = ReturnType<typeof createTimeline>
 
-export function createTimeline(context: FeatureContext, keepProfile: People['keep']) {
+export function createTimeline(context: ContextWith<'clock' | 'onCommit' | 'records' | 'storage'>, keepProfile: People['keep']) {
   const { records } = context
   const decrypted = createDecrypted<Scanned>(context)
   const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention

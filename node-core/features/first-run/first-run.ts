@@ -11,7 +11,7 @@ import { API_TOKEN_SESSION, type Call, Encoded, type Handlers, type SessionId } 
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { absolute, listFolders } from './folders.ts'
 
 type FirstRunCall = Call<(typeof firstRun)['first-run.state']>
@@ -28,7 +28,7 @@ const ATTEMPTS_PER_HOUR = 10
 const BACKUP_FOLDER = 'VIVIM Backups'
 
 export function createFirstRun(
-  { clock, config }: FeatureContext,
+  { clock, config }: ContextWith<'clock' | 'config'>,
   { keychain, provenAt, handlers }: FirstRunDeps,
 ): Feature<typeof firstRun> {
   const mayTry = createRateLimiter(clock, ATTEMPTS_PER_HOUR)

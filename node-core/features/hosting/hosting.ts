@@ -3,7 +3,7 @@ import type { HostedAccount, hosting } from '../../contract/api/hosting.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { createInvites } from './invites.ts'
 import { accountOfPhrase, signUpHandlers } from './sign-up.ts'
 import { type AccountState, createStates } from './states.ts'
@@ -26,7 +26,10 @@ const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quo
     a.files + (SELECT coalesce(sum(d.used), 0) FROM device d WHERE d.account = a.id) AS used
   FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
 
-export async function createHosting(context: FeatureContext, { delivery, sessions }: HostingDeps): Promise<Hosting> {
+export async function createHosting(
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'scheduler' | 'writer'>,
+  { delivery, sessions }: HostingDeps,
+): Promise<Hosting> {
   const { reader, writer } = context
   const first = await reader.get<{ did: Did }>('SELECT did FROM account ORDER BY id LIMIT 1')
   if (!first) throw new VivimError('internal')

@@ -4,7 +4,7 @@ import { DEFAULT_INVITE_DAYS, type HostingInvite, type hosting } from '../../con
 import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 
 type InviteMethods = Pick<typeof hosting, 'hosting.create-invite' | 'hosting.invites' | 'hosting.revoke-invite'>
 
@@ -15,7 +15,10 @@ const selectUsable = 'SELECT id, note, quota, uses, used, created, expires FROM 
 /** People retype codes, so case, spaces and dashes do not count. */
 const hashOf = (code: string): Uint8Array => hash('sha256', code.toLowerCase().replaceAll(/[\s-]/g, ''), 'buffer')
 
-export function createInvites({ reader, writer, clock, random }: FeatureContext, publicUrl: () => string | undefined) {
+export function createInvites(
+  { reader, writer, clock, random }: ContextWith<'clock' | 'random' | 'reader' | 'writer'>,
+  publicUrl: () => string | undefined,
+) {
   const list = () => reader.all<HostingInvite>(`${selectUsable} ORDER BY created DESC, id`, [clock.now()])
   const handlers: Handlers<InviteMethods> = {
     async 'hosting.create-invite'({ note, quota, uses, expires = clock.now() + DEFAULT_INVITE_DAYS * DAY }) {

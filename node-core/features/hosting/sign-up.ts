@@ -5,7 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { deriveSeed, parsePhrase, seedOf } from '../../crypto/phrase.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Invites } from './invites.ts'
 import type { States } from './states.ts'
 
@@ -14,7 +14,11 @@ type SignUpMethods = Pick<typeof hosting, 'hosting.info' | 'hosting.sign-up' | '
 /** Error: `phrase-invalid`. */
 export const accountOfPhrase = (phrase: string): Did => didOf(privateKeyOf(deriveSeed(seedOf(parsePhrase(phrase)), 'root')))
 
-export function signUpHandlers(context: FeatureContext, invites: Invites, states: States): Handlers<SignUpMethods> {
+export function signUpHandlers(
+  context: ContextWith<'host' | 'reader' | 'writer'>,
+  invites: Invites,
+  states: States,
+): Handlers<SignUpMethods> {
   const { reader, writer, host } = context
   const exists = async (did: Did): Promise<boolean> =>
     (await reader.get('SELECT id FROM account WHERE did = ?', [did])) !== undefined

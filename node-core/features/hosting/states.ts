@@ -10,7 +10,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLock } from '../../util/lock.ts'
 import { atMost } from '../../util/lru-limit.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 
 export interface AccountState {
   readonly state: HostedAccount['state']
@@ -29,7 +29,15 @@ const CACHE_MS = 1000
 const RETRY_MS = 60_000
 
 export function createStates(
-  { reader, writer, host, clock, after, scheduler, failed }: FeatureContext,
+  {
+    reader,
+    writer,
+    host,
+    clock,
+    after,
+    scheduler,
+    failed,
+  }: ContextWith<'after' | 'clock' | 'failed' | 'host' | 'reader' | 'scheduler' | 'writer'>,
   { clustered, signOut }: StateDeps,
 ) {
   const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>(atMost(10_000))

@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { readShortInvite } from '../../network/delivery/index.ts'
-import type { FeatureContext, FeatureHooks } from '../feature.ts'
+import type { ContextWith, FeatureHooks } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { unreachable } from '../people/index.ts'
 import { defineCollection } from '../records/index.ts'
@@ -38,7 +38,10 @@ function read(text: string) {
   return { link: found.link, short: readShortInvite(found) }
 }
 
-export function acceptInvites(context: FeatureContext, { delivery, people, acceptCircle }: InvitesDeps) {
+export function acceptInvites(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'records' | 'scheduler'>,
+  { delivery, people, acceptCircle }: InvitesDeps,
+) {
   const { records, clock } = context
   const tasks = context.scheduler.scope('connecting with a friend')
   const attempts = new Map<string, { failures: number; next: number; running?: Promise<void> | undefined }>()

@@ -1,12 +1,15 @@
 /** Assembles invites. See docs/invites.md. */
 import type { inviteLinks } from '../../contract/api/delivery.ts'
 import type { invites } from '../../contract/api/invites.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { acceptInvites } from './accepted.ts'
 import type { InvitesDeps } from './deps.ts'
 import { issueInvites } from './issued.ts'
 
-export function createInvites(context: FeatureContext, deps: InvitesDeps): Feature<typeof invites & typeof inviteLinks> {
+export function createInvites(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
+  deps: InvitesDeps,
+): Feature<typeof invites & typeof inviteLinks> {
   const { handlers, tasks } = acceptInvites(context, deps)
   return { tasks, handlers: { ...handlers, ...issueInvites(context, deps) } }
 }

@@ -9,7 +9,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { defineCollection } from '../records/index.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
 import { redeemRequest } from './messages.ts'
@@ -33,7 +33,10 @@ const issued = defineCollection<Issued>({
 })
 const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
-export function issueInvites({ records, clock, random }: FeatureContext, { delivery, people, circles, host }: InvitesDeps) {
+export function issueInvites(
+  { records, clock, random }: ContextWith<'clock' | 'random' | 'records'>,
+  { delivery, people, circles, host }: InvitesDeps,
+) {
   const stateOf = ({ usedBy, revoked, expires }: Issued): FriendInvite['state'] =>
     usedBy ? 'used' : revoked ? 'revoked' : expires <= clock.now() ? 'expired' : 'open'
   const view = async (account: Did, id: string, invite: Issued): Promise<FriendInvite> => ({

@@ -6,7 +6,7 @@ import { toProblem, VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import { API_TOKEN_SESSION, type Call, Encoded, type Handler, type Method } from '../../contract/method.ts'
 import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 
 type LiveCall = Call<(typeof live)['live.stream']>
 type LiveInput = { lastEventId?: string | undefined }
@@ -34,7 +34,7 @@ const MAX_WATCHES = 24
 /** How often a watched JSON method is read. Such state, like a peer's latency, has no event of its own. */
 const WATCH_MS = 1000
 
-export function createLive(context: Pick<FeatureContext, 'random' | 'scheduler'>, deps: LiveDeps): Feature<typeof live> {
+export function createLive(context: ContextWith<'random' | 'scheduler'>, deps: LiveDeps): Feature<typeof live> {
   const streams = new Map<string, Stream>()
 
   /** The stream's reader must be entitled to everything that the caller can put into it. */

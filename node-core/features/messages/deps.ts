@@ -1,13 +1,15 @@
 import type { shares } from '../../contract/api/shares.ts'
 import type { Handler } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 
 export interface MessagesDeps {
-  context: FeatureContext
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'scheduler' | 'storage'
+  >
   delivery: Pick<
     Delivery,
     | 'addPrekeys'

@@ -2,7 +2,7 @@
 import type { chats } from '../../contract/api/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { Feature } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import type { SearchSource } from '../social-search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
@@ -27,7 +27,7 @@ import { createViews } from './views.ts'
 import { directId } from './wire.ts'
 
 export function createMessages(
-  context: FeatureContext,
+  context: MessagesDeps['context'],
   others: Omit<MessagesDeps, 'context'>,
 ): Feature<typeof chats> & {
   hasChatWith(account: Did, peer: Did): Promise<boolean>

@@ -9,7 +9,7 @@ import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
 import type { X25519KeyPair } from '../../crypto/x25519.ts'
 import type { Query } from '../../ports/storage.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Position } from './wire.ts'
@@ -41,7 +41,7 @@ const PREKEYS = 'prekeys'
 
 export type Sessions = ReturnType<typeof createSessions>
 
-export function createSessions({ accountOf, keysOf, reader, writer, random }: FeatureContext) {
+export function createSessions({ accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>) {
   const keys = new WeakMap<KeyObject, Uint8Array>()
   function rowOf(account: Did, chat: string) {
     const { id, deviceKey } = accountOf(account)

@@ -5,7 +5,7 @@ import { type notifications, type RefreshTopic, refreshTopic } from '../../contr
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createCache } from '../cache/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { publishRefresh } from './refresh.ts'
 import type { Notice, Notifications, Senders } from './types.ts'
 
@@ -17,7 +17,10 @@ const COALESCE_MS = 250
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
-export function createNotifications(context: FeatureContext, senders: Senders): Notifications & Feature<typeof notifications> {
+export function createNotifications(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'storage'>,
+  senders: Senders,
+): Notifications & Feature<typeof notifications> {
   const { clock, pubsub, reader } = context
   const stored = createCache<Notice & { time: number }>(context, {
     name: 'notifications.item',

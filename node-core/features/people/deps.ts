@@ -1,10 +1,12 @@
 import type { Delivery } from '../../network/delivery/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 
 export interface PeopleDeps {
-  context: FeatureContext
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'host' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'storage'
+  >
   delivery: Pick<
     Delivery,
     'activate' | 'addFilter' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'

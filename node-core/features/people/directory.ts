@@ -8,7 +8,7 @@ import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { createCache } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { publishRefresh } from '../notifications/index.ts'
 import type { RecordBatch } from '../records/index.ts'
 import { followers, following, keptProfiles, ownProfile, SELF } from './collections.ts'
@@ -41,7 +41,10 @@ export interface DirectoryDeps {
 }
 export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
-export function createDirectory(context: FeatureContext, { delivery, fediverse }: DirectoryDeps) {
+export function createDirectory(
+  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'storage'>,
+  { delivery, fediverse }: DirectoryDeps,
+) {
   const { records, clock, pubsub } = context
   const seen = createCache<Seen>(context, {
     name: 'people.seen',

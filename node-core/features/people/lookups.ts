@@ -2,7 +2,7 @@
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { blocked, following, keptProfiles, muted } from './collections.ts'
 import type { Directory } from './directory.ts'
 import type { People, Relation } from './types.ts'
@@ -10,7 +10,10 @@ import type { People, Relation } from './types.ts'
 const CACHE_BYTES = 1_000_000
 const relationCollections = [following, muted, blocked].map(({ name }) => name)
 
-export function createLookups(context: FeatureContext, directory: Directory): Pick<People, 'persons' | 'relations'> {
+export function createLookups(
+  context: ContextWith<'accountOf' | 'clock' | 'onCommit' | 'records'>,
+  directory: Directory,
+): Pick<People, 'persons' | 'relations'> {
   const { clock, records, accountOf } = context
   const relations = createAccountCache<Relation>({ clock, bytes: CACHE_BYTES, sizeOf: () => 50 })
   const persons = createAccountCache<Person>({

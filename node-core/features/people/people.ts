@@ -1,7 +1,7 @@
 /** Assembles the people feature, and enforces blocks on all delivery traffic. */
 import type { people } from '../../contract/api/people.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { Feature } from '../feature.ts'
 import type { Collection } from '../records/index.ts'
 import { blocked, followers, following, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -21,7 +21,7 @@ import type { People } from './types.ts'
 const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|^chats\.(update|join|leave)$|delete$/
 
 export function createPeople(
-  context: FeatureContext,
+  context: PeopleDeps['context'],
   { profiles, ...others }: Omit<PeopleDeps, 'context'> & { profiles: Profiles },
 ): People & Feature<typeof people> {
   const deps = { context, ...others }

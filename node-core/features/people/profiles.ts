@@ -1,13 +1,16 @@
 /** Who other people are, and whether the account hides them. Notifications and the people feature both build on this. */
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Collection } from '../records/index.ts'
 import { blocked, muted } from './collections.ts'
 import { createDirectory, type DirectoryDeps } from './directory.ts'
 
 export type Profiles = ReturnType<typeof createProfiles>
 
-export function createProfiles(context: FeatureContext, deps: DirectoryDeps) {
+export function createProfiles(
+  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'storage'>,
+  deps: DirectoryDeps,
+) {
   const { start, stop, ...directory } = createDirectory(context, deps)
 
   // Every received message asks about its sender.

@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { type Announcement, announce } from './messages.ts'
 
 const MAX_PARALLEL = 32
@@ -19,7 +19,7 @@ interface Job {
 }
 
 export function createAnnouncer(
-  { clock, failed }: FeatureContext,
+  { clock, failed }: ContextWith<'clock' | 'failed'>,
   delivery: Pick<Delivery, 'request'>,
   onReply: (account: Did, from: Did, body: Announcement) => Promise<unknown>,
 ) {

@@ -18,7 +18,7 @@ import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { type EventSource, queueEvents } from '../../util/async-queue.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Circles, Roster } from '../circles/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { People } from '../people/index.ts'
 import { defineCollection } from '../records/index.ts'
 import { createAnnouncer } from './announcer.ts'
@@ -67,7 +67,7 @@ const expiryOf = ({ sessions }: Own): number => Math.max(0, ...sessions.map(([, 
 const visibleFields = ({ online, status, device, circles }: Presence): string => JSON.stringify([online, status, device, circles])
 
 export function createPresence(
-  context: FeatureContext,
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'presence' | 'pubsub' | 'records' | 'scheduler'>,
   { delivery, people, circles }: { delivery: Pick<Delivery, 'answer' | 'request'>; people: People; circles: Circles },
 ): PresenceService & Feature<typeof presence> {
   const { clock, pubsub, records, presence: store } = context

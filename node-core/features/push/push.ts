@@ -9,7 +9,7 @@ import type { HttpClient } from '../../ports/web.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { createCache } from '../cache/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import type { Notice, Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 
@@ -48,7 +48,10 @@ function ownerOf({ session, device }: { session?: string | undefined; device?: D
   return device ?? session
 }
 
-export function createPush(context: FeatureContext, { http, notifications, people, isSignedIn }: PushDeps): Feature<typeof push> {
+export function createPush(
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'scheduler' | 'storage'>,
+  { http, notifications, people, isSignedIn }: PushDeps,
+): Feature<typeof push> {
   const { clock } = context
   const tasks = context.scheduler.scope('sending a push')
   const exclusive = createLocks()

@@ -7,7 +7,7 @@ import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { atMost } from '../../util/lru-limit.ts'
 import { withAllowance } from '../allowance.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { MAX_SUMMARY_ENTRIES, summaryRequest } from './messages.ts'
 import type { Topic } from './types.ts'
 
@@ -41,7 +41,10 @@ const digestOf = (entries: readonly Entry[]): string =>
     'base64url',
   )
 
-export function createExchange({ clock, records }: FeatureContext, { delivery, topics, differs, stopping }: ExchangeDeps) {
+export function createExchange(
+  { clock, records }: ContextWith<'clock' | 'records'>,
+  { delivery, topics, differs, stopping }: ExchangeDeps,
+) {
   const pairs = new LRUCache<`${Did} ${Did}`, Pair>(atMost(PAIRS))
   const exclusive = createLocks()
   function pairOf(account: Did, peer: Did): Pair {

@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache'
 import type { Did } from '../../contract/ids.ts'
 import type { Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { RecordBatch } from '../records/index.ts'
 import type { Scheduler } from '../scheduler.ts'
 import { createTree, supersedes, type Tree } from './tree.ts'
@@ -23,7 +23,7 @@ export type Ledger = ReturnType<typeof createLedger>
 
 const toHead = ({ id, version, removed, epoch }: Item): Head => ({ id, version, removed, epoch })
 
-export function createLedger(context: FeatureContext, tasks: Scheduler) {
+export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storage'>, tasks: Scheduler) {
   const { reader, writer } = context
   const exclusive = createLocks()
   const unwritten = new Map<Did, Map<string, Item>>()

@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { createExchange } from './exchange.ts'
 import { createItemTopic } from './items.ts'
 import { createLedger } from './ledger.ts'
@@ -30,7 +30,10 @@ interface ReconcileDeps {
   refresh(account: Did): void
 }
 
-export function createReconcile(context: FeatureContext, deps: ReconcileDeps): Reconcile & Feature<typeof methods> {
+export function createReconcile(
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>,
+  deps: ReconcileDeps,
+): Reconcile & Feature<typeof methods> {
   const { clock } = context
   const { delivery } = deps
   const tasks = context.scheduler.scope('reconciling with contacts')

@@ -1,7 +1,7 @@
 /** A restored node sends nothing to a circle or group until its members have said whether the member list changed. */
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Group, GroupSource } from './types.ts'
 
 const RECOVERY_MS = 30 * 86_400_000
@@ -17,7 +17,7 @@ interface State {
 const isConfirmed = ({ owner, others }: Pick<Group, 'owner' | 'others'>, heard: ReadonlySet<Did>): boolean =>
   others.length === 0 || heard.has(owner) || 2 * others.filter((who) => heard.has(who)).length > others.length
 
-export function createRestored(context: FeatureContext) {
+export function createRestored(context: ContextWith<'clock' | 'storage'>) {
   const { reader, writer, clock } = context
   const states = new Map<Did, State>()
   const sources: GroupSource[] = []

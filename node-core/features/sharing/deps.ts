@@ -4,7 +4,7 @@ import type { Handlers } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -46,7 +46,7 @@ export interface SharingServices {
 
 /** Shared by the modules of this feature. */
 export interface SharingDeps extends SharingServices {
-  context: FeatureContext
+  context: ContextWith<'accounts' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>
   announce: Announcer
   readers: Readers
 }

@@ -1,7 +1,7 @@
 /** Remembers who fetched a public post, as after a reshare, so that its edits and its withdrawal reach them too. */
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 
 /** The latest readers that are told of a change to one post. */
 const MAX_READERS = 2000
@@ -12,7 +12,7 @@ export interface Readers {
   forget(account: Did, post: string): Promise<void>
 }
 
-export function createReaders(context: FeatureContext): Readers {
+export function createReaders(context: ContextWith<'clock' | 'storage'>): Readers {
   const cache = createCache<{ post: string; reader: string }>(context, {
     name: 'sharing.reader',
     time: () => context.clock.now(),

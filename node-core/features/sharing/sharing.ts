@@ -4,7 +4,7 @@ import type { shares as methods } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { Feature } from '../feature.ts'
 import { createHomeTask } from '../home-task.ts'
 import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
@@ -29,7 +29,7 @@ import { consentRequests, progresses } from './store.ts'
 import type { Sharing } from './types.ts'
 import { visiblePost } from './visible.ts'
 
-export function createSharing(context: FeatureContext, services: SharingServices): Sharing & Feature<typeof methods> {
+export function createSharing(context: SharingDeps['context'], services: SharingServices): Sharing & Feature<typeof methods> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
   const base: SharingDeps = { context, ...services, announce, readers: createReaders(context) }

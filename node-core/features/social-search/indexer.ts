@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
-import type { FeatureContext, FeatureHooks } from '../feature.ts'
+import type { ContextWith, FeatureHooks } from '../feature.ts'
 import type { SearchSource } from './source.ts'
 import { createIndexPart, type Indexed, type IndexPart } from './store.ts'
 
@@ -19,7 +19,10 @@ const MAX_TERMS = 32_000_000
 type Documents = Map<IndexPart, Map<string, Indexed>>
 export type Indexer = ReturnType<typeof createIndexer>
 
-export function createIndexer(context: FeatureContext, sources: readonly SearchSource[]) {
+export function createIndexer(
+  context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
+  sources: readonly SearchSource[],
+) {
   const tasks = context.scheduler.scope('indexing posts and messages')
   const exclusive = createLocks()
   const loaded = new LRUCache<Did, Documents>({ max: ACCOUNTS_IN_MEMORY, ttl: MEMORY_MS, ttlAutopurge: true })

@@ -4,7 +4,7 @@ import type { SearchScope, search } from '../../contract/api/search.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 import { findSocial, type Hit } from './find.ts'
 import { createIndexer } from './indexer.ts'
 import type { SearchSource } from './source.ts'
@@ -53,7 +53,7 @@ function merge(library: readonly Hit[], social: readonly Hit[], { order, limit }
 }
 
 export function createSocialSearch(
-  context: FeatureContext,
+  context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
   { sources, searchLibrary }: { sources: readonly SearchSource[]; searchLibrary: Handler<Find> },
 ): Feature<typeof search> {
   const indexer = createIndexer(context, sources)

@@ -4,7 +4,7 @@ import type { Did } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 import type { Statement } from '../../ports/storage.ts'
 import { openCached } from '../cache/index.ts'
-import type { FeatureContext } from '../feature.ts'
+import type { ContextWith } from '../feature.ts'
 import { type Entry, loadRecord } from '../records/index.ts'
 import type { SearchSource } from './source.ts'
 import { termsOf } from './terms.ts'
@@ -44,7 +44,7 @@ export interface IndexPart {
   text(account: Did, document: Indexed): Promise<string | undefined>
 }
 
-export function createIndexPart(context: FeatureContext, source: SearchSource, table: 'record' | 'cached'): IndexPart {
+export function createIndexPart(context: ContextWith<'storage'>, source: SearchSource, table: 'record' | 'cached'): IndexPart {
   const { reader, writer, keysOf, accountOf } = context
   const collection = source.collection.name
   const key = table === 'record' ? 'chunk' : 'name'

@@ -7,7 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Capability, Handlers } from '../../contract/method.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
-import type { Feature, FeatureContext } from '../feature.ts'
+import type { ContextWith, Feature } from '../feature.ts'
 
 /** Signing out everywhere revokes the tokens too, so this feature wraps that method. */
 type EndAll = Pick<typeof auth, 'sessions.end-all'>
@@ -38,7 +38,16 @@ const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN accou
 const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
 
 export function createTokens(
-  { reader, writer, accountOf, keysOf, clock, random, after, failed }: FeatureContext,
+  {
+    reader,
+    writer,
+    accountOf,
+    keysOf,
+    clock,
+    random,
+    after,
+    failed,
+  }: ContextWith<'after' | 'clock' | 'failed' | 'random' | 'storage'>,
   { hosting, devices }: TokensDeps,
 ): Tokens {
   const inUse = new Map<string, { account: Did; revocation: AbortController; used: number }>()

@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { storeIfRoom } from '../../features/allowance.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { defineCollection } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -42,7 +42,7 @@ const savedCards = defineCollection({
 export type Contacts = ReturnType<typeof createContacts>
 
 export function createContacts(
-  context: FeatureContext,
+  context: ContextWith<'clock' | 'records' | 'storage'>,
   identities: Identities,
   tasks: Scheduler,
   grew: (account: Did, rows: number) => void,

@@ -2,7 +2,7 @@
 import { revocationSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { eventProof, grantChain, listDevices, rootsProof } from '../../features/devices/index.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { isEventValid } from '../../log/authority.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import { type CardFields, cardLimits } from './card.ts'
@@ -19,7 +19,9 @@ interface Credentials {
 
 const endsAccess: readonly string[] = ['device.revoked', 'device.forked', 'account.succeeded']
 
-export function createCredentials(context: FeatureContext): (account: Did) => Promise<Credentials> {
+export function createCredentials(
+  context: ContextWith<'accountOf' | 'keysOf' | 'reader' | 'records'>,
+): (account: Did) => Promise<Credentials> {
   const { reader, keysOf } = context
   const cache = new Map<Did, Credentials>()
   return async (did) => {

@@ -2,7 +2,7 @@
 import type { delivery as methods } from '../../contract/api/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, Feature } from '../../features/feature.ts'
 import { assertAllIndexed } from '../../features/records/index.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { cardLimits, verifyCard } from './card.ts'
@@ -45,7 +45,22 @@ const DOMAINS_POLL_MS = 10_000
 /** A new connection is compared with this many of each account's contacts. */
 const CONTACTS_MATCHED = 100
 
-export async function createDelivery(context: FeatureContext, deps: DeliveryDeps): Promise<DeliveryFeature> {
+export async function createDelivery(
+  context: ContextWith<
+    | 'accounts'
+    | 'clock'
+    | 'config'
+    | 'failed'
+    | 'instance'
+    | 'metrics'
+    | 'onCommit'
+    | 'random'
+    | 'records'
+    | 'scheduler'
+    | 'storage'
+  >,
+  deps: DeliveryDeps,
+): Promise<DeliveryFeature> {
   const { config, clock } = context
   const filters: Filter[] = []
   const resolvers: Resolver[] = []

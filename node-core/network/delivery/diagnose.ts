@@ -2,7 +2,7 @@
 import type { delivery } from '../../contract/api/delivery.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
 import { parseAddress, webFinger, webFingerUrl } from './discovery.ts'
 import { MINUTE, parseObject } from './encoding.ts'
@@ -147,7 +147,7 @@ async function* runChecks(probe: Probe, now: () => number): AsyncGenerator<Check
 }
 
 export async function diagnose(
-  { clock, config }: FeatureContext,
+  { clock, config }: ContextWith<'clock' | 'config'>,
   deps: DiagnoseDeps,
   host: string,
   signal: AbortSignal,

@@ -6,7 +6,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { atMost } from '../../util/lru-limit.ts'
 import { type Card, cardInInvite, MAX_CARD_BYTES, verifyCard } from './card.ts'
@@ -67,7 +67,7 @@ interface DiscoveryDeps {
 }
 export type Discovery = ReturnType<typeof createDiscovery>
 
-export function createDiscovery({ clock, config }: FeatureContext, deps: DiscoveryDeps) {
+export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config'>, deps: DiscoveryDeps) {
   const { http, contacts, stopping } = deps
   const confirmations = new LRUCache<string, Promise<boolean>>({ ...atMost(5000), ttl: MINUTE })
 

@@ -3,7 +3,7 @@ import type { delivery } from '../../contract/api/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { csvOptions, headerCandidates } from '../../util/csv.ts'
 import { fromText, toText } from './encoding.ts'
 
@@ -80,7 +80,7 @@ async function parseCsv(csv: string, rule: DomainRule['rule']): Promise<{ rules:
   return { rules, skipped: entries.length - rules.length }
 }
 
-export async function createDomains({ reader, writer }: Pick<FeatureContext, 'reader' | 'writer'>): Promise<Domains> {
+export async function createDomains({ reader, writer }: ContextWith<'reader' | 'writer'>): Promise<Domains> {
   let rules = new Map<string, DomainRule['rule']>()
   let allowListOnly = false
   async function load(): Promise<void> {

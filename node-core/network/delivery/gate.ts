@@ -1,7 +1,7 @@
 /** Decides whether a message may pass: the opt-in, domain rules, per-host rates and the features' filters. */
 
 import { VivimError } from '../../contract/errors.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Card } from './card.ts'
@@ -24,7 +24,7 @@ const hostsOf = (peer: Card | ActorId): string[] =>
   (typeof peer === 'string' ? [peer] : peer.urls).map((url) => URL.parse(url)?.hostname ?? '')
 
 export function createGate(
-  { clock, config, records }: FeatureContext,
+  { clock, config, records }: ContextWith<'clock' | 'config' | 'records'>,
   {
     domains,
     discovery,

@@ -5,7 +5,7 @@ import { did, time } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { HttpClient, HttpRequest } from '../../ports/web.ts'
 import { CLOCK_SKEW_MS, fromText, MINUTE, parseObject, sha256, toCbor, toText } from './encoding.ts'
 import { statedError } from './failures.ts'
@@ -37,9 +37,9 @@ export interface Handshake {
 }
 
 export function createHandshake(
-  { instance, clock, random, config }: Pick<FeatureContext, 'instance' | 'clock' | 'random'> & { config: { version: string } },
+  { instance, clock, random, config }: ContextWith<'instance' | 'clock' | 'random'> & { config: { version: string } },
   deps: {
-    http: HttpClient
+    http: Pick<HttpClient, 'request'>
     publicUrl(): string | undefined
     allowsHost(host: string): boolean
     noteTime(source: string, time: number): void

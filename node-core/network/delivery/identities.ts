@@ -4,7 +4,7 @@ import { did, time } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
 import { type CardFields, inviteLink, parseCard, signCard } from './card.ts'
 import { createCredentials } from './credentials.ts'
@@ -45,7 +45,10 @@ interface IdentityDeps {
   onMisdated(account: Did): void
 }
 
-export function createIdentities(context: FeatureContext, { addresses, prekeyOf, onMisdated }: IdentityDeps) {
+export function createIdentities(
+  context: ContextWith<'accounts' | 'clock' | 'instance' | 'random' | 'records' | 'storage'>,
+  { addresses, prekeyOf, onMisdated }: IdentityDeps,
+) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
   const loaded = new Map<Did, Promise<Identity | undefined>>()

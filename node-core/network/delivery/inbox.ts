@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { allowanceForMessage, withAllowance } from '../../features/allowance.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Contacts } from './contacts.ts'
@@ -58,7 +58,10 @@ const incoming = (account: Did, from: Did, { id, time, body }: Payload): Incomin
 })
 const unknownType = (): VivimError => new VivimError('envelope-invalid', 'This node does not know that type of message.')
 
-export function createInbox(context: FeatureContext, deps: InboxDeps): Inbox {
+export function createInbox(
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'random' | 'storage'>,
+  deps: InboxDeps,
+): Inbox {
   const { clock, reader, writer } = context
   const { identities, contacts, gate } = deps
   const handlers = new Map<string, ((message: Incoming<unknown>) => void | Promise<void>)[]>()

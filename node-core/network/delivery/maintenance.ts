@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import { withAllowance } from '../../features/allowance.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { changes } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
@@ -40,7 +40,7 @@ export interface Maintenance {
 }
 
 export function createMaintenance(
-  context: FeatureContext,
+  context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
   { identities, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []

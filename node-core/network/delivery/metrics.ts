@@ -1,13 +1,13 @@
 /** Prometheus metrics. Labels are transport names and error codes, never hosts or accounts. */
 import { Counter, Gauge } from 'prom-client'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 
 export interface DeliveryMetrics {
   readonly sent: Counter<'transport' | 'result'>
   readonly received: Counter<'result'>
 }
 
-export function createDeliveryMetrics({ metrics, reader }: FeatureContext): DeliveryMetrics {
+export function createDeliveryMetrics({ metrics, reader }: ContextWith<'metrics' | 'reader'>): DeliveryMetrics {
   const registers = [metrics]
   new Gauge({
     registers,

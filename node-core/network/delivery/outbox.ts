@@ -6,7 +6,7 @@ import { LRUCache } from 'lru-cache'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { withAllowance } from '../../features/allowance.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { RecordBatch } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
@@ -73,7 +73,10 @@ function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
   return groups
 }
 
-export function createOutbox(context: FeatureContext, { identities, contacts, sender, tasks, grew }: OutboxDeps): Outbox {
+export function createOutbox(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
+  { identities, contacts, sender, tasks, grew }: OutboxDeps,
+): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
   const progress = new Map<Did, Progress>()

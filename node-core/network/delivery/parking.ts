@@ -2,7 +2,7 @@
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../../features/cache/index.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import { DAY } from './encoding.ts'
@@ -35,7 +35,7 @@ interface ParkingDeps {
   finished(account: Did, from: Did, payload: Payload, error?: string): void
 }
 
-export function createParking(context: FeatureContext, { tasks, handle, finished }: ParkingDeps) {
+export function createParking(context: ContextWith<'accounts' | 'clock' | 'storage'>, { tasks, handle, finished }: ParkingDeps) {
   const parked = createCache<ParkedMessage>(context, {
     name: 'delivery.parked',
     time: () => context.clock.now(),

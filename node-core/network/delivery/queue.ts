@@ -7,7 +7,7 @@ import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import { isVivimError, toProblem } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
 import { atMost } from '../../util/lru-limit.ts'
@@ -75,7 +75,10 @@ type Scope = 'host' | 'recipient' | 'stream'
 const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due >= 0`
 const waitingOf = (column: Scope): string => `${pendingOf(column)} AND resend IS NULL`
 
-export function createQueue(context: FeatureContext, { tasks, attempt, progressed }: QueueDeps) {
+export function createQueue(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'storage'>,
+  { tasks, attempt, progressed }: QueueDeps,
+) {
   const { reader, writer, clock, keysOf, accountOf } = context
   const lanes = new Set<string>()
   /** Hosts that were tried. `failures` is 0 for one that answers. */

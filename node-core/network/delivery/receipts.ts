@@ -5,7 +5,7 @@
 import { z } from 'zod'
 import { isVivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { toCbor } from './encoding.ts'
 import { defineMessage } from './message.ts'
@@ -19,7 +19,11 @@ const result = z.object({ id: z.string().max(64), error: z.string().max(64).opti
 type Result = z.infer<typeof result>
 export const receiptMessage = defineMessage('delivery.receipt', z.object({ results: z.array(result).max(RESULTS_PER_RECEIPT) }))
 
-export function createReceipts({ clock, random }: FeatureContext, tasks: Scheduler, transmit: Sender['transmit']) {
+export function createReceipts(
+  { clock, random }: ContextWith<'clock' | 'random'>,
+  tasks: Scheduler,
+  transmit: Sender['transmit'],
+) {
   const waiting = new Map<string, Result[]>()
 
   async function send(account: Did, to: Did): Promise<void> {

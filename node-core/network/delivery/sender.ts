@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Card } from './card.ts'
 import type { Contacts } from './contacts.ts'
 import type { Discovery } from './discovery.ts'
@@ -42,7 +42,7 @@ export interface Sender extends Pick<Delivery, 'request'> {
   transmit(account: Did, to: ActorId, payload: Payload, signal: AbortSignal, route?: Route): Promise<Sent>
 }
 
-export function createSender({ clock, random }: FeatureContext, deps: SenderDeps): Sender {
+export function createSender({ clock, random }: ContextWith<'clock' | 'random'>, deps: SenderDeps): Sender {
   const { identities, contacts, discovery, gate } = deps
 
   async function counted<T>(transport: string, attempt: Promise<T>): Promise<T> {

@@ -2,7 +2,7 @@
 import type { delivery } from '../../contract/api/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { outboxMessages } from './outbox-records.ts'
 import type { Queue, QueueRow } from './queue.ts'
 
@@ -10,7 +10,7 @@ type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'on
 const conditions = { pending: 'due IS NOT NULL AND resend IS NULL', failed: 'due IS NULL AND error IS NOT NULL' } as const
 
 export async function queueStatus(
-  { reader, accountOf, records, clock }: FeatureContext,
+  { reader, accountOf, records, clock }: ContextWith<'accountOf' | 'clock' | 'reader' | 'records'>,
   queue: Queue,
   account: Did,
 ): Promise<Status> {

@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../../features/cache/index.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { atMost } from '../../util/lru-limit.ts'
 import { anyBytes, DAY, sha256, toCbor, toText } from './encoding.ts'
 import { defineMessage, type Incoming } from './message.ts'
@@ -19,7 +19,7 @@ export const requestName = (type: string, body: Uint8Array): string => toText(sh
 
 export type StoredAnswers = ReturnType<typeof createStoredAnswers>
 
-export function createStoredAnswers(context: FeatureContext) {
+export function createStoredAnswers(context: ContextWith<'clock' | 'storage'>) {
   const answers = createCache<{ from: string; reply: Uint8Array }>(context, {
     name: 'delivery.answer',
     time: () => context.clock.now(),

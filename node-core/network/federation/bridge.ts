@@ -1,6 +1,5 @@
 /** Assembles the bridge. */
 import { VivimError } from '../../contract/errors.ts'
-import type { FeatureContext } from '../../features/feature.ts'
 import type { Bridge } from '../delivery/index.ts'
 import type { BridgeDeps, FederationDeps } from './deps.ts'
 import { createInbox } from './inbound/inbox.ts'
@@ -19,7 +18,7 @@ export interface LoadedBridge extends Omit<Bridge, 'reaches'> {
 }
 
 export function createBridge(
-  context: FeatureContext,
+  context: BridgeDeps['context'],
   features: FederationDeps,
   { store, client, actors, post }: Reading,
 ): LoadedBridge {

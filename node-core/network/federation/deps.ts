@@ -1,5 +1,5 @@
 import type { Circles } from '../../features/circles/index.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Feed } from '../../features/feed/index.ts'
 import type { People } from '../../features/people/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
@@ -24,7 +24,19 @@ export interface FederationDeps {
 }
 
 export interface BridgeDeps extends FederationDeps {
-  readonly context: FeatureContext
+  readonly context: ContextWith<
+    | 'accounts'
+    | 'blobs'
+    | 'clock'
+    | 'config'
+    | 'failed'
+    | 'instance'
+    | 'metrics'
+    | 'onCommit'
+    | 'records'
+    | 'scheduler'
+    | 'storage'
+  >
   readonly store: BridgeStore
   readonly client: Client
   readonly actors: Actors

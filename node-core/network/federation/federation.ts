@@ -3,10 +3,10 @@
 import type { delivery as methods } from '../../contract/api/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { Feature } from '../../features/feature.ts'
 import type { Delivery } from '../delivery/index.ts'
 import type { LoadedBridge } from './bridge.ts'
-import type { FederationDeps } from './deps.ts'
+import type { BridgeDeps, FederationDeps } from './deps.ts'
 import type { Fediverse } from './fediverse.ts'
 import { createNotShown } from './inbound/not-shown.ts'
 import { announceMove } from './moves.ts'
@@ -21,7 +21,10 @@ interface Services extends Omit<FederationDeps, 'notShown' | 'tasks'> {
   readonly fediverse: Pick<Fediverse, 'reading'>
 }
 
-export function createFederation(context: FeatureContext, { hosting, fediverse, ...services }: Services): Feature<Diagnosis> {
+export function createFederation(
+  context: BridgeDeps['context'],
+  { hosting, fediverse, ...services }: Services,
+): Feature<Diagnosis> {
   const { delivery } = services
   // A suspended account has no public pages and is not federated.
   const isHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))

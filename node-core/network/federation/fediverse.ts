@@ -1,7 +1,7 @@
 /** Reads from other servers. It needs only delivery, so the social features can build on it. Loaded on first use. */
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { RemoteProfile } from '../../features/people/index.ts'
 import type { Reading, ReadingDeps } from './remote/reading.ts'
 
@@ -14,7 +14,7 @@ export interface Fediverse {
   post(account: Did, url: string): Promise<StoredPost>
 }
 
-export function createFediverse(context: FeatureContext, delivery: ReadingDeps): Fediverse {
+export function createFediverse(context: ContextWith<'clock' | 'storage'>, delivery: ReadingDeps): Fediverse {
   let loading: Promise<Reading> | undefined
   const reading = (): Promise<Reading> => {
     loading ??= import('./remote/reading.ts').then(({ createReading }) => createReading(context, delivery))

@@ -1,7 +1,7 @@
 /** A new public URL keeps the DID but changes the actor's id, so Fediverse followers are sent a Move. */
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { followMessage } from '../../features/people/index.ts'
 import { defineCollection } from '../../features/records/index.ts'
 import { defineMessage, isDid } from '../delivery/index.ts'
@@ -13,10 +13,14 @@ const origins = defineCollection({ name: 'federation.origins', schema: z.array(z
 export const movedMessage = defineMessage('federation.moved', z.object({ from: z.string() }))
 
 /** The origins that the account has had, newest first. */
-export const originsOf = async (context: FeatureContext, account: Did): Promise<string[]> =>
+export const originsOf = async (context: ContextWith<'records'>, account: Did): Promise<string[]> =>
   (await context.records(account).get(origins, KEY)) ?? []
 
-export async function announceMove(context: FeatureContext, { delivery, people }: FederationDeps, account: Did): Promise<void> {
+export async function announceMove(
+  context: ContextWith<'records'>,
+  { delivery, people }: FederationDeps,
+  account: Did,
+): Promise<void> {
   const origin = delivery.publicUrl()
   if (!origin) return
   await context.records(account).update(async (batch) => {

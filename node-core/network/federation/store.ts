@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPair, type KeyObject } fr
 import { promisify } from 'node:util'
 import { LRUCache } from 'lru-cache'
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 
 interface ActorKey {
   readonly privateKey: KeyObject
@@ -23,7 +23,7 @@ export interface BridgeStore {
 const MAX_REFS = 20_000
 const PRUNE_EVERY = 256
 
-export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: FeatureContext): BridgeStore {
+export function createBridgeStore({ accountOf, keysOf, reader, writer, clock }: ContextWith<'clock' | 'storage'>): BridgeStore {
   async function loadKey(account: Did): Promise<ActorKey> {
     const { id } = accountOf(account)
     const place = `actor_key/${account}/sealed`

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import { type BlobId, type Did, toBase32 } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import { atMost } from '../../util/lru-limit.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { fetchBlob, serveBlobs } from './blob-stream.ts'
@@ -30,7 +30,7 @@ export interface BlobTransfer {
 const TICKET_LIMITS = { ...atMost(4096), ttl: 600_000 }
 
 export function createBlobTransfer(
-  { blobs, random }: FeatureContext,
+  { blobs, random }: ContextWith<'blobs' | 'random'>,
   host: PeerHost,
   delivery: Pick<Delivery, 'contact'>,
 ): BlobTransfer {

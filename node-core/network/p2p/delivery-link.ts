@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { PeerTarget, RecordRules } from '../../ports/p2p.ts'
 import { type Contact, compareCards, type Delivery, verifyCard } from '../delivery/index.ts'
@@ -67,7 +67,7 @@ export function shortAddresses(host: PeerHost): string[] {
 }
 
 export function linkDelivery(
-  { scheduler }: FeatureContext,
+  { scheduler }: ContextWith<'scheduler'>,
   host: PeerHost,
   delivery: Pick<
     Delivery,

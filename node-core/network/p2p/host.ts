@@ -4,7 +4,7 @@ import type { NetworkStatus } from '../../contract/api/network.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
 import { createLock } from '../../util/lock.ts'
 import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
@@ -30,7 +30,7 @@ export interface PeerHost {
   stop(): Promise<void>
 }
 
-interface HostDeps extends Pick<FeatureContext, 'instance' | 'failed' | 'scheduler'> {
+interface HostDeps extends ContextWith<'instance' | 'failed' | 'scheduler'> {
   readonly settings: PeerSettings
   readonly startPeer: StartPeer
   readonly options: Pick<PeerOptions, 'records' | 'relayFor' | 'stunServers'>

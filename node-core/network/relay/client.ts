@@ -6,7 +6,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact, Delivery } from '../delivery/index.ts'
 import { activeRelays, callRpc, type PeerHost, serveRpc } from '../p2p/index.ts'
@@ -17,7 +17,7 @@ const CHECK_MS = 60_000
 const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 
 export function createRelayClient(
-  { instance, clock, scheduler }: FeatureContext,
+  { instance, clock, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,
   host: PeerHost,
   delivery: Pick<Delivery, 'addResolver' | 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {

@@ -7,7 +7,7 @@ import { z } from 'zod'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { peerId, targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact } from '../delivery/index.ts'
 import { activeRelays, bytes, callRpc, defineRpc, type PeerHost, serveRpc, within } from '../p2p/index.ts'
@@ -50,7 +50,7 @@ function pad(request: Uint8Array): Buffer {
 const unpad = (padded: Buffer): Uint8Array => padded.subarray(2, 2 + padded.readUInt16BE())
 const hopOf = ({ id, addresses = [] }: PeerTarget): Hop => ({ id, addresses: [...addresses] })
 
-export function createForwarder({ instance }: Pick<FeatureContext, 'instance'>, host: PeerHost, tor: TorRoute) {
+export function createForwarder({ instance }: ContextWith<'instance'>, host: PeerHost, tor: TorRoute) {
   /** The recipient's own node would see the sender's peer id, so it never counts as a relay. */
   const relaysAvoiding = (addresses: readonly string[], to: Contact): Hop[] =>
     addresses.map((address) => hopOf(targetOf(address))).filter(({ id }) => id !== peerIdOf(to.instance) && id !== host.id)

@@ -1,14 +1,14 @@
 /** The services that a relay offers besides the circuit relay and the DHT. */
 import { VivimError } from '../../contract/errors.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { verifyCard } from '../delivery/index.ts'
 import { callRpc, serveRpc } from '../p2p/index.ts'
 import { collect, deposit, lookUp, notify, register, relayInfo } from './protocol.ts'
 import type { RelayStore } from './store.ts'
 
-type RelayContext = Pick<FeatureContext, 'config' | 'clock' | 'scheduler'>
+type RelayContext = ContextWith<'config' | 'clock' | 'scheduler'>
 
 /** Members may hold a reservation and a mailbox. Anyone may reach a member. */
 export const isMember = ({ relayAllow }: RelayContext['config'], peer: string): boolean =>

@@ -3,7 +3,7 @@
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
-import type { Feature, FeatureContext } from '../../features/feature.ts'
+import type { ContextWith, Feature } from '../../features/feature.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { activeRelays, type PeerHost } from '../p2p/index.ts'
@@ -22,7 +22,7 @@ export interface Tunnel extends Feature<typeof methods> {
 
 const choiceOf = ({ on: _on, address: _address, ...choice }: TunnelSettings): TunnelChoice => choice
 
-export function createTunnel({ config, clock, failed }: FeatureContext, deps: TunnelDeps): Tunnel {
+export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'config' | 'failed'>, deps: TunnelDeps): Tunnel {
   const { delivery } = deps
   let settings = config.tunnel
   let url: string | undefined

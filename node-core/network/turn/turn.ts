@@ -4,14 +4,14 @@ import { z } from 'zod'
 import type { IceServer } from '../../contract/api/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
-import type { FeatureContext } from '../../features/feature.ts'
+import type { ContextWith } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { activeRelays, callRpc, defineRpc, type PeerHost, serveRpc, stunServersOf, within } from '../p2p/index.ts'
 
 const CREDENTIAL_SECONDS = 6 * 3600
 const RELAY_TIMEOUT_MS = 3000
 
-type TurnContext = Pick<FeatureContext, 'config' | 'clock'>
+type TurnContext = ContextWith<'config' | 'clock'>
 
 const credentials = z.object({ username: z.string().max(200), credential: z.string().max(200) })
 /** For members. The server is on the relay's own host, so a relay cannot direct traffic at a third party. */

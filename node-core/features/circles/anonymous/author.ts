@@ -6,7 +6,7 @@ import type { Handlers } from '../../../contract/method.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { proveMembership, verifyCredential } from '../../../crypto/bbs.ts'
 import { markProtective } from '../../allowance.ts'
-import type { FeatureContext } from '../../feature.ts'
+import type { ContextWith } from '../../feature.ts'
 import { can, findMember, type StoredCircle } from '../rules.ts'
 import {
   type CirclesDeps,
@@ -34,7 +34,7 @@ const refusals: Record<Exclude<State, 'ready'>, ConstructorParameters<typeof Viv
   'waiting': ['conflict', 'Your credential for the circle’s current key has not arrived yet.'],
 }
 
-export function receiveAnonymous(context: FeatureContext, { delivery }: CirclesDeps): void {
+export function receiveAnonymous(context: ContextWith<'clock' | 'records'>, { delivery }: CirclesDeps): void {
   delivery.on(credentialMessage, async ({ account, from, body: { nonce, ...credential } }) => {
     const id = circleIdOf(from, nonce)
     const records = context.records(account)
@@ -60,7 +60,7 @@ export function receiveAnonymous(context: FeatureContext, { delivery }: CirclesD
 }
 
 export function anonymousHandlers(
-  context: FeatureContext,
+  context: ContextWith<'random' | 'records'>,
   { delivery, forwarder }: CirclesDeps,
   issuer: Issuer,
 ): Handlers<typeof methods> {

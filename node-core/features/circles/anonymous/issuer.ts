@@ -6,7 +6,7 @@ import type { Did } from '../../../contract/ids.ts'
 import { type Credential, issueCredential, issuerKeyOf, verifyMembership } from '../../../crypto/bbs.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { storeIfRoom } from '../../allowance.ts'
-import type { FeatureContext } from '../../feature.ts'
+import type { ContextWith } from '../../feature.ts'
 import type { RecordBatch } from '../../records/index.ts'
 import { activeMembers, type StoredCircle } from '../rules.ts'
 import { type CirclesDeps, circles, epochKeys, epochName, hasCurrentKey, joinedCircles } from '../store.ts'
@@ -32,7 +32,7 @@ export interface Issuer {
 const takesPosts = (circle: StoredCircle | undefined, owner: Did): circle is StoredCircle =>
   circle?.owner === owner && circle.settings.anonymous && hasCurrentKey(circle)
 
-export function createIssuer(context: FeatureContext, { delivery }: CirclesDeps): Issuer {
+export function createIssuer(context: ContextWith<'clock' | 'random' | 'records'>, { delivery }: CirclesDeps): Issuer {
   const mayVerify = createRateLimiter(context.clock, POSTS_PER_HOUR)
 
   async function issueSome(circle: StoredCircle): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Assembles the signing client, and the look-ups of actors and posts. */
 import type { Did } from '../../../contract/ids.ts'
-import type { FeatureContext } from '../../../features/feature.ts'
+import type { ContextWith } from '../../../features/feature.ts'
 import type { RemoteProfile } from '../../../features/people/index.ts'
 import type { Delivery } from '../../delivery/index.ts'
 import { createPostFetcher, type FetchPost } from '../inbound/notes.ts'
@@ -20,7 +20,7 @@ export interface Reading {
   identify(account: Did, url: string): Promise<string>
 }
 
-export function createReading(context: FeatureContext, delivery: ReadingDeps): Reading {
+export function createReading(context: ContextWith<'clock' | 'storage'>, delivery: ReadingDeps): Reading {
   const { clock } = context
   const store = createBridgeStore(context)
   const client = createClient({
