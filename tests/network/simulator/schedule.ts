@@ -14,12 +14,14 @@ const HOUR = 3_600_000
 interface Post {
   id: string
   author: Machine
-  isDirect: boolean
+  kind: 'circle' | 'exception' | 'direct'
   /** Whom the author named or its node listed as members, less exceptions and removals that every member knew of. */
   audience: Set<Machine>
   /** Those who were seen to have it, and those who were then seen to drop it after its revocation. */
   readers: Set<Machine>
   dropped: Set<Machine>
+  /** True if only its author can send it, and a restore took it from the author. Those who lack it then never get it. */
+  isLost?: boolean
   /** Whether the author's present store has confirmed the post, or its revocation, to the user. */
   confirmed?: 'active' | 'revoked' | undefined
   /** `requested` until the author's store is seen to hold it, because a crash before the commit discards it. */
@@ -58,8 +60,8 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
   }
 
   /** An author also withdraws circle posts from a removed member, so that loss does not prove that a revocation was stored. */
-  const showsRevocation = ({ revocation, isDirect }: Post, reader: Machine): boolean =>
-    revocation === 'stored' || (revocation === 'requested' && (isDirect || !everRemoved.has(reader)))
+  const showsRevocation = ({ revocation, kind }: Post, reader: Machine): boolean =>
+    revocation === 'stored' || (revocation === 'requested' && (kind === 'direct' || !everRemoved.has(reader)))
 
   /** Checks who reads what, and notes which removals and revocations have been acknowledged. */
   async function observe(): Promise<void> {
@@ -83,14 +85,19 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
     for (const one of removed) if (hasWitness && !listed.flat().includes(one)) expelled.add(one)
   }
 
-  async function share(author: Machine, policy: object, audience: Machine[], isDirect = false): Promise<void> {
+  async function share(author: Machine, policy: object, audience: Machine[], kind: Post['kind']): Promise<void> {
     const { id } = await author.call('shares.create', { comment: `Post ${posts.length}`, policy })
     const confirmed = author.node && 'active'
-    posts.push({ id, author, isDirect, confirmed, audience: new Set(audience), readers: new Set(), dropped: new Set() })
+    posts.push({ id, author, kind, confirmed, audience: new Set(audience), readers: new Set(), dropped: new Set() })
   }
   async function postToCircle(author: Machine, excepted?: Machine): Promise<void> {
     const audience = (await membersAt(author)).filter((one) => one === author || (one !== excepted && !expelled.has(one)))
-    await share(author, { circles: [circle], except: excepted ? [excepted.did] : [] }, audience)
+    await share(
+      author,
+      { circles: [circle], except: excepted ? [excepted.did] : [] },
+      audience,
+      excepted ? 'exception' : 'circle',
+    )
   }
   const otherThan = (machine: Machine): Machine => pick(machines.filter((one) => one !== machine))
 
@@ -99,7 +106,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
     'post with an exception': (author) => postToCircle(author, otherThan(author)),
     async 'post to a follower'(author) {
       const recipient = machines[machines.indexOf(author) + 1] ?? owner
-      await share(author, { people: [recipient.did] }, [author, recipient], true)
+      await share(author, { people: [recipient.did] }, [author, recipient], 'direct')
     },
     async revoke() {
       const post: Post | undefined = pick(posts)
@@ -145,6 +152,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
     steps.push(`${machine.name} restore`)
     await machine.restore(backup, phrases[machines.indexOf(machine)] ?? '')
     for (const post of posts) {
+      if (post.author === machine && post.kind === 'exception') post.isLost = !(await stateOf(post))
       post.readers.delete(machine)
       post.dropped.delete(machine)
       if (post.author === machine) post.confirmed = undefined
@@ -184,15 +192,15 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       assert.deepEqual(namesOf(await membersAt(member)), namesOf(members), `No convergence: ${member.name}’s member list`)
     const feeds = await Promise.all(machines.map(feedOf))
     for (const [index, post] of posts.entries()) {
-      const { id, author, isDirect, audience, dropped, confirmed } = post
+      const { id, author, kind, audience, readers, dropped, confirmed, isLost } = post
       const state = await stateOf(post)
       const holders = machines.filter((_, at) => feeds[at]?.includes(id))
       assert.equal(state, confirmed ?? state, `Lost in a crash: post ${index} is not ${confirmed}`)
-      const reached = isDirect ? machines : members.includes(author) ? members : []
+      const reached = kind === 'direct' ? machines : members.includes(author) ? members : []
       if (state === 'revoked' || dropped.size > 0)
         assert.deepEqual(namesOf(holders.filter((one) => reached.includes(one))), [], `Revocation undone: post ${index} is held`)
       else if (state === 'active') {
-        const lacking = reached.filter((one) => audience.has(one) && !holders.includes(one))
+        const lacking = reached.filter((one) => (isLost ? readers : audience).has(one) && !holders.includes(one))
         assert.deepEqual(namesOf(lacking), [], `No convergence: post ${index} is missing`)
       }
     }
