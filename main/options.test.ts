@@ -81,14 +81,14 @@ it('does not treat options, other URLs or overlong lists as files', () => {
   ).toHaveLength(200)
 })
 
-it('reads the data that a second instance sends, and ignores an instance that sends none', () => {
+it('reads the launch data from a second app instance, and ignores an instance that sends none', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
   expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
   for (const data of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
     expect(parseSecondInstance(data)).toEqual({ files: [], links: [], show: 'library' })
 })
 
-it('relaunches with the same options, plus only the files and links that arrived while quitting', () => {
+it('relaunches with the same options, and reopens only the files and links that arrived while the app was quitting', () => {
   const late: LaunchRequest[] = [
     { files: [resolve('/tmp/-a b.zip')], links: [], show: 'library' },
     { files: [], links: ['vivim://open/x'], show: 'nothing' },
@@ -105,7 +105,7 @@ it('relaunches with the same options, plus only the files and links that arrived
   expect(parseLaunchRequest(relaunchArguments(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
 })
 
-it('queues opened files and links until they are consumed', () => {
+it('queues opened files and links until the app handles them', () => {
   const handover = createLaunchQueue()
   const one: LaunchRequest = { files: ['/a'], links: [], show: 'library' }
   const two: LaunchRequest = { files: [], links: ['vivim://x'], show: 'library' }

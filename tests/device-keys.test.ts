@@ -82,7 +82,7 @@ describe('a device’s keys', () => {
     expect(verifyFor('challenge', Uint8Array.of(1, 2, 3), signature, keys.did)).toBe(false)
   })
 
-  it('hold the X25519 key wrapped, since Safari cannot store it', async () => {
+  it('store the X25519 key encrypted with another key, since Safari cannot store it directly', async () => {
     const { agreement, wrappedAgreement = new ArrayBuffer(0), encryption } = await made()
     const carrier = await crypto.subtle.unwrapKey('raw', wrappedAgreement, agreement, 'AES-KW', 'AES-GCM', true, ['encrypt'])
     expect(toBase64url(x25519Of(new Uint8Array(await crypto.subtle.exportKey('raw', carrier))).publicKey)).toBe(encryption)
@@ -104,7 +104,7 @@ describe('a device’s keys', () => {
   })
 })
 
-describe('the page of a device', () => {
+describe('a paired device’s web page', () => {
   it('signs in with its key, renews with refresh tokens, and signs in again when one is rejected', async () => {
     const { state, page } = await setUp()
     await page.start()
@@ -135,7 +135,7 @@ describe('the page of a device', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('refuses to sign another node’s challenge', async () => {
+  it('refuses to sign a sign-in challenge from a different node', async () => {
     const { device, state, page } = await setUp()
     state.audience = account
     await page.start()

@@ -13,7 +13,7 @@ let count = 0
 const newFile = () => join(folder, `${count++}.json`)
 const secret = Uint8Array.of(1, 2, 3)
 
-it('gives the node its stored secrets again at the next start', async () => {
+it('remembers which secrets are in the keychain, and loads them for the node at the next start', async () => {
   const keychain = new MemoryKeychain()
   const file = newFile()
   const first = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))
@@ -38,7 +38,7 @@ it('gives the node its stored secrets again at the next start', async () => {
   expect(await createKeychainProxy(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
 })
 
-it('passes no secrets when the keychain does not open, and reports why on request', async () => {
+it('gives the node no secrets when the keychain fails to open, and reports why when asked', async () => {
   const file = newFile()
   openEntryNames(file, '').add('device:a')
   let locked = true
@@ -65,7 +65,7 @@ it('passes no secrets when the keychain does not open, and reports why on reques
   expect(proxy.trouble).toBeUndefined()
 })
 
-it('does not acknowledge a write that the keychain failed to keep', async () => {
+it('does not acknowledge a secret that the keychain failed to store', async () => {
   const forgetful = new MemoryKeychain()
   forgetful.set = async () => undefined
   const proxy = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))

@@ -95,7 +95,7 @@ async function stage(touch?: (why: string) => Promise<void>) {
   return { keyring, nodes, timers, last, ready, typed, unlock, handlers, shown, show, answer }
 }
 
-it('asks for the passphrase even while the node restarts, and checks it against the one in memory', async () => {
+it('requires the passphrase to unlock even while the node restarts, and checks it against the one in memory', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -122,7 +122,7 @@ it('also asks for the passphrase when the node has failed to start', async () =>
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('answers pending key requests when the node exits, and restarts a node that was given up on when the user unlocks', async () => {
+it('settles pending key requests when the node exits, and restarts a permanently failed node when the user unlocks', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -141,7 +141,7 @@ it('answers pending key requests when the node exits, and restarts a node that w
   expect(nodes.length).toBe(started + 1)
 })
 
-it('checks the user’s identity to lift a full lock, as for a window lock, before it starts the node', async () => {
+it('verifies the user’s identity before it unlocks a fully locked app and starts the node', async () => {
   const answers: (Error | undefined)[] = []
   let asked = 0
   const { keyring, nodes, last, ready, unlock, handlers } = await stage(async () => {
@@ -235,7 +235,7 @@ it('uses the system prompt before showing the phrase, and sends no request to a 
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('keeps the node unavailable during a restore, and asks before a full lock interrupts it', async () => {
+it('keeps the node unavailable during a restore, and asks for confirmation before locking the app interrupts the restore', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

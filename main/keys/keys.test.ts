@@ -42,7 +42,7 @@ it('zeroes the secrets after passing them to a starting node, and passes the rec
   expect(keys.recovering).toBe(false)
 })
 
-it('forgets a wrong passphrase, and forgets every held secret on request', async () => {
+it('discards a wrong passphrase, and erases every secret from memory on request', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
@@ -57,7 +57,7 @@ it('forgets a wrong passphrase, and forgets every held secret on request', async
   expect((await keys.gather()).keys).toEqual({ held: [] })
 })
 
-it('keeps the passphrase that currently opens the key file', async () => {
+it('remembers a new passphrase only when the passphrase change succeeded', async () => {
   const { keys, output, answer } = stage()
   keys.give('the old one')
   await keys.gather()

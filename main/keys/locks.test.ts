@@ -41,7 +41,7 @@ it('ignores a second request to lock the windows, and unlocks them again', () =>
   expect(seen).toEqual(['windows', 'open'])
 })
 
-it('does not lock the app when the user declines to interrupt the node’s running work', async () => {
+it('does not lock the app when the user declines to interrupt the node’s running tasks', async () => {
   const { locks, done } = stage(async () => false)
   await locks.lockEverything()
   expect([locks.state.is, done]).toEqual(['open', []])

@@ -127,7 +127,7 @@ it('reports invalid input to the calling page, and later failures to every windo
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
 
-it('can start from a damaged library, and stays on that screen until the phrase is correct', async () => {
+it('offers a restore when the library is damaged, and stays on the error screen when the recovery phrase is wrong', async () => {
   const { restore, did, begin, show, say, become } = stage()
   show(damaged)
   const wrong = begin('file')

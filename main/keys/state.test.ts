@@ -13,7 +13,7 @@ const facts: KeysFacts = {
 }
 const failed = (code: ErrorCode): KeysFacts['node'] => ({ state: 'failed', error: new VivimError(code), again: false })
 
-it('shows the library when no lock, restore or node error is active', () => {
+it('shows the library when the app is unlocked, no restore is running and the node has no error', () => {
   expect(stateOf(facts)).toEqual({ is: 'open' })
   expect(stateOf({ ...facts, node: { state: 'starting' } })).toEqual({ is: 'opening' })
 })

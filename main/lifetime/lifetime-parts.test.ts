@@ -71,7 +71,7 @@ describe('starting at system login', () => {
       setLoginItemSettings: take,
     }
   }
-  it('registers a portable app’s own file, not its running copy', () => {
+  it('registers a portable app’s original executable instead of its running copy', () => {
     const own = items()
     const login = systemLogin(own, [], 'D:\\VIVIM.exe')
     login.set(true)
@@ -86,7 +86,7 @@ describe('starting at system login', () => {
   })
 })
 
-describe('the user’s choices', () => {
+describe('the user’s startup and close settings', () => {
   it('are saved independently of each other', () => {
     const path = join(folder, 'computer.json')
     const choices = createComputerSettings(path)
@@ -161,7 +161,7 @@ describe('the autostart entry', () => {
   })
 })
 
-it('trusts the AppImage path only when the app runs from it', () => {
+it('uses the AppImage path only when the app is running from that AppImage', () => {
   const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
   expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
   // From the terminal of an editor that is an AppImage.

@@ -20,7 +20,7 @@ describe('the node’s background work level', () => {
     [{ ...awake, battery: true, metered: true }, { ...usual, anyNetwork: true }, 'normal', true],
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
-  ] as const)('is derived from the system state %o and the user’s choices %o', (facts, wishes, level, sync) => {
+  ] as const)('is derived from the system state %o and the user’s settings %o', (facts, wishes, level, sync) => {
     expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
   })
 })
@@ -64,7 +64,7 @@ function stage() {
 const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
 describe('the node is notified', () => {
-  it('of sleep and wake, and told to poll on wake', async () => {
+  it('when the system sleeps and wakes, and is told to poll after waking', async () => {
     const { change, output } = stage()
     await settled()
     output()
@@ -74,7 +74,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('of a wake even when the system sent no event', async () => {
+  it('that the system woke from sleep, even when the system sent no wake event', async () => {
     const { change, output, tick } = stage()
     await settled()
     change('suspend')
@@ -116,7 +116,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('saving')])
   })
 
-  it('of a pause', async () => {
+  it('when the user pauses and resumes sync', async () => {
     const { output, pacing } = stage()
     await settled()
     output()

@@ -5,7 +5,7 @@ import { parseDeepLink, pathOf } from './link.ts'
 const conversation = 'a'.repeat(26)
 const unit = `${conversation}-${'b'.repeat(12)}a-0`
 
-it('opens app links to the extension’s confirmation and the share preview only when their id is valid', () => {
+it('opens links to the browser extension’s confirmation screen and the share preview only when their id is valid', () => {
   for (const [kind, id] of [
     ['extension', 'f'.repeat(64)],
     ['share', 'a'.repeat(26)],

@@ -6,7 +6,7 @@ import type { NodeState } from '../node/node-state.ts'
 import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
-it('opens each file as an import, and a multi-part export as one', () => {
+it('starts one import per opened file, and a single import for a multi-part export', () => {
   expect(groupPaths(['/a/x.zip', '/b/y.zip'])).toEqual([['/a/x.zip'], ['/b/y.zip']])
   expect(groupPaths(['/a/manifest-1.json', '/a/part-1.zip'])).toEqual([['/a/manifest-1.json', '/a/part-1.zip']])
   expect(groupPaths(['/manifest-x.json'])).toEqual([['/manifest-x.json']])
@@ -68,7 +68,7 @@ it('stops waiting for a file to be opened when the node exits', async () => {
   await expect(opened).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('keeps opened files waiting until the user unlocks the node, even if it is stopped again', async () => {
+it('holds opened files in a queue until the user unlocks the node, even if the node is stopped again meanwhile', async () => {
   const listeners = new Set<(state: NodeState) => void>()
   const become = (state: NodeState) => {
     for (const listener of [...listeners]) listener(state)

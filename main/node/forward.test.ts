@@ -59,7 +59,7 @@ describe('forwarding to the node', () => {
     expect(await answer.json()).toMatchObject({ code: 'store-locked', status: 503 })
   })
 
-  it('retries with a new session when the current one was ended elsewhere', async () => {
+  it('retries with a new session when the current session was ended by another client', async () => {
     const refused: string[] = []
     const two = {
       address: async () => ({ origin, token: refused.length === 0 ? 'ended' : 'next' }),

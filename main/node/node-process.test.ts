@@ -102,7 +102,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('gives windows no session while they are locked, and forwards the node’s messages to listeners', async () => {
+  it('withholds the session token while the windows are locked, and forwards the node’s messages to listeners', async () => {
     const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
@@ -205,7 +205,7 @@ describe('the node’s process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
-  it('ends every wait when the app closes or the caller aborts', async () => {
+  it('stops callers from waiting for the node when the app closes or the caller aborts', async () => {
     const { node, child } = stage()
     const gone = new AbortController()
     const cancelled = node.address(gone.signal)
@@ -244,7 +244,7 @@ describe('the node’s process', () => {
     expect(node.state.state).toBe('starting')
   })
 
-  it('keeps restarting when crashes are far apart', () => {
+  it('is restarted after every crash when the crashes are far apart in time', () => {
     const { node, child, ready, timers, clock } = stage()
     for (let n = 0; n < 20; n++) {
       ready(n, 'x')
@@ -255,7 +255,7 @@ describe('the node’s process', () => {
     }
   })
 
-  it('reports why its start options are unavailable, and requests them again', async () => {
+  it('reports the error when its start options cannot be read, and reads them again on the next try', async () => {
     let locked = true
     const { node, child, ready, timers, crashes } = stage(async () => {
       if (locked) throw new VivimError('storage-full')

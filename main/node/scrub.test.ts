@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { scrub } from './scrub.ts'
 
-it('keeps the program’s frames in a stack trace, and removes personal data', () => {
+it('keeps the app’s own stack frames in a stack trace, and removes personal data', () => {
   const words = [
     'VivimError [ERR_X]: cannot read “Grandmother’s recipe” at /home/ada/Letters',
     '    at openStore (file:///home/ada/apps/VIVIM/resources/app.asar/out/node/chunks/store-A1.js:12:34)',
@@ -49,7 +49,7 @@ it('keeps the runtime’s exit reason, and only the last lines of output, in a c
   expect(scrub(many).at(-1)).toContain(':99:1')
 })
 
-it('removes planted private words from a crash report, whatever text surrounds them', () => {
+it('removes private words from a crash report, whatever text surrounds them', () => {
   const planted = 'Quetzalcoatl'
   const around = [
     (word: string) => word,

@@ -46,7 +46,7 @@ it('returns no preferences when the file is damaged', () => {
   expect(createPreferences(path, () => undefined).handlers['preferences.load'](undefined, page)).toBe(null)
 })
 
-it('returns the language chosen for the page', () => {
+it('returns the UI language from the saved preferences', () => {
   const preferences = createPreferences(path, () => undefined)
   const received: (string | undefined)[] = []
   preferences.onLanguage(() => received.push(preferences.language))

@@ -12,7 +12,7 @@ const some: Partial<ShellHandlers> = {
 // Every other method is refused before its handler would be called.
 const handlers = some as ShellHandlers
 
-it('accepts calls only from the app’s own page, not from frames inside it', async () => {
+it('accepts IPC calls only from the app’s own page, not from frames inside it', async () => {
   expect(isTrustedSender(page)).toBe(true)
   for (const senderFrame of [
     { url: 'app://vivim/artifact.html', parent: {} },
@@ -31,7 +31,7 @@ it('returns the result of a desktop method to the calling page', async () => {
   expect(saved).toEqual(['{"theme":"dark"}'])
 })
 
-it('accepts only the contract’s methods, with valid arguments', async () => {
+it('accepts only the IPC methods that the contract defines, with valid arguments', async () => {
   for (const name of ['preferences', 'constructor', '__proto__', 'toString', 1, undefined, {}])
     expect(await dispatchShellCall(handlers, page, name, undefined)).toMatchObject({ error: { code: 'not-found' } })
   for (const input of [undefined, 1, 'no JSON', { theme: 'dark' }])
@@ -39,7 +39,7 @@ it('accepts only the contract’s methods, with valid arguments', async () => {
   expect(saved).toHaveLength(1)
 })
 
-it('reports errors with catalogue messages only, without internal details', async () => {
+it('reports errors to the page with predefined messages only, without internal details', async () => {
   const failing = (error: unknown): ShellHandlers => ({
     ...handlers,
     'preferences.load': () => {

@@ -36,13 +36,13 @@ describe('the tray summary', () => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 
-  it('shows no titles while locked, while the node is stopped, or when titles are turned off', () => {
+  it('shows no conversation titles while the app is locked, while the node is stopped, or when titles are turned off', () => {
     expect(trayState(facts).recent).toEqual(calm.recent)
     for (const more of [{ locked: true }, { titles: false }, { node: failed }])
       expect(trayState({ ...facts, ...more }).recent).toEqual([])
   })
 
-  it('has an icon for each state and panel', () => {
+  it('has an icon for each state and panel style', () => {
     for (const picture of trayIcons)
       for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)

@@ -36,6 +36,6 @@ it.each([
   [{ lock: { is: 'closed' } }, false],
   [{ paused: true }, false],
   [{ typed: true }, false],
-] as const)('decides whether an update can restart the app without losing the state %o: %s', (change, expected) => {
+] as const)('allows a restart for an update only when it would lose no state (%o: %s)', (change, expected) => {
   expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
 })

@@ -19,7 +19,7 @@ const signed = (text: string, secret = pair.privateKey, prefix = signedPrefix) =
 const of = (change: object, with_: Partial<Installation> = {}) =>
   offerOf(signed(JSON.stringify({ ...release, ...change })), key, { ...installation, ...with_ })
 
-describe('a release', () => {
+describe('an update’s release manifest', () => {
   it('is offered when it is signed, newer, and for this installation', () => {
     expect(of({})).toEqual({ version: '1.3.0', notes: '**New**', file: release.files[0] })
     expect(of({ files: [{ ...release.files[0], arch: 'universal' }] })?.version).toBe('1.3.0')
@@ -44,7 +44,7 @@ describe('a release', () => {
     expect(pulled).toBeLessThan(500_000)
   })
 
-  it('is refused unsigned, wrongly signed, changed, or signed as something else', () => {
+  it('is refused when it is unsigned, signed with the wrong key, modified, or signed for another purpose', () => {
     const text = JSON.stringify(release)
     const good = JSON.parse(signed(text))
     const bad = [

@@ -18,7 +18,7 @@ it('passes the saved arguments only to the first start after an update', () => {
   expect(take(61_000)).toEqual([])
 })
 
-it('passes no saved arguments to a manual start, which would then show no window', () => {
+it('ignores the saved arguments on a manual start, so that the app does not start hidden', () => {
   for (const platform of ['linux', 'win32'] as const) {
     saveRestartArguments(path, args, 1000)
     expect(take(61_000, ['--lang=de'], platform)).toEqual([])
@@ -28,7 +28,7 @@ it('passes no saved arguments to a manual start, which would then show no window
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
-it('passes no saved arguments to a much later start, or when their file is damaged', () => {
+it('ignores the saved arguments when the app starts much later or their file is damaged', () => {
   saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])

@@ -100,7 +100,7 @@ it('shows the release notes once the installed version runs', async () => {
   expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
-it('reports a failed installation, and does not restart for it every day', async () => {
+it('reports a failed update installation, and does not restart the app every day to retry it', async () => {
   const kept = { installed: { version: '2.0.0', notes: 'new' } }
   for (const version of ['2.0.0', '2.1.0']) expect(stage({}, { kept, version }).updates.state().phase).toEqual({ is: 'idle' })
   expect(stage({}, { kept: { installed: { version: 'damaged', notes: '' } } }).updates.state().phase).toEqual({ is: 'idle' })
@@ -113,7 +113,7 @@ it('reports a failed installation, and does not restart for it every day', async
   expect(done).toEqual(['find stable', 'load', 'install'])
 })
 
-it('restarts automatically only when idle, and then without a window', async () => {
+it('restarts for an update automatically only when the app is idle, and then starts without a window', async () => {
   const { updates, done, pass, world } = stage()
   await pass(day / 4)
   expect(done).not.toContain('quit')
@@ -124,7 +124,7 @@ it('restarts automatically only when idle, and then without a window', async () 
   expect(done.slice(-2)).toEqual(['next: nothing', 'install and start'])
 })
 
-it('has the installer relaunch the app when the user started it during the quit', async () => {
+it('tells the installer to relaunch the app when the user opens it again while it is quitting', async () => {
   const late = [{ files: ['/a.zip'], links: [], show: 'library' }] as const
   const { updates, done, pass } = stage()
   expect(updates.startLate(late)).toBe(false)
@@ -137,7 +137,7 @@ it('has the installer relaunch the app when the user started it during the quit'
   expect(final.updates.startLate(late)).toBe(false)
 })
 
-it('lets the system perform the restart where it can, after a normal shutdown', async () => {
+it('lets the operating system restart the app for an update where supported, after a normal shutdown', async () => {
   const { updates, done, pass, world } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   world.idle = true
@@ -149,7 +149,7 @@ it('lets the system perform the restart where it can, after a normal shutdown', 
   expect(done.at(-1)).toBe('quit')
 })
 
-it('does not have the system relaunch the app after the user quits', async () => {
+it('does not ask the operating system to relaunch the app after the user quits', async () => {
   const { updates, done, pass } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   updates.end()
@@ -218,7 +218,7 @@ it('discards the update when the user disables updates or changes channel, even 
   expect(ready.done).not.toContain('install')
 })
 
-it('reports that an update will still be installed when the system has already staged it', async () => {
+it('reports that an update will still be installed when the operating system has already queued it', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)

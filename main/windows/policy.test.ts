@@ -25,7 +25,7 @@ describe('the window’s policy', () => {
     }
   })
 
-  it('denies every permission that is not listed, to every frame but the page itself', () => {
+  it('denies every unlisted permission, and denies all permissions to frames other than the main page', () => {
     expect(isPermissionAllowed('clipboard-sanitized-write', 'app://vivim/', true)).toBe(true)
     expect(isPermissionAllowed('fullscreen', 'app://vivim/c/1', true)).toBe(true)
     expect(isPermissionAllowed('media', 'app://vivim/people', true, { mediaTypes: ['audio'] })).toBe(true)
@@ -69,7 +69,7 @@ describe('the window’s policy', () => {
     }
   })
 
-  it('sends api requests to the node and everything else to the page’s folder', () => {
+  it('routes API requests to the node, and all other requests to the UI’s static files', () => {
     expect(routeOf('app://vivim/')).toEqual({ to: 'page', path: 'index.html' })
     expect(routeOf('app://vivim/c/01J9?unit=2')).toEqual({ to: 'page', path: 'index.html' })
     expect(routeOf('app://vivim/assets/index-B1x.js?v=1')).toEqual({ to: 'page', path: 'assets/index-B1x.js' })
@@ -77,7 +77,7 @@ describe('the window’s policy', () => {
     expect(routeOf('app://vivim/api/../assets/a.js')).toEqual({ to: 'page', path: 'assets/a.js' })
   })
 
-  it('serves nothing for paths that could escape the folder', () => {
+  it('serves no file for a path that could escape the UI’s folder', () => {
     for (const path of [
       '..%2f..%2fetc/passwd',
       '%2e%2e/secret%00.js',
@@ -94,7 +94,7 @@ describe('the window’s policy', () => {
     expect(routeOf('app://vivim/..%2fmain%2fmain.js')).toEqual({ to: 'nowhere' })
   })
 
-  it('forbids inline scripts, evaluation and foreign connections', () => {
+  it('forbids inline scripts, eval and connections to other origins', () => {
     for (const path of ['index.html', 'assets/index-B1x.js', 'artifact-other.html']) {
       const policy = headersOf(path)['content-security-policy']
       expect(policy).toContain("default-src 'none'")
@@ -102,7 +102,7 @@ describe('the window’s policy', () => {
     }
   })
 
-  it('serves artifacts as the node’s HTTP server does: isolated and without network access', () => {
+  it('serves AI-generated artifacts isolated and without network access, as the node’s HTTP server does', () => {
     for (const path of ['artifact-still.html', 'artifact-live.html']) {
       const headers = headersOf(path)
       expect(headers['content-security-policy']).toMatch(/^sandbox allow-scripts; default-src 'none'/)

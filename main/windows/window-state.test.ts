@@ -37,7 +37,7 @@ it('starts with one default-size window when no valid state was saved', () => {
   expect(readWindows(join(folder, 'none.json'))).toEqual({ zoom: 0, windows: [defaultWindowState] })
 })
 
-it('opens the library instead of a saved address outside the app', () => {
+it('opens the library when a window’s saved URL points outside the app', () => {
   const odd = join(folder, 'odd.json')
   for (const path of ['//evil.example/', 'https://evil.example/', '/c/a#b', '/c/"', `/${'a'.repeat(600)}`, 7]) {
     writeFileSync(odd, JSON.stringify({ zoom: 'x', windows: [{ ...defaultWindowState, path, mode: 'upside-down' }] }))
@@ -50,7 +50,7 @@ it('saves only the path and query of a URL, and falls back to the root for an in
   for (const url of ['app://vivim//evil', 'app://vivim/c/%2f', 'nonsense', '']) expect(pathOf(url)).toBe('/')
 })
 
-it('discards a position that is off every screen', () => {
+it('discards a saved window position that is outside every screen', () => {
   const place = { ...defaultWindowState, x: 2000, y: 100, width: 800, height: 600 }
   const { x: _, y: __, ...without } = place
   expect(onScreen(place, [screen])).toEqual(without)

@@ -7,7 +7,7 @@ import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'
 import { migrations } from './migrations.ts'
 
-it('gives each feature the earlier ones, collects the handlers, and stops features and tasks in reverse order', async () => {
+it('passes each feature the features created before it, collects their handlers, and stops them in reverse order', async () => {
   const stopped: string[] = []
   const named = (name: string) => ({ stop: () => void stopped.push(name) })
   const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
@@ -21,12 +21,12 @@ it('gives each feature the earlier ones, collects the handlers, and stops featur
   expect(stopped).toEqual(['second', 'task', 'first'])
 })
 
-it('grants hosted users only resources and methods that exist', () => {
+it('allows hosted users only API resources and methods that exist', () => {
   const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })
 
-it('leaves the released migrations unchanged', () => {
+it('keeps the database migrations of released versions unchanged', () => {
   const digests = migrations.slice(0, 3).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
   expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9'])
 })

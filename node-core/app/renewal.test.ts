@@ -63,8 +63,8 @@ beforeEach(async () => {
 })
 const own = (): Did => keyring.get(store.account.did).device
 
-describe('a node that is told its device key has forked', () => {
-  it('replaces its key only once per reporting node when no proof is given', async () => {
+describe('a node that is told that its device key signed two conflicting events (a fork)', () => {
+  it('replaces its key only once per node that reports the fork without proof', async () => {
     const before = own()
     await reported(one)
     const first = own()
@@ -113,14 +113,14 @@ describe('a node that is told its device key has forked', () => {
   })
 })
 
-describe('a node whose device lacks the grant capability', () => {
+describe('a node whose device key may not authorize other devices', () => {
   const grantsOf = async () =>
     (await readAuthorityEvents(store.reader, 1, store.keys.sealer)).flatMap(
       ({ value }) => grantSchema.safeParse(value).data ?? [],
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('switches to a key with that capability once the root key is available', async () => {
+  it('switches to a key that may do so once the root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

@@ -46,7 +46,7 @@ describe('ids', () => {
   })
 })
 
-it('writes the same base32 as the library, at any length', () => {
+it('encodes the same base32 as the reference library, for input of any length', () => {
   fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ minLength: 700, maxLength: 710 })), (bytes) => {
       expect(toBase32(bytes)).toBe(base32nopad.encode(bytes).toLowerCase())

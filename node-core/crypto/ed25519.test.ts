@@ -52,7 +52,7 @@ describe('Ed25519', () => {
       expect(() => publicKeyOf(didOf(Uint8Array.of(low, ...Array(30).fill(0xff), 0x7f)))).toThrow(/Ed25519/)
   })
 
-  it('verifies nothing under a DID that holds no Ed25519 key', () => {
+  it('fails verification for a DID that contains no Ed25519 key', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = sign(message, key)
     const others = [

@@ -39,7 +39,7 @@ describe('a recovery phrase', () => {
     expect(refused('').code).toBe('phrase-invalid')
   })
 
-  it('gives the seed of the BIP-39 reference', () => {
+  it('derives the same seed as the BIP-39 reference', () => {
     // 23 × abandon + art without a passphrase, as any BIP-39 wallet derives it.
     const art = parsePhrase(`${'abandon '.repeat(23)}art`)
     expect(Buffer.from(seedOf(art)).toString('hex')).toBe(

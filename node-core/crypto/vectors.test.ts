@@ -20,7 +20,7 @@ const { account } = vectors
 const seed = seedOf(account.phrase)
 const root = privateKeyOf(deriveSeed(seed, 'root'))
 
-describe('the vectors of keys.json', () => {
+describe('the test vectors in keys.json', () => {
   it('match the account’s phrase, seeds and identifiers', () => {
     expect(newPhrase(() => bytes(account.entropy))).toBe(account.phrase)
     expect(parsePhrase(account.phrase)).toBe(account.phrase)

@@ -64,7 +64,7 @@ it('repeats work periodically, and waits the minimum gap before a requested run'
   expect(times).toEqual([500, 800, 1500, 2500])
 })
 
-it('becomes idle after batched work and the work that it starts in other scopes, without waiting for timers', async () => {
+it('becomes idle once batched work and its follow-up work in other scopes have finished, without waiting for timers', async () => {
   const { scheduler, times, record } = setup()
   const [first, second] = [scheduler.scope('first'), scheduler.scope('second')]
   first.later('timer', 100, record)

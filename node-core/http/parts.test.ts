@@ -69,7 +69,7 @@ describe('byte ranges', () => {
   })
 })
 
-describe('hosts and origins', () => {
+describe('host and origin checks', () => {
   const hosts = createHosts(4747, { names: ['Node.example.org', 'other.example:8443'] })
   it.each<[string | undefined, string | undefined, string]>([
     ['127.0.0.1:4747', undefined, 'none'],
@@ -89,7 +89,7 @@ describe('hosts and origins', () => {
     ['localhost:4747', 'null', 'foreign-origin'],
     ['localhost:4747', '', 'foreign-origin'],
     ['node.example.org', 'https://other.example:8443', 'foreign-origin'],
-  ])('check the host %s with the origin %s: %s', (host, origin, expected) => {
+  ])('decide whether the host %s with the origin %s is allowed: %s', (host, origin, expected) => {
     expect(codeOf(() => hosts.check(host, origin))).toBe(expected)
   })
   const wide = createHosts(4747, {
@@ -121,7 +121,7 @@ describe('hosts and origins', () => {
     ['vivim.example.org:4747', undefined, true, 'foreign-host'],
     ['proxy.example', 'https://proxy.example', true, 'none'],
     ['evil.example', 'https://evil.example', true, 'foreign-host'],
-  ])('check the host %s with the origin %s (TLS: %s): %s', (host, origin, secure, expected) => {
+  ])('decide whether the host %s with the origin %s is allowed (TLS: %s): %s', (host, origin, secure, expected) => {
     expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
   })
   it('match with and without the scheme’s default port', () => {
@@ -160,7 +160,7 @@ describe('hosts and origins', () => {
   })
 })
 
-describe('inputs', () => {
+describe('request inputs', () => {
   const input = z.strictObject({
     id: z.string(),
     n: z.int().optional(),

@@ -11,11 +11,11 @@ it.each([
   ['2001:db8::', '2001:db8:0:0::'],
   ['fe80::1%eth0', 'fe80:0:0:0::'],
   ['::1', '0:0:0:0::'],
-])('counts the address %s as the client %s', (address, key) => {
+])('rate-limits the address %s as the client %s', (address, key) => {
   expect(clientKey(address)).toBe(key)
 })
 
-it('refuses a /64 network over its limit until the minute ends, and says how long that is', async () => {
+it('refuses an IPv6 /64 network that is over its limit until the minute ends, and reports the remaining time', async () => {
   let now = 0
   await using app = fastify().setErrorHandler((_error, _request, reply) => reply.code(429).send())
   app.get('/', { onRequest: rateLimits({ now: () => now }, 1, () => false)() }, async () => 'ok')

@@ -72,7 +72,7 @@ describe('routes that match no method', () => {
   })
 })
 
-describe('the page', () => {
+describe('the web UI', () => {
   it('is served only from regular files', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-page-'))
     try {
@@ -145,7 +145,7 @@ describe('JSON methods', () => {
     expect(answer.json().detail).toMatch(/order: .*limit: must be at most 200.*1 unknown field/)
     expect(answer.text).not.toContain('tuppence')
   })
-  it('fail as problem documents, whatever a handler throws', async () => {
+  it('return a problem document for any error that a handler throws', async () => {
     const { token } = await open({
       handlers: {
         'facets.get': () => {
@@ -195,7 +195,7 @@ describe('JSON methods', () => {
 })
 
 describe.skipIf(process.platform === 'win32')('the local socket', () => {
-  it('can be opened by its user alone', async () => {
+  it('is accessible only to the user who runs the node', async () => {
     await open()
     expect((await stat(server.socketPath)).mode & 0o777).toBe(0o600)
     expect((await stat(join(server.socketPath, '..'))).mode & 0o777).toBe(0o700)
@@ -206,7 +206,7 @@ describe.skipIf(process.platform === 'win32')('the local socket', () => {
     expect((await server.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
   })
-  it('needs no account for node-level methods, and reports when there is no account', async () => {
+  it('serves node-level methods without an account, and reports when a method needs an account and none exists', async () => {
     await open()
     server.accounts.length = 0
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)

@@ -101,7 +101,7 @@ describe('downloads', () => {
       },
     }),
   })
-  it('support ranges, and cannot run as a page', async () => {
+  it('support byte ranges, and cannot be executed as a page by the browser', async () => {
     const { token } = await open({ handlers: handlers() })
     const whole = await server.ask(blob, { token })
     expect(whole).toMatchObject({ status: 200, text: '0123456789' })
@@ -196,7 +196,7 @@ describe('event streams', () => {
     await server.sessions.end(account, session)
     expect(await end).toMatch(/event: error\ndata: .*session-expired.*\n\n$/)
   })
-  it('are disconnected when a client that does not read keeps them from ending', async () => {
+  it('are forcibly closed when their session ends and the client has stopped reading', async () => {
     const time = timers()
     const { account, token, session } = await open({
       after: time.after,

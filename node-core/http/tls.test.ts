@@ -69,7 +69,7 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
   })
 }
 
-describe('with a certificate', () => {
+describe('the HTTP server with a TLS certificate', () => {
   it('serves TLS, and also plain HTTP to this machine', async () => {
     expect((await get('https', {})).status).toBe(200)
     expect((await get('http', {})).status).toBe(200)
@@ -206,7 +206,7 @@ describe('plain HTTP from other machines on the network', () => {
     expect((await plain('/', { headers: { connection: 'upgrade', upgrade: 'websocket' } })).status).not.toBe(101)
   })
 
-  it('reflects nothing from the request, and never points to another host', async () => {
+  it('echoes nothing from the request, and never links to another host', async () => {
     const { text } = await plain('/?<script>', {
       headers: { 'host': 'evil.example', 'user-agent': '<script>', 'accept-language': '<script>' },
     })
@@ -216,7 +216,7 @@ describe('plain HTTP from other machines on the network', () => {
   })
 })
 
-describe('behind a proxy', () => {
+describe('the HTTP server behind a proxy', () => {
   const forwarded = { 'x-forwarded-host': 'vivim.example.org', 'x-forwarded-proto': 'https', 'host': '127.0.0.1:9' }
   const origin = 'https://vivim.example.org'
   const statusOf = async (config: object, headers: Record<string, string>): Promise<number> => {

@@ -22,7 +22,7 @@ const problems = async (of = store) =>
 const count = async () => (await store.events()).length
 
 describe('accepting events', () => {
-  it('stores events that extend a chain once, and the node’s next event follows them', async () => {
+  it('stores another device’s events only once, and makes the node’s next event depend on them', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
@@ -63,7 +63,7 @@ describe('accepting events', () => {
     expect(await stepsFor(1000)).toBe(2)
   })
 
-  it('stores batches in submission order, whichever is ready first', async () => {
+  it('stores batches in submission order, even when a later batch is ready first', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 1100 }, (_, n) => other.make('future.thing', [n]))]
     const parts = [events.slice(0, -1), events.slice(-1)]
@@ -71,7 +71,7 @@ describe('accepting events', () => {
     expect(outcomes.flat().filter((code) => code !== 'stored')).toEqual([])
   })
 
-  it('stores an event of an unknown type without projecting it', async () => {
+  it('stores an event of an unknown type without applying it to the library', async () => {
     const other = await otherDevice(store, 1)
     expect(await codes([other.grant, other.make('future.thing', [{ anything: 1 }])])).toEqual(['stored', 'stored'])
     expect((await store.events()).at(-1)).toBe('future.thing')
@@ -117,7 +117,7 @@ describe('accepting events', () => {
       'event-clock-ahead',
     ],
     [
-      'an event with an unknown cause',
+      'an event that depends on an unknown event',
       (other) =>
         other.forge('library.tagged', tag('x'), { deps: [{ device: store.account.did, seq: 1, id: new Uint8Array(32) }] }),
       'event-missing-cause',
@@ -177,7 +177,7 @@ describe('accepting events', () => {
     expect(await codes([stranger.forge('library.tagged', tag('x'), { seq: 1, prev: null })])).toEqual(['event-not-granted'])
   })
 
-  it('accepts a revoked device’s events only when relayed, and gives them no effect', async () => {
+  it('stores a revoked device’s later events only when another node relays them, and does not apply them', async () => {
     const other = await otherDevice(store, 1)
     const last = tagged(other, 'counts')
     await accept([other.grant, last])
@@ -224,7 +224,7 @@ describe('accepting events', () => {
   })
 })
 
-describe('a store copy that keeps writing', () => {
+describe('a copy of a store whose original kept writing', () => {
   const write = (to: TestStore, name: string) =>
     to.writer.append(to.account.id, [
       { type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }] },
@@ -238,7 +238,7 @@ describe('a store copy that keeps writing', () => {
     return { second, copy, held }
   }
 
-  it('accepts its own device’s events from after the copy, and continues after them', async () => {
+  it('accepts the events that its own device wrote after the copy was made, and appends after them', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'later')
     expect(await codes((await eventsOf(second)).slice(held.length), copy)).toEqual(['stored'])

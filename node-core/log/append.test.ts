@@ -74,7 +74,7 @@ const failingAt = (type: string): Projection => ({
 })
 
 describe('append', () => {
-  it('numbers, chains and timestamps events without gaps', async () => {
+  it('gives events gapless sequence numbers, hash links and timestamps', async () => {
     const { log, clock, events } = await bareLog()
     await log.append(1, [tagged('a'), tagged('b')])
     clock.advance(5)
@@ -178,7 +178,7 @@ describe('append', () => {
 })
 
 describe('a store on disk', () => {
-  it('continues its chain and clock after a restart, and a recovered device follows the earlier events', async () => {
+  it('continues the event chain and clock after a restart, and a recovered device’s events come after the earlier ones', async () => {
     const folder = temporaryFolder()
     try {
       const clock = fakeClock()

@@ -115,7 +115,7 @@ describe('a revocation', () => {
     expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
 
-  it('applies the lowest cutoff, and is final', () => {
+  it('uses the earliest cutoff when there are several, and cannot be undone', () => {
     const history = started()
     history.write(phone)
     const low = history.headOf(phone)
@@ -126,7 +126,7 @@ describe('a revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual(low)
   })
 
-  it('applies only down the grant chain: not to ancestors, siblings or the device itself', () => {
+  it('has no effect on the revoking device itself, its siblings or its ancestors in the grant chain', () => {
     const history = started()
     history.grant(laptop, tablet)
     history.revoke(phone, laptop, { seq: 0, id: null })
@@ -163,8 +163,8 @@ describe('a revocation', () => {
   })
 })
 
-describe('a root key succession', () => {
-  it('overrides the old root’s later events, and keeps the devices that it names', () => {
+describe('a root key replacement', () => {
+  it('invalidates the old root key’s later events, and keeps the devices that it lists', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -186,7 +186,7 @@ describe('a root key succession', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
-  it('can be repeated, and two competing successions resolve the same in any order', () => {
+  it('can be repeated, and two competing replacements resolve the same way in any order', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -200,7 +200,7 @@ describe('a root key succession', () => {
     expect(rootsOf(back.chains.authority)).toEqual(rootsOf(forth.chains.authority))
   })
 
-  it('is accepted only from the designated successor', () => {
+  it('is accepted only from the key that was designated as the successor', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')

@@ -26,7 +26,7 @@ describe('reading DAG-CBOR', () => {
     )
   })
 
-  it('reads or refuses damaged bytes as the reference does', () => {
+  it('accepts or rejects damaged bytes as the reference implementation does', () => {
     fc.assert(
       fc.property(value, fc.nat(), fc.nat(255), fc.nat(), (any, place, byte, cut) => {
         const bytes = encode([any])
@@ -53,7 +53,7 @@ describe('reading DAG-CBOR', () => {
     ['too few bytes', '5818aa'],
     ['more entries than bytes', '9affffffff00'],
     ['empty input', ''],
-  ])('treats %s as the reference does', (_, hex) => {
+  ])('treats %s as the reference implementation does', (_, hex) => {
     const bytes = Buffer.from(hex, 'hex')
     expect(outcome(() => decode(bytes))).toEqual(outcome(() => reference(bytes)))
     expect(decode(Uint8Array.of(0x81, 1))).toEqual([1])

@@ -15,7 +15,7 @@ async function tag(store: TestStore, count: number): Promise<void> {
   }
 }
 
-describe('the digest index', () => {
+describe('the index of event and chunk hashes', () => {
   it('finds events and chunks however many were appended since it was last updated', async () => {
     const store = await testStore()
     const { account, storage } = store
@@ -50,7 +50,7 @@ describe('the digest index', () => {
   })
 })
 
-describe('a chunk’s key', () => {
+describe('a chunk’s database key', () => {
   it('encodes the chunk’s position, in code and in SQL', async () => {
     const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration + chunkKeysMigration }] })
     const upTo = (max: number, min = 1) => fc.integer({ min, max })

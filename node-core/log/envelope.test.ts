@@ -195,7 +195,7 @@ describe('parseEnvelope', () => {
     }
   })
 
-  it('fails only with catalogued error codes, for any bytes', () => {
+  it('throws only known error codes, for any input bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), (noise, at) => {
         const spliced = Buffer.from(sound.bytes)
@@ -226,7 +226,7 @@ describe('the hybrid clock', () => {
   })
 })
 
-describe('a chain', () => {
+describe('a device’s event chain', () => {
   const genesis = signEnvelope(
     { owner, device: owner, seq: 1, prev: null, deps: [], time: [100, 0], type: 'account.created', chunks: [] },
     root,
@@ -290,15 +290,15 @@ describe('a chain', () => {
     ['no predecessor', 'event-sequence', { prev: null }],
     ['the same time', 'event-sequence', { time: [200, 0] }],
     ['an earlier time', 'event-sequence', { time: [199, 9] }],
-    ['an unknown cause', 'event-missing-cause', { deps: [{ device: elder, seq: 1, id: digest('never') }] }],
-    ['a cause with the wrong sequence number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
+    ['an unknown dependency', 'event-missing-cause', { deps: [{ device: elder, seq: 1, id: digest('never') }] }],
+    ['a dependency with the wrong sequence number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
     ['another owner', 'event-not-granted', { owner: didOf(keyOf(7)) }],
     ['a time after its grant expired', 'event-not-granted', { time: [10_000, 0] }],
   ])('refuses %s', (_, expected, fields) => {
     expect(code(going(), next(fields))).toBe(expected)
   })
 
-  it('rejects an event dated before its cause', () => {
+  it('rejects an event dated before an event that it depends on', () => {
     expect(code(started(), { ...granted, time: [99, 0] }, device, grant)).toBe('event-sequence')
   })
 
@@ -321,7 +321,7 @@ describe('a chain', () => {
     expect(code(started(), foreign, stranger, signGrant(own, root))).toBeUndefined()
   })
 
-  it('rejects events beyond the device’s capabilities, and a first event that is not the root’s genesis', () => {
+  it('rejects events that the device has no capability for, and a first event that is not the root key’s genesis event', () => {
     const chains = started()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)

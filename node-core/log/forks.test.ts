@@ -41,8 +41,8 @@ const reportedForks = async (of: TestStore) => (await of.events()).filter((type)
 const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
-describe('a forked chain', () => {
-  it('has the same content, Merkle root and state whatever the order in which its events arrived', async () => {
+describe('a forked event chain (two events with one sequence number)', () => {
+  it('gives the same content, Merkle root and state in whatever order its events arrived', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
@@ -75,7 +75,7 @@ describe('a forked chain', () => {
     for (const one of [store, second]) expect(await problems(one)).toEqual([])
   }, 120_000)
 
-  it('has the same rows when both branches contain the same change at the same time', async () => {
+  it('gives the same database rows when both branches contain the same change at the same time', async () => {
     const other = await otherDevice(store, 1)
     const tails = [behind(other, other.grant, 'same'), behind(other, other.grant, 'same')]
     await give(store, [other.grant, ...tails])
@@ -83,7 +83,7 @@ describe('a forked chain', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('keeps only one conflicting event from the forked device itself, but the whole branch from other nodes', async () => {
+  it('stores only one conflicting event when the forked device sends it, but the whole branch when other nodes send it', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -101,7 +101,7 @@ describe('a forked chain', () => {
     expect(await problems(store)).toEqual([])
   })
 
-  it('is not detected when the conflicting event is a forgery', async () => {
+  it('is not reported when the conflicting event is a forgery', async () => {
     const other = await otherDevice(store, 1)
     await give(store, [other.grant, behind(other, other.grant, 'one')])
     const { envelope, id } = other.grant.signed
@@ -110,7 +110,7 @@ describe('a forked chain', () => {
     expect(await isForked(store.reader, 1, other.did)).toBe(false)
   })
 
-  it('is reported once, with both branches, by the first node to find it and before its other events', async () => {
+  it('is reported only once, by the first node that detects it, before that node writes other events', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])
@@ -147,7 +147,7 @@ describe('a fork report', () => {
   })
 })
 
-describe('a device whose chain was forked', () => {
+describe('a device whose event chain has forked', () => {
   it('is revoked with both branches kept, even when they are equally long', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))

@@ -35,7 +35,7 @@ async function filled() {
   return { store, seen, remake, all: Array.from({ length: 52 }, (_, n) => n + 1) }
 }
 
-describe('a projection rebuild', () => {
+describe('rebuilding derived tables from the log', () => {
   it('applies every event once and finishes', async () => {
     const { store, seen, remake, all } = await filled()
     const projection = seenProjection(1)
@@ -68,7 +68,7 @@ describe('a projection rebuild', () => {
     }
   })
 
-  it('restarts for a new projection version, and is not needed for a new account', async () => {
+  it('restarts when the version of the derived tables changes, and is not needed for a new account', async () => {
     const { store, seen, remake, all } = await filled()
     await remake(seenProjection(1))
     const later = seenProjection(2)

@@ -36,8 +36,8 @@ const signed = async (other: Other, of = store) =>
     .filter(({ device }) => device === other.did)
     .map(({ envelope }) => isSigned(envelope))
 
-describe('a run of consecutive events', () => {
-  it('keeps only the signatures that were verified, and still syncs to further nodes', async () => {
+describe('a sequence of events covered by one signature', () => {
+  it('keeps only the signatures that were verified, and can still be synced on to other nodes', async () => {
     const other = await otherDevice(store, 1)
     const third = await secondNode(store, 'third')
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
@@ -71,7 +71,7 @@ describe('a run of consecutive events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not authenticate events that its newest event does not chain to', async () => {
+  it('does not authenticate events that are not hash-linked from its newest event', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant])
     const [one] = several(other, 1) as [MadeEvent]
@@ -83,7 +83,7 @@ describe('a run of consecutive events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('ends before a rejected event, so only stored events authenticate it', async () => {
+  it('is not authenticated by the signature of an event that was rejected', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     const ahead = other.make('library.tagged', tag('ahead'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] })
@@ -104,7 +104,7 @@ describe('a run of consecutive events', () => {
     expect(await signed(other)).toEqual([true, true, true])
   })
 
-  it('stays intact when it is longer than a transaction or a page', async () => {
+  it('stays verifiable when it spans several transactions or sync pages', async () => {
     const other = await otherDevice(store, 1)
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent
@@ -122,7 +122,7 @@ describe('a run of consecutive events', () => {
   })
 })
 
-it('stores only events authenticated by a stored event of their run, for any signatures', async () => {
+it('stores an event only when a stored signature covers it, for any mix of valid, missing and invalid signatures', async () => {
   const kinds = ['fine', 'bare', 'spoilt'] as const
   await fc.assert(
     fc.asyncProperty(

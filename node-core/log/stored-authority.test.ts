@@ -76,7 +76,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('excludes events invalidated by a revocation from reads and projections, and still passes verification', async () => {
+  it('excludes events invalidated by a revocation from reads and derived tables, and still passes verification', async () => {
     await edit('kept')
     const cut = await head()
     await edit('void')
@@ -103,7 +103,7 @@ describe('a store', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('invalidates the last permitted event too when a revocation names a different id for it', async () => {
+  it('also invalidates the event at a revocation’s cutoff when its id differs from the one in the revocation', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

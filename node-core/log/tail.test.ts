@@ -15,7 +15,7 @@ async function followed() {
   return { store, wakeups, tail, append }
 }
 
-describe('follow', () => {
+describe('following the event log', () => {
   it('yields existing events, then new ones, in order and once', async () => {
     const { tail, append } = await followed()
     const stop = new AbortController()

@@ -24,14 +24,14 @@ const device = privateKeyOf(bytes(vectors.deviceSeed))
 const owner = vectors.owner as Did
 const { events } = vectors
 
-describe('the vectors of envelope.json', () => {
+describe('the test vectors in envelope.json', () => {
   it('belong to the account in keys.json', () => {
     expect(owner).toBe(keys.account.did)
     expect(didOf(root)).toBe(owner)
     expect(didOf(device)).toBe(vectors.device)
   })
 
-  it('match the grant', () => {
+  it('match the device grant', () => {
     const { fields, signature, unsigned, bytes: whole } = vectors.grant
     const { encryption: _e, ...rest } = fields
     const grant: Omit<Grant, 'sig'> = {

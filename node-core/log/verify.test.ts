@@ -31,13 +31,13 @@ describe('verifying a log', () => {
   const verify = () => verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)
   const codes = async () => (await verify()).problems.map(({ position, code }) => [position, code])
 
-  it('finds no problem in an intact log, or when a tombstone explains a missing part', async () => {
+  it('finds no problem in an intact log, or when a missing payload was deleted on purpose', async () => {
     expect(await verify()).toEqual({ events: 5, chunks: 6, dropped: 0, problems: [] })
     await store.call('conversations.delete', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }) })
     expect(await verify()).toEqual({ events: 6, chunks: 7, dropped: 2, problems: [] })
   })
 
-  it('does not require the content of events that a revocation invalidated, whose tombstones may never arrive', async () => {
+  it('does not report missing content in events that a revocation invalidated', async () => {
     const { account } = store
     const key = privateKeyOf(new Uint8Array(32).fill(7))
     const device = didOf(key)
@@ -162,7 +162,7 @@ describe('verifying a log', () => {
         [0, 'event-sequence'],
       ],
     ],
-  ])('finds %s', async (_, sql, parameters, expected) => {
+  ])('detects %s', async (_, sql, parameters, expected) => {
     await change(sql, parameters)
     expect(await codes()).toEqual(expected)
   })

@@ -20,7 +20,7 @@ function textOf(updates: readonly Uint8Array[]): string {
   return doc.getText(textName).toString()
 }
 
-describe('a text’s initial update', () => {
+describe('a text’s initial Yjs update', () => {
   it('matches what Yjs encodes', () => {
     fc.assert(
       fc.property(client, fc.string({ unit: 'binary', maxLength: 300 }), (who, words) => {

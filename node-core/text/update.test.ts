@@ -47,7 +47,7 @@ function textOf(updates: readonly Uint8Array[]): string {
   return doc.getText('note').toString()
 }
 
-describe('updates of a text', () => {
+describe('Yjs updates of a text', () => {
   it('are accepted as Yjs encodes them, merged or one by one', () => {
     fc.assert(
       fc.property(steps, (all) => {
@@ -135,7 +135,7 @@ describe('updates of a text', () => {
     )
   })
 
-  it('are also split when they have too many writers', () => {
+  it('are also split when they contain changes from too many writers', () => {
     const doc = new Y.Doc()
     for (let client = 1; client <= updateLimits.clients + 20; client++) {
       doc.clientID = client

@@ -14,7 +14,7 @@ it('loads only the missing keys, once for concurrent readers', async () => {
   expect(load.mock.calls).toEqual([[['a', 'b']], [['c']]])
 })
 
-it.each(['delete', 'clear'] as const)('does not cache a value that was loading during a %s', async (outdate) => {
+it.each(['delete', 'clear'] as const)('does not cache a value whose load overlapped a call to %s', async (outdate) => {
   const { cache } = cacheOf()
   const slow = Promise.withResolvers<string>()
   const early = cache.get(1, 'a', () => slow.promise)

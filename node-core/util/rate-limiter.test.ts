@@ -3,7 +3,7 @@ import { createRateLimiter } from './rate-limiter.ts'
 
 const stopped = { now: () => 0 }
 
-it.each([1000, -1000])('limits each key until the clock has moved by the window (%i ms)', (moved) => {
+it.each([1000, -1000])('limits each key until the time window (%i ms) has passed', (moved) => {
   let now = 0
   const allow = createRateLimiter({ now: () => now }, 2, 1000)
   expect([allow('a', 'x'), allow('a', 'x'), allow('a', 'x'), allow('a', 'y')]).toEqual([true, true, false, true])
@@ -13,7 +13,7 @@ it.each([1000, -1000])('limits each key until the clock has moved by the window 
   expect(allow('a', 'x')).toBe(true)
 })
 
-it('refuses new keys only to the account that has used 10,000 of them', () => {
+it('refuses new rate-limit keys for an account that already has 10,000, without affecting other accounts', () => {
   const allow = createRateLimiter(stopped, 5)
   for (let image = 0; image < 10_000; image++) allow('busy', `image ${image}`)
   expect(allow('busy', 'new image')).toBe(false)

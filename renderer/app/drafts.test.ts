@@ -43,7 +43,7 @@ it('keeps text typed while the earlier text was being sent to the node', () => {
   expect(drafts.text('note')).toBe('and call')
 })
 
-it('restores the app’s drafts once it is unlocked, without losing drafts started meanwhile', async () => {
+it('restores saved drafts once the app is unlocked, without losing drafts started in the meantime', async () => {
   const { app, host } = appWith({ note: 'half a', snippet: 'another' })
   const drafts = createDrafts(host, new EventTarget())
   app.locked = true

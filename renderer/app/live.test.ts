@@ -65,7 +65,7 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
 }
 
 describe('the tabs of one browser', () => {
-  it('share one connection, which the next tab resumes at the same position', async () => {
+  it('share one live connection, which another tab takes over at the same stream position', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))

@@ -139,7 +139,7 @@ describe('queries on the offline cache', () => {
     expect(odd).toMatchObject({ items: [{ title: 'Title 5' }, { title: 'Title 3' }, { title: 'Title 1' }] })
   })
 
-  it('return units only for the cached branch', async () => {
+  it('return message content only for the cached branch', async () => {
     await held.put(wholeOf(1), 1)
     const units = await answer(conversations['conversations.units'], { conversation: idOf(1), at: 0, limit: 40 })
     expect(units).toMatchObject({ total: 1, offset: 0, next: null, items: [{ text: 'secret words of 1' }] })

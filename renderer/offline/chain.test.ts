@@ -34,7 +34,7 @@ const intentOf = ({ chunk, type }: Vector): Intent => ({
 })
 const randomOf = (vector: Vector) => () => bytes(vector.chunk).slice(2, 18)
 
-describe('events that a page signs', () => {
+describe('events signed in the browser', () => {
   it('have the same bytes as a node’s events', async () => {
     const device = await signer()
     const seen: SyncState = {
@@ -63,7 +63,7 @@ describe('events that a page signs', () => {
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('do not repeat a dependency that the previous event already named', async () => {
+  it('omit a dependency that the previous event already listed', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -75,7 +75,7 @@ describe('events that a page signs', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('depend on the head of only one branch when a device’s chain is forked', async () => {
+  it('depend on the latest event of only one branch when a device’s event chain has forked', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))

@@ -95,7 +95,7 @@ const talk = {
 }
 
 describe('a device’s copy of its own events', () => {
-  it('is erased with the note, conversation or tag that it concerns, and otherwise kept', async () => {
+  it('is erased when the related note, conversation or tag is deleted, and is otherwise kept', async () => {
     await store.import([talk])
     const conversation = store.idOf(talk)
     const target = { conversation: fromBase32(conversation) }
@@ -116,7 +116,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual([null, 'library.note-written', null, null, null])
   })
 
-  it('is erased even if this device skipped the deletion, but kept when another event has the same content', async () => {
+  it('is erased even if the device was offline and missed the deletion, but kept when another event has the same content', async () => {
     const [one, other] = [await writeNote(null), await writeNote(null, 'begin')]
     await meet()
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })
@@ -132,7 +132,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual([null, null])
   })
 
-  it('is kept while it is pending, whatever was deleted', async () => {
+  it('is kept until it has been sent, even if its content was deleted', async () => {
     const note = await writeNote(null)
     await meet()
     await store.call('notes.delete', { note })

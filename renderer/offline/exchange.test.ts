@@ -107,7 +107,7 @@ describe('changes dated ahead of the node’s time', () => {
         }
       : { heads: [], merkleRoot: new Uint8Array(32) }) as Call
 
-  it('are signed again, and none is lost whenever the page closes', async () => {
+  it('are signed again, and none is lost at whatever moment the page closes', async () => {
     const signer = await newSigner()
     const cursor = { epoch: encoded(1), seq: 1 }
     const words = ['one', 'two', 'three', 'four']

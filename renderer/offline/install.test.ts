@@ -53,7 +53,7 @@ describe('an update to the web app', () => {
     expect(reload).toHaveBeenCalledTimes(1)
   })
 
-  it('left waiting from an earlier visit is offered too, even to a late listener', async () => {
+  it('downloaded during an earlier visit is offered too, even when the page starts listening late', async () => {
     const { registration, container } = browser(true)
     registration.waiting = new Worker()
     const install = createWorkerInstaller(container, () => {})

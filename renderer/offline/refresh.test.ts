@@ -107,7 +107,7 @@ it('treats the node as offline when it stops responding while a note is fetched'
 })
 
 describe('a stale cache entry', () => {
-  it('is fetched at the next start when the page closed after the exchange', async () => {
+  it('is refreshed at the next start when the page closed right after syncing', async () => {
     const note = await store.call('notes.create', { target: store.idOf(one), text: 'new' })
     await meet()
     await reopen()
@@ -117,7 +117,7 @@ describe('a stale cache entry', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is also fetched when the page closed right after the node accepted its change', async () => {
+  it('is also refreshed when the page closed right after the node accepted its change', async () => {
     const target = { conversation: fromBase32(store.idOf(one)) }
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }
@@ -143,7 +143,7 @@ describe('a stale cache entry', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is created for the conversation that contained a deleted note, if any', async () => {
+  it('results from deleting a note, only for a conversation whose cached copy contained that note', async () => {
     const { id } = await store.call('notes.create', { target: store.idOf(other), text: 'old' })
     await meet()
     await fetch()

@@ -60,7 +60,7 @@ async function phoneOf(store: TestStore) {
 }
 const tagsAt = async ({ reader }: TestStore) => (await reader.all("SELECT 1 FROM event WHERE type = 'library.tagged'")).length
 
-it('loses and duplicates nothing that the phone wrote before, during and after a wrong clock', async () => {
+it('neither loses nor duplicates changes that a phone wrote before, while and after its clock was wrong', async () => {
   const phone = await phoneOf(first)
   first.clock.advance(DAY)
   await first.import([{ source: 'chatgpt', key: 'a', title: 'a', messages: [] }])

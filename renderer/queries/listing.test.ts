@@ -31,7 +31,7 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
 describe('a paged listing', () => {
-  it('matches the node’s list after changes, as far as pages were reloaded', () => {
+  it('matches the node’s list after items change, up to the last reloaded page', () => {
     fc.assert(
       fc.property(
         // Distinct times, so that the order is unambiguous.
@@ -70,7 +70,7 @@ describe('a paged listing', () => {
     )
   })
 
-  it('is cut off at a page that does not overlap it, to avoid a gap', () => {
+  it('drops its old items when a reloaded page does not overlap them, so that the list has no gap', () => {
     const old = newListing({ items: [summary(1, 10), summary(2, 9)], next: 'x' as Cursor })
     const fresh: Page = { items: [summary(3, 20), summary(4, 19)], next: 'y' as Cursor }
     expect(overlaps(old, fresh.items, 0)).toBe(false)

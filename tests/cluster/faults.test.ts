@@ -141,7 +141,7 @@ it('moves the accounts of a killed node, and resumes their WebSocket clients', a
   await cluster.proxy.healthy('nodes', 3)
 })
 
-it('takes over an account from a paused process, which writes nothing stale when it resumes', async () => {
+it('takes over an account from a paused process, which cannot write stale data when it resumes', async () => {
   const paused = await holderOf(author)
   paused.service.pause()
   // These wait in the paused process's socket buffers.
@@ -173,7 +173,7 @@ it('answers 503 with Retry-After while the primary database is down, and resumes
   await shareArrives('After the failover')
 })
 
-it('has lost no acknowledged write, forked no chain and signed nobody out after all the faults', async () => {
+it('loses no acknowledged write, forks no event chain and signs nobody out after all the injected faults', async () => {
   stopping.abort()
   await Promise.all(loops)
   for (const user of users) {

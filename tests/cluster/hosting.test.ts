@@ -40,7 +40,7 @@ async function storedObjects(): Promise<number> {
   return count
 }
 
-it('suspends and deletes an account that another process holds, without Redis', { timeout: 120_000 }, async () => {
+it('suspends and deletes an account that another process is serving, without Redis', { timeout: 120_000 }, async () => {
   const user = await signUp(nodeAt(1).url, await newCode())
   await signInWithPhrase(nodeAt(2).url, user.phrase)
   await expect(user.call('domains.list', {})).rejects.toMatchObject({ code: 'forbidden' })
@@ -65,7 +65,9 @@ it('suspends and deletes an account that another process holds, without Redis', 
   await expect.poll(async () => (await operator.call('hosting.accounts', {})).items, { timeout: 30_000 }).toHaveLength(1)
 })
 
-it('moves an account in and out, and keeps its files in the bucket meanwhile', { timeout: 300_000 }, async () => {
+it('moves an account into and out of the cluster, and keeps its files in object storage in between', {
+  timeout: 300_000,
+}, async () => {
   await moveThereAndBack(cluster.url, await newCode(), async () => expect(await storedObjects()).toBeGreaterThan(0))
   await expect.poll(storedObjects, { timeout: 30_000 }).toBe(0)
 })

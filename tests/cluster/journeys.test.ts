@@ -41,7 +41,7 @@ async function run(node: SocialNode, step: 'doctor.verify' | 'doctor.rebuild'): 
   return problems
 }
 
-it('imports, searches, edits, deletes and rebuilds with the same results on both databases', async () => {
+it('imports, searches, edits, deletes and rebuilds with the same results on SQLite and PostgreSQL', async () => {
   const [first, revised] = [await exportZip(), await exportZip(true)]
   async function journey(database: (typeof databases)[number]) {
     await using node = await nodeOn(database)
@@ -82,7 +82,7 @@ it('imports, searches, edits, deletes and rebuilds with the same results on both
   expect(onPostgres).toEqual(onSqlite)
 })
 
-describe.for(databases)('on %s', (database) => {
+describe.for(databases)('the product on %s', (database) => {
   it('syncs both ways with a paired laptop', async () => {
     await using server = await nodeOn(database)
     await importZip(server, await exportZip())
@@ -153,7 +153,7 @@ describe.for(databases)('on %s', (database) => {
   })
 })
 
-it('serves no feed page from memory after another process has held the account', async () => {
+it('does not serve a stale cached feed page after another process has changed the account', async () => {
   const settings = await postgres.clusterSettings()
   await using one = await socialNode({ handle: 'ada', settings })
   await using two = await socialNode({ settings })

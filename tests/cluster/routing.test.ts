@@ -93,7 +93,7 @@ it('delivers between accounts on different processes, and serves their pages and
     for (const { url } of [one, two]) expect((await fetch(url + path)).status, url + path).toBe(200)
 })
 
-it('pairs and syncs a laptop through a process that does not hold the account', async () => {
+it('pairs and syncs a laptop through a process other than the one serving the account', async () => {
   const { pairing, link } = await ada.call(two.url, 'pairings.create', {})
   const user = {
     clock: systemClock,
@@ -141,7 +141,7 @@ it('delivers a report to the operator, whichever process holds the reporter’s 
   await expect(call(one.url, 'accounts.list', {}, bo.token)).rejects.toMatchObject({ code: 'forbidden' })
 })
 
-it('reads public pages from the replica, but never from one that lags', async () => {
+it('reads public pages from the database replica, unless the replica is lagging', async () => {
   const { replica } = await postgres.server()
   const reads = async () => (await one.context.metrics.getSingleMetric('vivim_replica_reads_total')?.get())?.values[0]?.value ?? 0
   const { id } = await ada.call(one.url, 'shares.create', { comment: 'Soon revoked', policy: { public: true } })
@@ -169,7 +169,7 @@ it('accepts forwarded requests only from processes with the master key', async (
   expect((await fetch(`${one.url}/api/v1/accounts`, { headers })).status).toBe(401)
 })
 
-it('cancels the unfinished file deletions of an account’s former holder when it opens the account', async () => {
+it('cancels the previous process’s unfinished file deletions when another process takes over the account', async () => {
   const account = await one.context.host.create()
   const { id } = await one.context.blobs.put(account.did, inPieces(Uint8Array.of(1)))
   const paused = await openFsBlobs({
@@ -188,7 +188,7 @@ it('cancels the unfinished file deletions of an account’s former holder when i
   expect(await two.context.blobs.size(account.did, id)).toBeUndefined()
 })
 
-it('keeps an import thread without the lease from deleting a file that exceeds the quota', async () => {
+it('does not let an import thread that lost the account’s lease delete an over-quota file', async () => {
   const account = await one.context.host.create()
   await sql(settings.databaseUrl, 'UPDATE account SET quota = 100 WHERE id = $1', [account.id])
   await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-export-'))
@@ -205,7 +205,7 @@ it('keeps an import thread without the lease from deleting a file that exceeds t
   expect(await one.context.blobs.used(account.did)).toBeGreaterThan(100)
 })
 
-it('closes an idle account, and serves fresh data when it returns from another process', async () => {
+it('closes an idle account, and serves current data when it reopens the account after another process served it', async () => {
   await using three = await socialNode({ settings: { ...settings, leaseSeconds: 10, idleSeconds: 1 } })
   expect(three.node.accounts).toEqual([])
   const di = await newUser(three, three)

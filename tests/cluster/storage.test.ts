@@ -63,7 +63,7 @@ it('stores keys encrypted, and refuses another master key', async () => {
   await expect(keychainOn(url, randomBytes(32))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
 })
 
-describe('leases', () => {
+describe('account leases in a cluster', () => {
   async function member(url: string, holder: string, options: Partial<PostgresOptions> = {}) {
     const storage = await open(url, { holder, ...options })
     const leases = openLeases({ url, holder, leaseMs: 600_000 })
@@ -112,7 +112,7 @@ describe('leases', () => {
   const setKey = (name: string): string =>
     `INSERT INTO keychain_entry VALUES ('${name}', 'a') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`
 
-  it('cover the account’s row and the keys of its current and former devices, but not its quota', async () => {
+  it('protect the account’s row and the keys of its current and former devices from other processes, but not its quota', async () => {
     const { one, two } = await withAccount()
     for (const text of [setKey('device:new'), setKey('node:laptop'), 'UPDATE account SET quota = 5']) await two.run(text)
     const entries = ['device:laptop', 'device:old', 'node:laptop', 'tls:laptop', 'tls:old']
@@ -147,7 +147,7 @@ describe('leases', () => {
     }
   })
 
-  it('pass to a new holder only after the expired holder’s open transaction ends, and reject its next one', async () => {
+  it('pass to a new holder only after the previous holder’s open transaction ends, and the previous holder’s next transaction fails', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -162,7 +162,7 @@ describe('leases', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([{ n: 1 }])
   })
 
-  it('are taken from a holder that stalls inside a transaction, whose work is rolled back', async () => {
+  it('are taken away from a holder that stalls inside a transaction, and its work is rolled back', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one', { stallMs: 500 }), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -191,7 +191,7 @@ describe('leases', () => {
     expect(await one.run(insert(7, 1))).toEqual({ changes: 1 })
   })
 
-  it('keep a new release from migrating while another process runs', async () => {
+  it('prevent a new release from migrating the database while another process is running', async () => {
     const url = await emptySchema()
     const one = await member(url, 'one')
     await one.leases.acquire(7)
@@ -206,7 +206,7 @@ describe('leases', () => {
   })
 })
 
-describe('the product’s schema', () => {
+describe('the PostgreSQL schema', () => {
   /** Every string in the source that looks like a statement, with its constants filled in, and stand-ins for its other parts. */
   function* candidates(): Generator<{ file: string; variants: string[] }> {
     // Importers read other programs' SQLite files, never the store.
@@ -221,7 +221,7 @@ describe('the product’s schema', () => {
     }
   }
 
-  it('keeps its keys and gets the current fences when it is upgraded from version 18', async () => {
+  it('keeps stored keys and gets the current lease-checking triggers when it is upgraded from version 18', async () => {
     const url = await emptySchema()
     const released = productMigrations.filter(({ version }) => version <= 18)
     await (await open(url, { migrations: released }))[Symbol.asyncDispose]()
@@ -267,7 +267,7 @@ describe('the product’s schema', () => {
     expect(count).toBeGreaterThan(300)
   })
 
-  it('partitions and fences every table that belongs to accounts', async () => {
+  it('partitions every per-account table, and guards it with a lease-checking trigger', async () => {
     const { databaseUrl } = await postgres.clusterSettings()
     const tables = await sql<{ name: string; key: string | null; fenced: boolean }>(
       databaseUrl,

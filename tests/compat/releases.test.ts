@@ -10,7 +10,7 @@ import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { breakingChanges } from './breaking-changes.ts'
 import { snapshot } from './snapshot.ts'
 
-describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)))('release %s', (release) => {
+describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)))('compatibility with release %s', (release) => {
   const fixture = (name: string) => join(import.meta.dirname, release, name)
   const sources: Record<string, (machine: Machine) => unknown> = {
     store: (machine) => execFileSync('tar', ['-xzf', fixture('store.tar.gz'), '-C', machine.data]),
@@ -18,18 +18,21 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     export: (machine) => machine.done(['import', fixture('export.zip')]),
   }
 
-  it.each(Object.entries(sources))('opens its %s with all content, searchable and writable', async (name, load) => {
-    await using machine = await newMachine({ bare: name === 'backup' })
-    await load(machine)
-    await machine.serve()
-    expect(await snapshot(machine)).toEqual(JSON.parse(readFileSync(fixture('content.json'), 'utf8')))
-    await expect.poll(async () => (await machine.vivim(['search', 'sourdough'])).stdout).toContain('Flat bread')
-    await machine.done(['capture', 'Written after the upgrade'])
-    await machine.done(['doctor', '--verify'])
-  })
+  it.each(Object.entries(sources))(
+    'opens that release’s %s with all content, and can search and write it',
+    async (name, load) => {
+      await using machine = await newMachine({ bare: name === 'backup' })
+      await load(machine)
+      await machine.serve()
+      expect(await snapshot(machine)).toEqual(JSON.parse(readFileSync(fixture('content.json'), 'utf8')))
+      await expect.poll(async () => (await machine.vivim(['search', 'sourdough'])).stdout).toContain('Flat bread')
+      await machine.done(['capture', 'Written after the upgrade'])
+      await machine.done(['doctor', '--verify'])
+    },
+  )
 
   const released = gunzipSync(readFileSync(fixture('openapi.json.gz'))).toString()
-  it('keeps its routes and fields', () => {
+  it('keeps that release’s API routes and fields', () => {
     const before = JSON.parse(released)
     expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
   })

@@ -19,116 +19,119 @@ import { type WireSamples, wireKinds } from './wire-kinds.ts'
 
 const kinds = await wireKinds(join(import.meta.dirname, '../..'))
 
-describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dirname))('release %s', (release) => {
-  const fixture = (name: string) => join(import.meta.dirname, release, name)
-  const unzipped = (name: string) => gunzipSync(readFileSync(fixture(name)))
-  const made = JSON.parse(unzipped('social.json.gz').toString())
-  const samples: WireSamples = JSON.parse(unzipped('wire.json.gz').toString())
-  const invite = readFileSync(fixture('invite.txt'), 'utf8').trim()
+describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dirname))(
+  'compatibility of social data with release %s',
+  (release) => {
+    const fixture = (name: string) => join(import.meta.dirname, release, name)
+    const unzipped = (name: string) => gunzipSync(readFileSync(fixture(name)))
+    const made = JSON.parse(unzipped('social.json.gz').toString())
+    const samples: WireSamples = JSON.parse(unzipped('wire.json.gz').toString())
+    const invite = readFileSync(fixture('invite.txt'), 'utf8').trim()
 
-  // Envelopes, queued messages and cached posts expire, so every test starts a minute after the recording.
-  beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: made.time + 60_000, shouldAdvanceTime: true }))
-  afterEach(() => void vi.useRealTimers())
+    // Envelopes, queued messages and cached posts expire, so every test starts a minute after the recording.
+    beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: made.time + 60_000, shouldAdvanceTime: true }))
+    afterEach(() => void vi.useRealTimers())
 
-  /** Opens recorded stores under their recorded URLs. Connections to those URLs go to the ports that the nodes have now. */
-  function upgradedNodes() {
-    const ports = new Map<number, number>()
-    return async (name: 'ada' | 'bo'): Promise<SocialNode> => {
-      const { origin } = made[name]
-      const node = await socialNode({
-        settings: { publicUrl: origin },
-        prepare: async (data) =>
-          execFileSync('tar', ['-xzf', fixture(name === 'ada' ? 'store.tar.gz' : 'friend-store.tar.gz'), '-C', data]),
-        keychain: openQuickKeychain,
-        outbound: {
-          async dial(target, signal) {
-            const port = ports.get(target.port)
-            if (!port) throw new Error('That node is not running.')
-            return directDialer({ ...target, port }, signal)
+    /** Opens recorded stores under their recorded URLs. Connections to those URLs go to the ports that the nodes have now. */
+    function upgradedNodes() {
+      const ports = new Map<number, number>()
+      return async (name: 'ada' | 'bo'): Promise<SocialNode> => {
+        const { origin } = made[name]
+        const node = await socialNode({
+          settings: { publicUrl: origin },
+          prepare: async (data) =>
+            execFileSync('tar', ['-xzf', fixture(name === 'ada' ? 'store.tar.gz' : 'friend-store.tar.gz'), '-C', data]),
+          keychain: openQuickKeychain,
+          outbound: {
+            async dial(target, signal) {
+              const port = ports.get(target.port)
+              if (!port) throw new Error('That node is not running.')
+              return directDialer({ ...target, port }, signal)
+            },
           },
-        },
-      })
-      ports.set(Number(new URL(origin).port), Number(new URL(node.url).port))
-      return node
+        })
+        ports.set(Number(new URL(origin).port), Number(new URL(node.url).port))
+        return node
+      }
     }
-  }
-  const imageOf = async (node: SocialNode, post: string) =>
-    buffer((await node.client().download('posts.file', { post, index: 0 })).bytes)
+    const imageOf = async (node: SocialNode, post: string) =>
+      buffer((await node.client().download('posts.file', { post, index: 0 })).bytes)
 
-  it.each(['ada', 'bo'] as const)('opens the store of %s with its follows, circle, shares, image and chat', async (name) => {
-    await using node = await upgradedNodes()(name)
-    expect(await socialSnapshot(node)).toMatchObject(made[name].shows)
-    expect(await imageOf(node, made.circlePost)).toEqual(image)
-    expect(node.errors).toEqual([])
-  })
-
-  it('delivers a queued share after the upgrade, and continues the circle and the chat', async () => {
-    const start = upgradedNodes()
-    await using bo = await start('bo')
-    await using ada = await start('ada')
-    await ada.call('delivery.retry', {})
-    await expect.poll(() => feedIds(bo)).toContain(made.queuedPost)
-    expect(await imageOf(bo, made.publicPost)).toEqual(image)
-
-    for (const [author, reader] of [
-      [ada, bo],
-      [bo, ada],
-    ] as const) {
-      const id = await publish(author, 'After the upgrade', { circles: [made.circle] })
-      await reader.call('feed.reply', { id, text: 'Still here' })
-      await expect.poll(() => replyTexts(author, id)).toEqual(['Still here'])
-      const sent = await author.call('chats.send', { chat: made.chat, text: 'Same chat' })
-      await expect
-        .poll(async () => (await reader.call('chats.messages', { chat: made.chat })).items[0])
-        .toMatchObject({ id: sent.id, text: 'Same chat' })
-    }
-    await ada.call('shares.revoke', { share: made.circlePost })
-    await settled(ada, bo)
-    expect(await feedIds(bo)).not.toContain(made.circlePost)
-    expect([...ada.errors, ...bo.errors]).toEqual([])
-  })
-
-  it('reconciles a post from before the upgrade whose message was lost', async () => {
-    const start = upgradedNodes()
-    await using ada = await start('ada')
-    const records = ada.context.records(ada.did)
-    await records.update(async (batch) => {
-      for (const { value } of await batch.all(outboxMessages)) await ada.delivery.cancel(batch, value.id)
+    it.each(['ada', 'bo'] as const)('opens the store of %s with its follows, circle, shares, image and chat', async (name) => {
+      await using node = await upgradedNodes()(name)
+      expect(await socialSnapshot(node)).toMatchObject(made[name].shows)
+      expect(await imageOf(node, made.circlePost)).toEqual(image)
+      expect(node.errors).toEqual([])
     })
-    await using bo = await start('bo')
-    await settled(ada, bo)
-    await bo.call('reconcile.run', {})
-    expect(await feedIds(bo)).toContain(made.queuedPost)
-    expect((await bo.call('reconcile.status', {})).problems).toEqual([])
-    expect([...ada.errors, ...bo.errors]).toEqual([])
-  })
 
-  it('accepts a delivery envelope that the release wrote', async () => {
-    await using bo = await upgradedNodes()('bo')
-    expect(await feedIds(bo)).not.toContain(made.envelopePost)
-    await bo.delivery.receive(unzipped('envelope.json.gz'))
-    expect(await bo.call('feed.thread', { id: made.envelopePost })).toMatchObject({ post: { text: 'In transit' } })
-  })
+    it('delivers a queued share after the upgrade, and continues the circle and the chat', async () => {
+      const start = upgradedNodes()
+      await using bo = await start('bo')
+      await using ada = await start('ada')
+      await ada.call('delivery.retry', {})
+      await expect.poll(() => feedIds(bo)).toContain(made.queuedPost)
+      expect(await imageOf(bo, made.publicPost)).toEqual(image)
 
-  it('parses an invite link that the release wrote, and verifies its contact card', () => {
-    const card = verifyCard(cardInInvite(invite).bytes, Date.now())
-    expect(card).toMatchObject({ account: made.ada.did, urls: [made.ada.origin] })
-  })
+      for (const [author, reader] of [
+        [ada, bo],
+        [bo, ada],
+      ] as const) {
+        const id = await publish(author, 'After the upgrade', { circles: [made.circle] })
+        await reader.call('feed.reply', { id, text: 'Still here' })
+        await expect.poll(() => replyTexts(author, id)).toEqual(['Still here'])
+        const sent = await author.call('chats.send', { chat: made.chat, text: 'Same chat' })
+        await expect
+          .poll(async () => (await reader.call('chats.messages', { chat: made.chat })).items[0])
+          .toMatchObject({ id: sent.id, text: 'Same chat' })
+      }
+      await ada.call('shares.revoke', { share: made.circlePost })
+      await settled(ada, bo)
+      expect(await feedIds(bo)).not.toContain(made.circlePost)
+      expect([...ada.errors, ...bo.errors]).toEqual([])
+    })
 
-  it('opens a share package that the release wrote, and still serves the link', async () => {
-    await using ada = await upgradedNodes()('ada')
-    const served = await (await fetch(`${ada.url}/s/${made.linkPost}/package`)).bytes()
-    for (const bytes of [readFileSync(fixture('share-package.bin')), served]) {
-      const { content, files } = await openLinkPackage(made.linkPost, new URL(made.link).hash.slice(1), bytes)
-      expect(content).toMatchObject({ title: 'Flat bread', comment: 'For the link' })
-      expect(files.map((file) => Buffer.from(file))).toEqual([image])
-    }
-  })
+    it('recovers through reconciliation a post from before the upgrade whose delivery was lost', async () => {
+      const start = upgradedNodes()
+      await using ada = await start('ada')
+      const records = ada.context.records(ada.did)
+      await records.update(async (batch) => {
+        for (const { value } of await batch.all(outboxMessages)) await ada.delivery.cancel(batch, value.id)
+      })
+      await using bo = await start('bo')
+      await settled(ada, bo)
+      await bo.call('reconcile.run', {})
+      expect(await feedIds(bo)).toContain(made.queuedPost)
+      expect((await bo.call('reconcile.status', {})).problems).toEqual([])
+      expect([...ada.errors, ...bo.errors]).toEqual([])
+    })
 
-  it.each(Object.entries(samples))('accepts its %s message with every field', (type, { body, reply }) => {
-    const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
-    const kind = kinds.get(type)
-    expect({ value: kind?.schema.parse(read(body).value) }).toMatchObject(read(body))
-    if (reply) expect({ value: kind?.reply?.parse(read(reply).value) }).toMatchObject(read(reply))
-  })
-})
+    it('accepts a delivery envelope that the release wrote', async () => {
+      await using bo = await upgradedNodes()('bo')
+      expect(await feedIds(bo)).not.toContain(made.envelopePost)
+      await bo.delivery.receive(unzipped('envelope.json.gz'))
+      expect(await bo.call('feed.thread', { id: made.envelopePost })).toMatchObject({ post: { text: 'In transit' } })
+    })
+
+    it('parses an invite link that the release wrote, and verifies its contact card', () => {
+      const card = verifyCard(cardInInvite(invite).bytes, Date.now())
+      expect(card).toMatchObject({ account: made.ada.did, urls: [made.ada.origin] })
+    })
+
+    it('opens a share package that the release wrote, and still serves the link', async () => {
+      await using ada = await upgradedNodes()('ada')
+      const served = await (await fetch(`${ada.url}/s/${made.linkPost}/package`)).bytes()
+      for (const bytes of [readFileSync(fixture('share-package.bin')), served]) {
+        const { content, files } = await openLinkPackage(made.linkPost, new URL(made.link).hash.slice(1), bytes)
+        expect(content).toMatchObject({ title: 'Flat bread', comment: 'For the link' })
+        expect(files.map((file) => Buffer.from(file))).toEqual([image])
+      }
+    })
+
+    it.each(Object.entries(samples))('accepts that release’s %s message with every field', (type, { body, reply }) => {
+      const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
+      const kind = kinds.get(type)
+      expect({ value: kind?.schema.parse(read(body).value) }).toMatchObject(read(body))
+      if (reply) expect({ value: kind?.reply?.parse(read(reply).value) }).toMatchObject(read(reply))
+    })
+  },
+)

@@ -52,7 +52,7 @@ it('uses the system dialog to choose backup folders and watched folders', async 
   }
 })
 
-it('mentions no terminal command on any screen', async () => {
+it('mentions no terminal command on any screen of the desktop app', async () => {
   const seen = new Set<string>()
   const look = async (place: string) => {
     await page.locator('h1').first().waitFor()

@@ -97,7 +97,7 @@ it('opens only the capture window when the app is started for it', async () => {
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('leaves a windowless app running when the capture window closes, unless that window started the app', async () => {
+it('keeps a background app running when the capture window closes, but quits if the app was started only for that window', async () => {
   const prepare = async ({ userData }: Place) => {
     await mkdir(userData, { recursive: true })
     await writeFile(join(userData, 'computer.json'), JSON.stringify({ whenClosed: 'quit' }))

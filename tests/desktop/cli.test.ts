@@ -7,7 +7,7 @@ import { standIn } from '../electron/launch.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('runs a command against the running node, and exits with its code', async (context) => {
+it('runs a CLI command against the desktop app’s running node, and exits with the command’s exit code', async (context) => {
   await requires(context, 'chromium')
   await using machine = await newMachine()
   await machine.serve()

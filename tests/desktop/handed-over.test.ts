@@ -79,7 +79,7 @@ it('relaunches when it is started while its store is closing', async (test) => {
   await imported(await again.firstWindow(), /chatgpt-5/)
 })
 
-it('relaunches through its own file when it is an AppImage', async (test) => {
+it('relaunches from the AppImage file when it runs as an AppImage', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'posix')
   const folder = await mkdtemp(join(tmpdir(), 'vivim-image-'))

@@ -64,7 +64,7 @@ describe('without a keychain', () => {
     expect(await readdir(app.data)).toEqual(expect.arrayContaining(['store.db', 'keychain.json']))
   })
 
-  it('shows the 24 words outside the page after the passphrase is entered, and verifies them when typed back', async (test) => {
+  it('shows the recovery phrase outside the web page after the passphrase is entered, and verifies it when typed back', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const ask = (input: object) =>
@@ -212,7 +212,7 @@ describe('with a keychain', () => {
     await bus?.stop()
   })
 
-  it('passes the node its keys, stores them nowhere else, and handles a locked, empty and restored keyring', async (test) => {
+  it('passes the keys to the node without storing them elsewhere, and copes with a locked, an empty and a restored keyring', async (test) => {
     await requires(test, 'desktop')
     await requires(test, 'secret-service')
     bus = await SessionBus.start()

@@ -30,7 +30,7 @@ const answered = <T>(work: Promise<T>): Promise<T> => {
   return Promise.race([work, after(timeoutMs).then(() => Promise.reject(lost))])
 }
 
-it(`loses no acknowledged note in ${kills} kills (VIVIM_TEST_SEED=${seed})`, {
+it(`loses no acknowledged note when the app is killed ${kills} times (VIVIM_TEST_SEED=${seed})`, {
   timeout: 60_000 + kills * 30_000,
 }, async (test) => {
   await requires(test, 'desktop')

@@ -48,7 +48,7 @@ async function rootBeyond(port: number): Promise<string | undefined> {
   }
 }
 
-it('opens the node to the network only on the user’s request, shows its address for phones, and closes it again', async (test) => {
+it('accepts network connections only after the user enables them, shows the address for phones, and can disable them again', async (test) => {
   await requires(test, 'desktop')
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
   await goTo(page, 'Settings')

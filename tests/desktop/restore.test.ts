@@ -237,7 +237,7 @@ it('recovers the account from the phrase alone, with its keys under the entered 
   expect((await ask(next, 'account')).did).toBe(account.did)
 })
 
-it('keeps a replaced library openable even when its passphrase was generated', async (test) => {
+it('keeps the library that a restore replaced readable, even when its passphrase was auto-generated', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const

@@ -10,7 +10,7 @@ import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
-it('lets a second node authorize devices once it has the recovery phrase', async (test) => {
+it('lets a second node authorize devices once it is given the recovery phrase', async (test) => {
   await requires(test, 'desktop')
   await using first = await newMachine()
   await using second = await newMachine({ bare: true })

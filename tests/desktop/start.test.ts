@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('serves the app from its own URL scheme', async (test) => {
+it('serves the UI from the app’s own URL scheme', async (test) => {
   await requires(test, 'desktop')
   expect(await app.urlOf(page)).toMatch(/^app:\/\/vivim\//)
 })
@@ -71,7 +71,7 @@ it('warns in the settings when its windows are not fully sandboxed', async (test
   await notice(other).waitFor()
 })
 
-it('saves a file as a download, without the file picker that would empty an existing file', async (test) => {
+it('saves a file as a download, without using the file picker that would truncate an existing file', async (test) => {
   await requires(test, 'desktop')
   await page.evaluate(async () => {
     await fetch('/api/v1/snippets', {

@@ -66,7 +66,7 @@ it('shows the node’s status and the latest changes in the tray', async (test) 
   expect(titles).toContain((await recent())[0]?.label.replaceAll('&&', '&'))
 })
 
-it('asks what closing should do when no tray is visible, saves the answer, and reopens from the tray', async (test) => {
+it('asks what closing the window should do when there is no tray, saves the answer, and reopens from the tray', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
@@ -106,7 +106,7 @@ it('opens a conversation or the search from the tray', async (test) => {
   expect(await windowCount()).toBe(1)
 })
 
-it('opens a window on a second start, unless that start is hidden', async (test) => {
+it('opens a window when the app is launched a second time, unless it is launched hidden', async (test) => {
   await requires(test, 'desktop')
   await closeWindow()
   expect(await app.secondInstance(['--hidden'])).toBe(0)
@@ -215,7 +215,7 @@ it('notifies once that it keeps running in the tray unless notifications are off
   for (let time = 0; time < 2; time++) expect((await closeAndOpen()).before).toMatchObject([{ title: 'VIVIM is still running' }])
 })
 
-it('saves power on battery on Linux, where Electron does not report it', async (test) => {
+it('enters power-saving mode on battery on Linux, where Electron does not report the power source', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere Electron says it')
   await using bus = await startSystemBus({ OnBattery: true })

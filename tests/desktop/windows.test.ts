@@ -56,7 +56,7 @@ it('lists every command in its menu, and runs the chosen one', async (test) => {
   await app.drive.clickMenu(['menu-view', 'zoom-reset'])
 })
 
-it('uses the same language as the page', async (test) => {
+it('shows its menus in the same language as the page', async (test) => {
   await requires(test, 'desktop')
   const label = async () => (await app.drive.menu())?.find(({ id }) => id === 'menu-file')?.label
   expect(await label()).toBe('File')
@@ -209,7 +209,7 @@ it('saves no PDF when the page reloads, as on a lock, while the save dialog is o
   expect(await readdir(app.home)).not.toContain('stale.pdf')
 })
 
-it('queues a menu command while a page loads, and enables only the commands that it will handle', async (test) => {
+it('runs a menu command chosen during a page load once the page is ready, and disables commands that the page lacks', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(enabled).toContain('find')
   // This page says of no command that it does it, as one that still loads.
@@ -221,7 +221,7 @@ it('queues a menu command while a page loads, and enables only the commands that
   await page.keyboard.press('Escape')
 })
 
-it('notifies about background events without names, and opens the related screen on click', async (test) => {
+it('shows notifications for background events without revealing names, and opens the related screen on click', async (test) => {
   await requires(test, 'desktop')
   const other = writeExport(app.home, 'grok', { seed: 8, conversations: 2 })
   const bytes = [...(await readFile(other.path))]
@@ -244,7 +244,7 @@ it('notifies about background events without names, and opens the related screen
   await expect.poll(address).toMatch(/^\/import\//)
 })
 
-it('applies a preference to every window, and no other window reverts it', async (test) => {
+it('applies a preference change to every window, and no other window reverts it', async (test) => {
   await requires(test, 'desktop')
   const root = (of: Page, attribute: string) => of.locator('html').getAttribute(attribute)
   await using several = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })

@@ -31,7 +31,7 @@ afterAll(async () => {
 })
 beforeEach((test) => requires(test, 'chromium'))
 
-it('the first run creates a backup with a button', async () => {
+it('the first-run setup creates a backup when its button is pressed', async () => {
   await page.goto(`${node.origin}/welcome`)
   await page.getByRole('button', { name: 'Keep it safe' }).click()
   const download = page.waitForEvent('download')
@@ -49,7 +49,7 @@ async function withStatus(some: object, act: () => Promise<void>): Promise<void>
   await page.unroute('**/api/v1/status')
 }
 
-it('a damaged store leads to the restore screen', () =>
+it('a damaged store opens the restore screen', () =>
   withStatus({ integrity: { state: 'damaged', checked: 1, problems: ['page 7'] } }, async () => {
     const notice = page.getByRole('alert').filter({ hasText: 'page 7' })
     expect(await notice.locator('code').count()).toBe(0)
@@ -57,7 +57,7 @@ it('a damaged store leads to the restore screen', () =>
     await page.getByRole('button', { name: 'Choose the backup' }).waitFor()
   }))
 
-it('a button re-dates events written with a wrong clock', () =>
+it('a button corrects the timestamps of events written with a wrong clock', () =>
   withStatus({ warnings: [{ code: 'clock-was-ahead', text: '' }] }, async () => {
     const answered = page.waitForResponse('**/api/v1/doctor/redate')
     await page.getByRole('button', { name: 'fix timestamps' }).click()

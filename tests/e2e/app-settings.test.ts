@@ -38,7 +38,7 @@ describe('in the desktop app', () => {
     await apart.close()
   }
 
-  it('updates can be configured, followed, read about and installed by restart, and pass axe', () =>
+  it('the update settings enable checks, show progress and release notes, restart to install, and pass accessibility checks', () =>
     within({ 'updates.state': state, 'updates.choose': { ...state, on: true } }, async (inside, app) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('This is VIVIM 1.4.0.', { exact: false }).waitFor()

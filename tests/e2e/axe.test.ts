@@ -352,7 +352,7 @@ const states: readonly State[] = [
   { name: 'settings on a phone', size: phone, covered: true, show: (screen) => screen.at('/settings') },
 ]
 
-describe.each(['en', 'ar'] as const)('axe finds no violations, in %s', (language) => {
+describe.each(['en', 'ar'] as const)('the axe accessibility check finds no violations, in %s', (language) => {
   let contexts: { readonly member: BrowserContext; readonly stranger: BrowserContext }
   let intl: IntlShape
   beforeAll(async () => {

@@ -61,7 +61,7 @@ describe('a rendering error', () => {
     await page.close()
   })
 
-  it('in the reader, or a failure to load it, keeps the list', async () => {
+  it('in the conversation reader, or a failure to load the reader, leaves the conversation list usable', async () => {
     const page = await here.context.newPage()
     await page.route(/\/assets\/reader-[\w-]+\.js$/, (route) => route.abort())
     await page.goto(here.node.origin)
@@ -72,7 +72,7 @@ describe('a rendering error', () => {
     await page.close()
   })
 
-  it('in one unit shows that unit’s source, and renders the others normally', async () => {
+  it('in one content block shows that block’s source, and renders the others normally', async () => {
     const page = await here.context.newPage()
     await page.addInitScript(() => {
       const { trim } = String.prototype
@@ -89,7 +89,7 @@ describe('a rendering error', () => {
     await page.close()
   })
 
-  it('in the palette leads to the search screen', async () => {
+  it('in the command palette opens the search screen instead', async () => {
     const page = await here.context.newPage()
     await breakScript(page, 'palette')
     await page.goto(`${here.node.origin}/help`)

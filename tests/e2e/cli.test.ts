@@ -128,7 +128,7 @@ describe('vivim', () => {
     expect(existsSync(join(folder, 'none'))).toBe(false)
   })
 
-  it('runs from its source as it does from the build', async () => {
+  it('behaves the same when run from source as from the build', async () => {
     const help = await vivim(['--help'], { entry: source })
     expect(help).toMatchObject({ code: 0, err: '', out: (await vivim(['--help'])).out })
     const data = ['--data', join(folder, 'from-source'), '--passphrase-file', passphrase]
@@ -176,7 +176,7 @@ describe('a store without a running node', () => {
     expect((await run('list')).out.split('\n').filter(Boolean)).toHaveLength(conversations)
   })
 
-  it('switches branches', async () => {
+  it('shows another branch of a conversation on request', async () => {
     const all = (await run('list', '--limit', '200', '--json')).json().items
     const forked = all.find((one: { branches: number }) => one.branches > 0)
     const { conversation, leaf } = (await run('show', forked.id, '--json')).json()

@@ -126,7 +126,7 @@ describe('message content', () => {
     await page.setViewportSize({ width: 1200, height: 3000 })
   })
 
-  it('runs an artifact in isolation, and only displays it when the browser cannot block the network', async () => {
+  it('runs an artifact in isolation, and displays it without running it when the browser cannot block its network access', async () => {
     await open('Everything')
     await page.getByRole('button', { name: 'Run preview' }).click()
     const button = page.frameLocator('iframe[title="A counter"]').getByRole('button')

@@ -45,7 +45,7 @@ it('a note is created and updated once when retried after a lost response', asyn
   expect(await notesOn(conversation)).toEqual(['Ask the baker twice'])
 })
 
-it('an edit of a unit is applied once when retried after a lost response', async () => {
+it('an edit of a content block is applied once when retried after a lost response', async () => {
   const text = `${unit.text} And so on.`
   expect(await twice('units.edit', { unit: unit.id, text })).toMatchObject({ text, edits: { original: unit.text } })
   expect(await notesOn(unit.id)).toEqual([text])

@@ -37,7 +37,7 @@ const delaySlices = (page: Page, milliseconds: number) =>
     }
   }, milliseconds)
 
-it('opens a conversation at its last question, above a long answer', async () => {
+it('opens a conversation scrolled to its last question when the answer below it is long', async () => {
   const { page, node } = here
   await page.goto(`${node.origin}/search`)
   await page.getByRole('main').getByRole('searchbox').fill('quince')
@@ -65,7 +65,7 @@ it('shows no results of a cleared search while the next one is loading', async (
   await page.unroute(next)
 })
 
-it('opens a matching title by keyboard before its row is rendered', async () => {
+it('opens a conversation that matches a title search by keyboard, even before its row is rendered', async () => {
   const { page, node } = here
   await page.goto(node.origin)
   const rows = page.locator('[data-conversation]')

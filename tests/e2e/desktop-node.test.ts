@@ -55,7 +55,7 @@ function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly s
 }
 
 describe('the desktop app’s node', () => {
-  it('opens, gives the window a session, and closes its store when told', async () => {
+  it('starts, gives the window a session, and closes its store when told to stop', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token, expiresAt } = await node.next('session')
@@ -179,7 +179,7 @@ describe('the desktop app’s node', () => {
     await tomorrow.ended
   })
 
-  it('refuses to open to the network with its own authority when another certificate is configured', async () => {
+  it('refuses to enable network access with its own certificate authority when another certificate is configured', async () => {
     const node = app({ port: 0 })
     await node.next('ready')
     const kept = JSON.stringify({ tlsCert: 'cert.pem', tlsKey: 'key.pem' })

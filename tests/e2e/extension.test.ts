@@ -15,7 +15,7 @@ import { requires, requiresPrograms } from '../kit/requires.ts'
 const signInLink = async ({ machine }: Awaited<ReturnType<typeof processNode>>) =>
   /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
-it('captures from five sites in Chromium, shares with a friend, and explains each failure', {
+it('the browser extension captures from five sites in Chromium, shares with a friend, and explains each failure', {
   timeout: 240_000,
 }, async (context) => {
   requiresPrograms(context, 'chromium', 'openssl')

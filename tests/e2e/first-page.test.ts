@@ -66,14 +66,14 @@ describe('the first page', () => {
     await page.close()
   })
 
-  it('is still signed in after the page was closed, by proof of its key', async () => {
+  it('stays signed in after the page is closed and reopened, by proving that it holds its key', async () => {
     const page = await context.newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
     await expect.poll(() => heading(page)).toBe('Welcome to VIVIM')
     await page.close()
   })
 
-  it('refuses the link a second time, in a browser that has no session', async () => {
+  it('refuses a sign-in link that was already used, in a browser that has no session', async () => {
     const page = await (await browser.newContext()).newPage()
     expect(await open(page, node.link)).toEqual([])
     await expect.poll(() => heading(page)).toBe('This link no longer works')

@@ -47,7 +47,7 @@ const notesOf = async (http: PlainHttp): Promise<string> => (await contentOf(htt
 const sound = async (machine: Machine) =>
   expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
 
-describe('a machine that continues from an old copy of its data', () => {
+describe('a machine that is restarted from an old copy of its data', () => {
   it('switches to a new key, and every write reaches every node', async () => {
     await follow(second)
     here = await second.serve()
@@ -98,7 +98,7 @@ describe('a machine that continues from an old copy of its data', () => {
     await same(b)
   }, 180_000)
 
-  it('also switches keys when it follows the node that detects the fork, which accepts its new grant', async () => {
+  it('also switches keys when it syncs with the node that detects the fork, and that node accepts its new key', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -140,7 +140,7 @@ describe('a machine that continues from an old copy of its data', () => {
   }, 180_000)
 })
 
-describe('a machine without the recovery phrase that continues from an old copy of its data', () => {
+describe('a machine without the recovery phrase that is restarted from an old copy of its data', () => {
   it('writes nothing until another node authorizes its new key, and then syncs everything', async () => {
     const old = await ownOf(b)
     const port = new URL(here.origin).port

@@ -61,7 +61,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => JSON.parse(localStorage.getItem('preferences') ?? '{}').welcomed)).toBe(true)
   })
 
-  it('goes from identity through import to backup, by keyboard alone', async () => {
+  it('leads through identity, import and backup setup using only the keyboard', async () => {
     await page.evaluate(() => localStorage.clear())
     await go('/welcome')
     await page.getByRole('textbox').first().fill('Test Café')
@@ -94,7 +94,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => localStorage.getItem('preferences'))).toContain('"welcomed":true')
   })
 
-  it('offers a sample that imports completely and can be removed without a trace', async () => {
+  it('offers sample data that imports completely and can be removed without a trace', async () => {
     await go('/welcome')
     await button(/Your chats/).click()
     await button('Try sample data').click()
@@ -185,7 +185,7 @@ describe('an import', () => {
     await page.getByText('From one import').waitFor()
   })
 
-  it('makes one import of a folder', async () => {
+  it('imports a folder as a single import', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude-parts', { seed: 4, conversations: 12 })
     await go('/import')
     await choose('Choose a folder', path)

@@ -191,8 +191,8 @@ describe('the passphrase', () => {
   })
 })
 
-describe('one data directory', () => {
-  it('is opened by one process at a time, and the second names the holder', async () => {
+describe('a data directory', () => {
+  it('can be opened by only one process at a time, and a second process reports which one has it open', async () => {
     await using node = await machine.serve()
     const again = await machine.vivim(['serve', '--port', '0'])
     expect(again.code).toBe(1)
@@ -228,7 +228,7 @@ describe('one data directory', () => {
   })
 })
 
-describe('the doctor', () => {
+describe('the doctor command', () => {
   it('names the file, the problem and the remedy for a store that does not open', async () => {
     const data = join(machine.folder, 'broken')
     const reported = async (file: string, damage: (path: string) => Promise<unknown>) => {

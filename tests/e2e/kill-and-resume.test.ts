@@ -29,7 +29,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-it(`resumes imports and loses nothing in ${kills} kills (VIVIM_TEST_SEED=${seed})`, async () => {
+it(`resumes imports and loses nothing when the node is killed ${kills} times (VIVIM_TEST_SEED=${seed})`, async () => {
   const started: Written[] = []
   const tally = { whileStarting: 0, whileImporting: 0, interrupted: new Set<string>() }
 

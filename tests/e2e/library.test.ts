@@ -100,7 +100,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('applies filters immediately, shows the active ones, and restores a screen as it was left', async () => {
+  it('applies filters immediately, shows the active ones, and restores the screen’s state on return', async () => {
     const page = await open()
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
@@ -187,7 +187,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('shows the list or the conversation on a phone, with a way back', async () => {
+  it('shows either the list or the conversation on a phone, with a back button', async () => {
     const page = await open()
     await page.setViewportSize({ width: 390, height: 844 })
     await row(page, 'Talk 3').click()

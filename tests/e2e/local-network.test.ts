@@ -110,7 +110,7 @@ describe('a node in the local network', () => {
     await page.context().close()
   })
 
-  it('is followed by a node on another machine, once the fingerprint of its root was compared', async () => {
+  it('can be paired with a node on another machine once its root certificate’s fingerprint is confirmed', async () => {
     await using other = await newMachine({ place: (line) => network.at('phone', line) })
     const { fingerprint } = (await machine.done(['tls', 'status', '--json'])).json().certificate
     const refused = await other.vivim(['device', 'add-node', (await openPairing(machine, secure())).link])
@@ -135,7 +135,7 @@ describe('a node in the local network', () => {
     expect(statusOf('GET', '/healthz')).toBe(200)
   })
 
-  it('keeps its root certificate across a restart, and closes to the network on request', async () => {
+  it('keeps its root certificate across a restart, and disables network access on request', async () => {
     const before = (await machine.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     await node.stop()
     node = await machine.serve(['--port', port])

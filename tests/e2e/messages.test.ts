@@ -35,7 +35,7 @@ async function say(user: SocialUser, text: string): Promise<void> {
   await field(user).press('Enter')
 }
 
-it('starts a chat from a profile, which arrives as a request', async () => {
+it('starts a chat from a profile, and the recipient sees it as a message request', async () => {
   await ada.go('People')
   await ada.page.getByRole('combobox', { name: 'Address' }).fill(bo.address)
   await press(ada.page, 'Find')
@@ -92,7 +92,7 @@ it('replies, reacts, edits, finds and deletes a message', async () => {
   await shows(ada, 'This message was deleted.')
 })
 
-it('sends files and library content in a chat, none of it readable on the wire', async () => {
+it('sends files and library content in a chat, with none of it readable in network traffic', async () => {
   const buffer = Buffer.from('marmalade recipe')
   const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }
   await ada.page

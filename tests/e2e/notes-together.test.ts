@@ -101,7 +101,7 @@ describe('a note edited in two browsers', () => {
     await eventually(stored, [])
   })
 
-  it('follows each line’s text direction, captures shortcut keys, and accepts input method composition', async () => {
+  it('follows each line’s text direction, does not trigger page shortcuts while typing, and accepts IME input', async () => {
     await desk.open()
     const unit = desk.page.getByRole('article').first()
     await unit.focus()
@@ -149,8 +149,8 @@ describe('a browser that is not a paired device', () => {
   })
 })
 
-describe('the user’s edit of a unit', () => {
-  it('replaces the original, which stays one click away, until the edit is discarded', async () => {
+describe('the user’s edit of a content block', () => {
+  it('is shown in place of the original, which can still be viewed, until the edit is discarded', async () => {
     const { page } = desk
     await desk.open()
     const unit = page.getByRole('article').first()
@@ -201,7 +201,7 @@ describe('the user’s edit of a unit', () => {
     await eventually(() => unit.getByText('Edited by you').count(), 0)
   })
 
-  it('starts from the selection, and leaves no trace when cancelled', async () => {
+  it('can be started from the selection toolbar, and saves nothing when cancelled', async () => {
     const { page } = phone
     await phone.open()
     const unit = page.getByRole('article').first()

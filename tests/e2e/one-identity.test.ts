@@ -87,7 +87,7 @@ const same = (one: PlainHttp, other: PlainHttp) =>
   expect.poll(async () => JSON.stringify(await contentOf(one)) === JSON.stringify(await contentOf(other)), longPoll).toBe(true)
 const notes = async (http: PlainHttp) => (await http.all('notes.list')).map(({ text }) => text).sort()
 
-describe('one identity', () => {
+describe('one account on several devices', () => {
   it('is shared by two nodes and two browsers once each is authorized', async () => {
     const local = socketClient(socketOf(desktop), undefined)
     const { pairing, link } = await local.call('pairings.create', {})
@@ -153,7 +153,7 @@ describe('one identity', () => {
     await phone.close()
   })
 
-  it('is restored on an empty machine from the phrase and a backup after the desktop is lost', async () => {
+  it('is restored on an empty machine from the recovery phrase and a backup after the desktop is lost', async () => {
     backups = join(server.folder, 'backups')
     await mkdir(backups)
     await desktop.done(['backup', backups])

@@ -37,7 +37,7 @@ it.for(['webkit', 'firefox'] as const)('pairs, stays paired, reads and receives 
   await shows('Simmer slowly.')
 })
 
-it('calls none of the listed APIs that the oldest supported browsers lack', () => {
+it('uses none of the listed web APIs that the oldest supported browsers lack', () => {
   // The build lowers syntax for these browsers, but not library calls.
   const tooNew =
     /\b(Promise\.try|URL\.parse|RegExp\.escape|Iterator\.from|ReadableStream\.from|Error\.isError|Math\.sumPrecise|(Async)?DisposableStack|getOrInsert\w*)\(|\.(keys|values|entries)\(\)\.(map|filter|flatMap|toArray|find|some|every|reduce|take|drop|forEach)\(/g

@@ -61,7 +61,7 @@ const ask = async (code: string): Promise<void> => {
   await button(dialog(b), 'Request access').click()
 }
 
-describe('other nodes in the page', () => {
+describe('other nodes in the settings', () => {
   it('can be paired with the right to authorize devices, when that is chosen', async () => {
     const fingerprint = (await first.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     const code = await pairing()
@@ -131,7 +131,7 @@ describe('other nodes in the page', () => {
     await b.getByText('Synced and connected').waitFor()
   }, 120_000)
 
-  it('show plainly that one is unreachable and what it lacks, and retry on request', async () => {
+  it('are shown as unreachable with the changes that they are missing, and can be retried', async () => {
     const { port } = new URL(there.origin)
     await there.stop()
     await b.getByText('The node cannot be reached. Retrying automatically.').waitFor()
@@ -147,7 +147,7 @@ describe('other nodes in the page', () => {
     await b.getByText('1 change to send').waitFor({ state: 'detached' })
   }, 120_000)
 
-  it('are named in the list of what the node contacts and what leaves the machine', async () => {
+  it('are mentioned in the status and privacy settings as places that data is synced to', async () => {
     await a.goto(`${there.origin}/settings/status`)
     await a.getByText('It syncs with no other computer.').waitFor()
     await b.goto(`${here.origin}/settings/status`)

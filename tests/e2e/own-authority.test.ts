@@ -38,7 +38,7 @@ const pairing = () => openPairing(first, secure)
 const nodeOf = async (): Promise<OtherNode> => (await b.json('nodes.list')).items[0]
 
 describe('a node with its own certificate authority', () => {
-  it('is sent nothing before its fingerprint is compared', async () => {
+  it('receives no data before its certificate fingerprint is confirmed', async () => {
     const { link, claimed } = await pairing()
     const asked = await second.vivim(['device', 'add-node', link])
     expect([asked.code, asked.stderr]).toEqual([1, expect.stringContaining(fingerprint)])
@@ -47,7 +47,7 @@ describe('a node with its own certificate authority', () => {
     expect(await claimed()).toBeNull()
   })
 
-  it('is followed once its fingerprint is compared, without installing a certificate', async () => {
+  it('can be synced with once its fingerprint is confirmed, without installing a certificate', async () => {
     const { link, confirm } = await pairing()
     await Promise.all([confirm(), second.done(['device', 'add-node', link, '--authority', fingerprint])])
     here = await second.serve()
@@ -60,7 +60,7 @@ describe('a node with its own certificate authority', () => {
     await expect.poll(async () => (await nodeOf()).behind, longPoll).toEqual({ here: 0, there: 0 })
   })
 
-  it('is added by a running node in the same way, and synced immediately on request', async () => {
+  it('can also be added from a running node, and is synced immediately on request', async () => {
     await second.done(['device', 'remove-node', secure])
     const local = socketClient(socketOf(second), undefined)
     const events = async (authority: string | undefined) => {

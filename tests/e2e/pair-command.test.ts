@@ -48,7 +48,7 @@ function readScreen(screen: string): string {
 }
 
 describe('vivim pair', () => {
-  it('draws the link, asks to confirm the device’s number, and authorizes the device', async (test) => {
+  it('displays the pairing link, asks to confirm the device’s verification number, and authorizes the device', async (test) => {
     await requires(test, 'terminal')
     const { code, screen, phone, link } = await pairAtScreen('y')
     expect(readScreen(screen)).toBe(node.origin + link)
@@ -61,7 +61,7 @@ describe('vivim pair', () => {
     expect(await phone.signIn(owner.account)).toMatchObject({ device: phone.did })
   })
 
-  it('refuses the device on any other answer', async (test) => {
+  it('refuses the device when the user does not confirm', async (test) => {
     await requires(test, 'terminal')
     const { code, phone, claimed } = await pairAtScreen('')
     expect(code).toBe(1)
@@ -69,7 +69,7 @@ describe('vivim pair', () => {
     expect(await phone.signIn(owner.account)).toMatchObject({ code: 'unauthenticated' })
   })
 
-  it('opens a pairing for scripts, and requires a running node', async () => {
+  it('starts a pairing non-interactively for scripts, and requires a running node', async () => {
     const { pairing, link } = (await machine.done(['pair', '--json'])).json()
     const { items } = await owner.json('pairings.list')
     expect(items).toMatchObject([{ pairing, link: link.slice(node.origin.length) }])

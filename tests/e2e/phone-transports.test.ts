@@ -76,7 +76,7 @@ it('hides pairing, sign-in, content, events and files from a proxy, which cannot
   }
 })
 
-it('starts encrypting on a phone that was paired without it, and ends the session that the proxy saw', async () => {
+it('starts encrypting requests on a phone that was paired without encryption, and ends the session that the proxy could see', async () => {
   await using stack = new AsyncDisposableStack()
   const node = await stack.use(await newMachine()).serve()
   const proxy = stack.use(await recordingProxy(node.origin))

@@ -172,7 +172,7 @@ describe('a phone whose browser evicted everything, including its key', () => {
 })
 
 describe('a phone that was revoked while offline', () => {
-  it('shows its unsent changes once, and then keeps nothing', async () => {
+  it('shows its unsent changes once, and then erases its local data', async () => {
     const own = await browser.newContext()
     const device = await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)

@@ -321,7 +321,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('writes from two tabs into one event chain', async () => {
+  it('appends changes from two tabs to a single event chain', async () => {
     const [one, two] = [await openHeld(context, node.origin, 2), await openHeld(context, node.origin, 2)]
     await context.setOffline(true)
     try {

@@ -76,7 +76,7 @@ const take = async (entry: string): Promise<void> => {
 const confirm = (name: string): Promise<void> => page.getByRole('alertdialog').getByRole('button', { name }).press('Enter')
 
 describe('a tag', () => {
-  it('is announced when added and removed, and returns focus to its target', async () => {
+  it('is announced to screen readers when added and removed, and focus returns to the tagged item', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('t')
     await field().fill('earth')
@@ -127,7 +127,7 @@ describe('a tag', () => {
     await page.unroute(/\/tags/)
   })
 
-  it('on a selection returns focus to the toolbar, which returns it to the conversation', async () => {
+  it('field opened from the selection toolbar returns focus to the toolbar, and clearing the selection returns it to the text', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })
@@ -141,7 +141,7 @@ describe('a tag', () => {
 })
 
 describe('a note', () => {
-  it('returns focus to its target when it is saved or deleted', async () => {
+  it('returns focus to the annotated item when it is saved or deleted', async () => {
     await take('Add a note')
     const note = page.getByRole('textbox', { name: 'Your note' })
     await note.fill('On all of it')
@@ -155,7 +155,7 @@ describe('a note', () => {
   })
 })
 
-describe('the user’s edit of a unit', () => {
+describe('the user’s edit of a content block', () => {
   it('is discarded only after confirmation', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('e')
@@ -184,8 +184,8 @@ describe('a dialog opened from the menu', () => {
   })
 })
 
-describe('a branch', () => {
-  it('reopens at the last reading position, not at its newest message', async () => {
+describe('a conversation branch', () => {
+  it('reopens at the last reading position rather than at its newest message', async () => {
     await withText('Beans.').waitFor()
     await withText('Loam holds water.').focus()
     await page.keyboard.press('Alt+ArrowLeft')

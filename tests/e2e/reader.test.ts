@@ -148,7 +148,7 @@ describe('the reader', () => {
     await withText('Why does my dough').waitFor()
   })
 
-  it('passes axe with its panel open and with units selected', async () => {
+  it('passes the axe accessibility checks with its panel open and with content selected', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
     await button('Outline and notes').click()
@@ -161,7 +161,7 @@ describe('the reader', () => {
 })
 
 describe('navigation', () => {
-  it('opens at the unit in the URL, on any branch, and keeps content out of the URL', async () => {
+  it('opens at the content block named in the URL, on any branch, and keeps conversation text out of the URL', async () => {
     await open('bread')
     await button('Previous version').click()
     await withText('Use less yeast.').waitFor()
@@ -188,7 +188,7 @@ describe('navigation', () => {
     await page.getByText('Version 2 of 2').waitFor({ state: 'attached' })
   })
 
-  it('loses no key press while a unit is loading', async () => {
+  it('loses no key press while content is loading', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     const release = await delayRequests(page, /\/units\?/)
@@ -216,7 +216,7 @@ describe('navigation', () => {
     await button('Outline and notes').click()
   })
 
-  it('shifts nothing above the units while the scroll target is loading', async () => {
+  it('keeps the header’s height unchanged while the content at a new scroll position is loading', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     const head = page.locator('[data-head]')
@@ -230,7 +230,7 @@ describe('navigation', () => {
     expect((await head.boundingBox())?.height).toBe(height)
   })
 
-  it('scrolls through thousands of units, and restores the position on return', async () => {
+  it('scrolls through thousands of content blocks, and restores the position on return', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     await scrollTo(1)
@@ -376,7 +376,7 @@ describe('find in conversation', () => {
   })
 })
 
-describe('selected units', () => {
+describe('selected content blocks', () => {
   it('are selected, extended and copied by keyboard, exactly as written', async () => {
     await open('bread')
     await withText('Why does').waitFor()

@@ -43,7 +43,7 @@ describe('an empty machine', () => {
     expect(await readdir(empty.data).catch(() => [])).not.toContain('store.db')
   })
 
-  it('becomes a new device of the account with the phrase, and has everything after a sync', async () => {
+  it('becomes a new device of the account with the recovery phrase, and has all data after a sync', async () => {
     const did = (await old.done(['account', 'list', '--json'])).json().items[0].did
     const recovered = await empty.done(['account', 'recover', '--phrase-file', words, '--json'])
     expect(recovered.json()).toMatchObject({ did, anew: true })
@@ -130,7 +130,7 @@ describe('an empty machine', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('is admitted with all its earlier writes when the root was replaced without its knowledge', async () => {
+  it('keeps all its earlier writes when it pairs with a node that replaced the root key without its knowledge', async () => {
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

@@ -34,29 +34,32 @@ describe('a machine whose device was revoked', () => {
   it.each([
     { answer: 'Keep changes', changes: 'bring' },
     { answer: 'Discard changes', changes: 'leave' },
-  ])('asks whether its changes are the user’s, by keyboard alone: $answer', async ({ answer, changes }) => {
-    const page = await here.context.newPage()
-    const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
-    await page.goto(`${here.node.origin}/settings/devices`)
-    await page.getByRole('button', { name: 'Add a node' }).press('Enter')
-    await page.getByLabel('Pairing link or address').fill(url)
-    await page.keyboard.press('Tab')
-    await page.keyboard.press('Tab')
-    await page.keyboard.press('Enter')
-    const dialog = page.getByRole('dialog', { name: 'Are these changes yours?' })
-    await dialog.getByRole('status').getByText('reject 12 changes made here').waitFor()
-    expect(await axeFindings(page)).toEqual([])
-    // The pressed button is gone, and the focus stays in the dialog.
-    await expect.poll(() => focused(page)).toBe('Are these changes yours?')
-    for (const next of ['Cancel', 'Discard changes', 'Keep changes']) {
+  ])(
+    'asks whether its unsynced changes are the user’s, and accepts the answer by keyboard: $answer',
+    async ({ answer, changes }) => {
+      const page = await here.context.newPage()
+      const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
+      await page.goto(`${here.node.origin}/settings/devices`)
+      await page.getByRole('button', { name: 'Add a node' }).press('Enter')
+      await page.getByLabel('Pairing link or address').fill(url)
       await page.keyboard.press('Tab')
-      expect(await focused(page)).toBe(next)
-      if (next === answer) break
-    }
-    await page.keyboard.press('Enter')
-    await page.getByRole('dialog', { name: 'Added' }).waitFor()
-    expect(asked).toEqual([{ url }, { url, changes }])
-    await expect.poll(() => focused(page)).toBe('Added')
-    await page.close()
-  })
+      await page.keyboard.press('Tab')
+      await page.keyboard.press('Enter')
+      const dialog = page.getByRole('dialog', { name: 'Are these changes yours?' })
+      await dialog.getByRole('status').getByText('reject 12 changes made here').waitFor()
+      expect(await axeFindings(page)).toEqual([])
+      // The pressed button is gone, and the focus stays in the dialog.
+      await expect.poll(() => focused(page)).toBe('Are these changes yours?')
+      for (const next of ['Cancel', 'Discard changes', 'Keep changes']) {
+        await page.keyboard.press('Tab')
+        expect(await focused(page)).toBe(next)
+        if (next === answer) break
+      }
+      await page.keyboard.press('Enter')
+      await page.getByRole('dialog', { name: 'Added' }).waitFor()
+      expect(asked).toEqual([{ url }, { url, changes }])
+      await expect.poll(() => focused(page)).toBe('Added')
+      await page.close()
+    },
+  )
 })

@@ -97,7 +97,7 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
 }
 
 describe('the command palette', () => {
-  it('goes from any screen to a unit by keyboard, and returns to the previous place on close', async () => {
+  it('jumps from any screen to a search result by keyboard, and returns to the previous place on close', async () => {
     const page = await open('/search')
     await page.getByRole('link', { name: 'People' }).focus()
     await page.keyboard.press('/')
@@ -115,7 +115,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('captures key presses from the moment it is requested', async () => {
+  it('receives the keys typed immediately after its shortcut, so that they trigger no page command', async () => {
     const page = await open('/')
     // The palette, and nothing more on its way.
     let before = 0
@@ -138,7 +138,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('receives text typed while it was loading, and the page receives none of it', async () => {
+  it('receives text typed while it was loading, and the page behind it receives none of it', async () => {
     const page = await here.context.newPage()
     const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -164,7 +164,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('also keeps an Enter pressed while it is loading', async () => {
+  it('also acts on an Enter key pressed while it is loading', async () => {
     const page = await here.context.newPage()
     const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -179,7 +179,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('applies Enter to the results of the latest input', async () => {
+  it('applies the Enter key to the results of the latest input', async () => {
     const page = await open('/search')
     await sayToPalette(page, 'beans')
     const palette = page.getByRole('dialog', { name: 'Search and commands' })
@@ -229,7 +229,7 @@ describe('the command palette', () => {
 })
 
 describe('search', () => {
-  it('finds while typing, opens the unit by keyboard, and restores its state on return', async () => {
+  it('shows results while typing, opens one by keyboard, and restores its state on return', async () => {
     const page = await open('/search')
     await expect.poll(() => field(page).evaluate((one) => one === document.activeElement)).toBe(true)
     await page.keyboard.type('beans water')
@@ -256,7 +256,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('applies key presses beyond the loaded results once more results arrive', async () => {
+  it('moves the focus past the last loaded result once more results arrive, when the user kept pressing keys', async () => {
     const page = await open('/search')
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()
@@ -271,7 +271,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('opens the result that the focus is moving to', async () => {
+  it('opens the newly selected result when Enter is pressed before the focus has moved to it', async () => {
     const page = await open('/search')
     await toEndWithoutFrames(page)
     const address = await results(page).locator('a[tabindex="0"]').getAttribute('href')
@@ -290,7 +290,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('loads more when the first results all come from one conversation', async () => {
+  it('loads more results when the first ones all come from one conversation', async () => {
     const page = await open('/search')
     await field(page).fill('ladder')
     await page.getByRole('radio', { name: 'Newest first' }).check()
@@ -300,7 +300,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('narrows by filters, and reports what they hide', async () => {
+  it('narrows the results by filters, and reports what the filters hide', async () => {
     const page = await open('/search')
     await field(page).fill('trellis')
     await page.getByText('3 results').waitFor()
@@ -323,7 +323,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('passes axe, as does the palette', async () => {
+  it('passes the axe accessibility checks, as does the command palette', async () => {
     const page = await open('/search')
     expect(await axeFindings(page)).toEqual([])
     await field(page).fill('trellis')

@@ -185,7 +185,7 @@ describe('settings', () => {
     await own.close()
   })
 
-  it('show the list first on a phone, then a section with the way back', async () => {
+  it('show the list of sections first on a phone, then a section with a back link', async () => {
     await page.setViewportSize({ width: 390, height: 844 })
     await page.goto(`${node.origin}/settings`)
     await heading('Settings').waitFor()
@@ -197,7 +197,7 @@ describe('settings', () => {
     await page.setViewportSize({ width: 1280, height: 800 })
   })
 
-  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('pass axe: %s', async (path) => {
+  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('pass the axe accessibility checks: %s', async (path) => {
     await pushRoute(page, path)
     await page.locator('h1').first().waitFor()
     await expect.poll(() => page.getByText('Loading …').count()).toBe(0)

@@ -103,7 +103,7 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   expect(traffic).not.toMatch(/Lisbon|Questions to|Take the tram|Travellers/)
 })
 
-it('holds a share until consent is given, and removes it when consent is withdrawn', async () => {
+it('delays a share until consent is given, and removes it when consent is withdrawn', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = await compose(`Planned with @${cy.address}`, 'Travellers')
@@ -204,7 +204,7 @@ it('returns to the same place in a long feed, and says why a revoked post is gon
   await expect.poll(async () => Math.abs(((await next.boundingBox())?.y ?? 0) - (top ?? 0))).toBeLessThan(150)
 })
 
-it('names the author of a post that was saved without names on its messages', async () => {
+it('shows the author’s name for a saved post whose messages have no author names', async () => {
   const savedFrom = { post: 'gone', author: (await ada.call('profile.get', {})).profile?.id, handle: ada.address }
   const messages = [{ id: 'm0', parent: null, role: 'user', parts: [{ type: 'text', text: 'Which tram?' }] }]
   const counts = { conversations: 1, documents: 0, messages: 1, notes: 0, blobs: 0 }

@@ -67,7 +67,7 @@ it('refuses API tokens access to the raw event log, which holds keys', async () 
   socket.close()
 })
 
-it('confines an assistant to its tags, pages long text, only drafts shares, and logs each call', async () => {
+it('limits an MCP client to its allowed tags, pages long text, lets it only draft shares, and logs each call', async () => {
   const text = `pelican ${'x🙂'.repeat(18_000)}`
   const work = await node.call('library.capture', { text, title: 'Long', tags: ['work'] })
   const diary = await node.call('library.capture', { text: 'pelican diary', tags: ['private'] })
@@ -100,7 +100,7 @@ it('confines an assistant to its tags, pages long text, only drafts shares, and 
   )
 })
 
-it('marks a post saved from someone else as theirs in MCP search results', async () => {
+it('marks a saved post as written by someone else in MCP search results', async () => {
   const friend = await socialNode({ handle: 'bo' })
   onTestFinished(() => friend.close())
   await node.call('people.follow', { who: friend.address })
@@ -112,7 +112,7 @@ it('marks a post saved from someone else as theirs in MCP search results', async
   expect((await tool('search', { query: 'flamingos' })).items[0]).toMatchObject({ fromSomeoneElse: true })
 })
 
-it('serves stdio read-only without locking the store, and stores no token secret', async () => {
+it('serves MCP over stdio read-only without locking the store, and stores no token secret', async () => {
   await using machine = await newMachine()
   await machine.done(['capture', 'rye needs more water', '--title', 'Bread'])
   const [command = '', ...args] = machine.line(['mcp'])

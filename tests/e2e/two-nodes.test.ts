@@ -61,7 +61,7 @@ const same = () =>
   expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
 
 describe('a second node', () => {
-  it('receives no data without a pairing, or with an invented one', async () => {
+  it('cannot be added without a pairing, or with a made-up pairing code', async () => {
     const bare = await second.vivim(['device', 'add-node', there.origin])
     expect([bare.code, bare.stderr]).toEqual([2, expect.stringContaining('vivim pair')])
     const wrong = await second.vivim(['device', 'add-node', there.origin, '--code', 'ABCD-EFGH'])
@@ -104,7 +104,7 @@ describe('a second node', () => {
     expect((await a.all('conversations.list')).map(({ id }: { id: string }) => id)).not.toContain(conversation)
   })
 
-  it('shrinks its store, like the first node, when something large is deleted', async () => {
+  it('frees disk space, like the first node, when something large is deleted', async () => {
     const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
       id: `m${n}`,
@@ -145,7 +145,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('is not paired twice, and stops following on request', async () => {
+  it('is not paired twice, and stops syncing on request', async () => {
     const { code } = await pairing()
     const again = await second.vivim(['device', 'add-node', there.origin, '--code', code])
     expect([again.code, again.stderr]).toEqual([1, expect.stringContaining('already')])
@@ -216,7 +216,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('asks what to do with the changes written meanwhile, before it takes a new key', async () => {
+  it('asks what to do with the changes written since its revocation before it switches to a new key', async () => {
     // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did
@@ -244,7 +244,7 @@ describe('a second node', () => {
     expect((await contentOf(a)).notes.join()).toContain('back again')
   })
 
-  it('receives nothing more from a follower that has revoked it', async () => {
+  it('receives no further data from a node that has revoked it', async () => {
     const words = join(first.folder, 'words')
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])

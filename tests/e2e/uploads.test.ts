@@ -72,8 +72,8 @@ const filesOf = async (path: string, top: string) =>
     })),
   )
 
-describe('a page', () => {
-  it('uploads several files at once, and shows the progress of each', async () => {
+describe('uploading from a page', () => {
+  it('sends several files at once, and shows the progress of each', async () => {
     const written = [1, 2, 3].map((seed) => writeExport(folder, 'chatgpt', { seed, conversations: 20 }))
     const sent = await Promise.all(
       written.map(async ({ path }, n) =>
@@ -104,7 +104,7 @@ describe('a page', () => {
     },
   )
 
-  it('is told which name is invalid, and nothing from the folder is kept', async () => {
+  it('rejects a folder that contains an unsafe file name, and keeps nothing from it', async () => {
     const before = (await http.json('imports.list')).items.length
     const { path } = writeExport(folder, 'codex', { seed: 8, conversations: 3 })
     const bad = { path: 'chosen\\..\\up.jsonl', base64: '' }

@@ -103,7 +103,7 @@ describe('a watched folder', () => {
     }
   })
 
-  it('cannot be the node’s own folder or a whole disk, and only the owner chooses it on a multi-account node', async () => {
+  it('cannot be the node’s data folder or a whole disk, and can be chosen only by the owner on a multi-account node', async () => {
     for (const folder of [machine.data, '/', machine.folder])
       expect(await machine.vivim(['watch', 'add', folder])).toMatchObject({ code: 2 })
     const page = await signIn((await machine.done(['link', '--json'])).json().link)

@@ -45,11 +45,11 @@ const wanted = (truth: Truth, reported: { conversations: number }) => ({
   unreadableConversations: truth.unreadableConversations,
 })
 
-describe('the whole path', () => {
+describe('the end-to-end flow from import to export', () => {
   // A folder cannot be uploaded; of the others every second one is.
   it.each(
     formats.map((format, index) => [format, exportFormats[format] === 'dir' || index % 2 === 0 ? 'vivim' : 'HTTP'] as const),
-  )('imports %s by %s, finds a phrase from it and shows the matching message', async (format, way) => {
+  )('imports the format %s through %s, finds a phrase from it and shows the matching message', async (format, way) => {
     const { path, truth } = writeExport(machine.folder, format, { seed: 101 + formats.indexOf(format), conversations })
     const phrase = await phraseIn(path)
     // biome-ignore lint/suspicious/noExplicitAny: a report as it came.

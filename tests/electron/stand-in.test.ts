@@ -115,7 +115,7 @@ describe('a window', () => {
     expect(reported).toEqual(['hello', 2, 3])
   })
 
-  it('streams, sends bodies, and tells the handler when the page goes away', async () => {
+  it('streams responses, sends request bodies, and tells the protocol handler when the page aborts a request', async () => {
     const seen = await page.evaluate(async () => {
       const stop = new AbortController()
       const { body } = await fetch('/stream', { signal: stop.signal })
@@ -200,7 +200,7 @@ describe('a window', () => {
   })
 })
 
-describe('features outside a page', () => {
+describe('Electron features outside the page', () => {
   it('menus, tray, dialogs, notifications and shortcuts can be inspected and clicked', async () => {
     const { drive } = app
     expect((await drive.menu())?.[0]?.items?.[0]).toMatchObject({ label: 'New', accelerator: 'CmdOrCtrl+N', enabled: true })

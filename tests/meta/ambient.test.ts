@@ -89,7 +89,7 @@ describe('uses of time, randomness, environment and network', () => {
     ])
   })
 
-  it('occur only in the modules that own them', () => {
+  it('occur only in the modules that are allowed to use them', () => {
     expect(sources.length).toBeGreaterThan(0)
     const uses = sources.flatMap((path) =>
       ambientUses(path, readFileSync(join(root, path), 'utf8')).map((use) => `${path}: ${use}`),

@@ -27,7 +27,7 @@ it('pins every dependency to one version', () => {
   }
 })
 
-it('names no registry in the lockfile', () => {
+it('keeps registry URLs out of the lockfile', () => {
   expect(Object.entries(lock.packages).filter(([, entry]) => entry.resolved !== undefined)).toEqual([])
 })
 

@@ -115,7 +115,7 @@ describe('the message catalogues', () => {
     expect(unused).toEqual([])
   })
 
-  it('have a message for exactly the catalogued errors', () => {
+  it('have a message for every error code in the catalogue, and for no other', () => {
     const output = Object.keys(english).filter((id) => id.startsWith('error.'))
     expect(output.sort()).toEqual(
       Object.keys(catalogue)
@@ -124,7 +124,7 @@ describe('the message catalogues', () => {
     )
   })
 
-  it('have a message for exactly the import reasons, with all their parameters', () => {
+  it('have a message for every import reason and for no other, with all its parameters', () => {
     const prefix = 'imports.reason.'
     const output = Object.keys(english).filter((id) => id.startsWith(prefix))
     expect(output.sort()).toEqual(

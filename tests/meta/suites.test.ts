@@ -14,7 +14,7 @@ it('assigns new files by their folder', () => {
   for (const folder of ['tests/e2e', 'tests/network', 'tests/new']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('full')
 })
 
-it('samples the same items each time, in order', () => {
+it('picks the same sample of items on every run, in order', () => {
   const items = Array.from({ length: 50 }, (_, index) => index)
   const chosen = sampled(items, 5)
   expect(chosen).toHaveLength(sized(5, 50))

@@ -82,7 +82,7 @@ beforeAll(async () => {
 })
 afterAll(() => cleanup.disposeAsync())
 
-it('allows anonymous posts only with the owner’s permission, three possible authors, and a relay that is not the owner', async () => {
+it('allows anonymous posts only if the circle’s owner enables them, three members could be the author, and a third party relays', async () => {
   await expect(post(bob, 'Early')).rejects.toMatchObject({ code: 'forbidden' })
   await owner.call('circles.edit', { circle, anonymous: true })
   await settled(owner)
@@ -122,7 +122,7 @@ it('refuses a membership proof that was copied to another anonymous post', async
   expect((await textsAt(owner))[0]).toBe('Proved')
 })
 
-it('includes nothing about the author or their credential in a membership proof', async () => {
+it('includes nothing about the author or their credential in an anonymous post’s membership proof', async () => {
   const credential = await credentialOf(bob)
   const make = async () => Buffer.from((await submissionBy(bob, credential, credential.epoch, 'Same')).proof)
   const [first, second] = [await make(), await make()]

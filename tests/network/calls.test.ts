@@ -106,7 +106,7 @@ it('says why a call is refused, and creates no connection for a declined one', a
   expect((await statsOf(ada.page)).sending).toEqual([])
 })
 
-it('holds a direct video call with mute and camera, and sends a file', async () => {
+it('makes a direct video call, toggles mute and camera, and sends a file', async () => {
   await press(ada.page, 'Video call')
   await press(bo.card, 'Accept')
   for (const user of [ada, bo]) await seesAndHears(user.page)
@@ -127,7 +127,7 @@ it('holds a direct video call with mute and camera, and sends a file', async () 
   await sendFile(ada, bo, 9_000_001)
 })
 
-it('holds a video call and sends a file through coturn when relaying is forced', async () => {
+it('makes a video call and sends a file through a TURN server (coturn) when relaying is forced', async () => {
   for (const { call } of [ada, bo]) await call('calls.configure', { relayOnly: true })
   await press(bo.page, 'Video call')
   await press(ada.card, 'Accept')

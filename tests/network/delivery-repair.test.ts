@@ -57,7 +57,7 @@ async function befriend(a: ChatNode, b: ChatNode): Promise<void> {
   await settled(a, b)
 }
 
-describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
+describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transport) => {
   const hasMailbox = transport === 'libp2p'
   const hasRelay = (node: ChatNode) =>
     eventually(async () => (await node.call('network.status', {})).relays).toMatchObject(hasMailbox ? [{ mailbox: true }] : [])
@@ -80,7 +80,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     return nodes as { [Index in keyof Handles]: ChatNode }
   }
 
-  it('gives a returning member the new key and posts while the owner and an author are offline', async () => {
+  it('gives a member who comes back online the new circle key and posts, even while the owner and an author are offline', async () => {
     const [owner, ada, bo, cy] = await start(['owner', 'ada', 'bo', 'cy'])
     const circle = await circleOf(owner, ada, bo)
     await befriend(ada, bo)
@@ -165,7 +165,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     expect(await bo.texts(chat)).toEqual(['before'])
   })
 
-  it('holds a circle post after a restore while members do not answer, and sends it when the user chooses to', async () => {
+  it('delays a circle post after a restore while members are unreachable, and sends it when the user chooses to', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(owner)
@@ -228,7 +228,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('over %s', (transport) => {
     await eventually(() => feedIds(bo)).toContain(next)
   })
 
-  it('revokes a share at once while the recipient refuses further ones', async () => {
+  it('delivers a revocation immediately while the recipient is rate-limiting new shares', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     const people = [await bo.invite()]
     const requests = async () => (await bo.call('requests.list', {})).items.map(({ text }) => text)

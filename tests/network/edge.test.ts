@@ -85,7 +85,7 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   expect((await read(`${edge.url}/@alice/${revoked}`)).status).toBe(404)
 })
 
-it('runs an edge together with a relay, and reports a missing origin or an incompatible role', async () => {
+it('runs an edge cache together with a relay, and reports a missing origin or an incompatible role', async () => {
   await using machine = await newMachine()
   const both = await serveRole(machine, 'relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
   expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])
@@ -93,7 +93,7 @@ it('runs an edge together with a relay, and reports a missing origin or an incom
   expect((await machine.vivim(['serve', '--role', 'pds,edge', '--origin', alice.url])).stderr).toContain('no accounts')
 })
 
-describe('behind a tunnel', () => {
+describe('an edge cache behind a tunnel', () => {
   type Rewrite = (path: string, body: Buffer) => Promise<Buffer | string> | Buffer | string
 
   /** An edge on a fake clock, whose origin is a proxy that can alter responses or report the node as gone. */
@@ -135,7 +135,7 @@ describe('behind a tunnel', () => {
     expect((await edge.get(lasting)).status).toBe(502)
   })
 
-  it('refuses altered text, an altered file, another post’s statement and an old statement', async () => {
+  it('refuses altered text, an altered file, and a signed statement that is outdated or belongs to another post', async () => {
     await using edge = await tunnelled()
     const [id, other] = [await publish(alice, 'Genuine', { public: true }, { items }), await publish(alice, 'Other')]
     const [page, file] = [`/@alice/${id}`, `/actor/${alice.did}/posts/${id}/files/0`]
@@ -154,7 +154,7 @@ describe('behind a tunnel', () => {
     expect((await edge.get(page)).status).toBe(502)
   })
 
-  it('refuses another account’s signature, for a DID always and for a handle if the authors are listed', async () => {
+  it('refuses a page signed by another account: always for a DID URL, and for a handle URL when the authors are configured', async () => {
     await using other = await socialNode({ handle: 'alice' })
     await using edge = await tunnelled({ edgeAuthors: [alice.did] })
     await using unlisted = await tunnelled()
@@ -167,7 +167,7 @@ describe('behind a tunnel', () => {
     expect((await unlisted.get(`/actor/${alice.did}/posts/${id}`)).status).toBe(502)
   })
 
-  it('caches nothing private, and passes no credentials on', async () => {
+  it('caches nothing private, and forwards no credentials to the origin', async () => {
     await using edge = await tunnelled()
     const headers = { authorization: 'Bearer private-token', cookie: 'private-cookie' }
     const link = await publish(alice, 'Hidden', { link: true })

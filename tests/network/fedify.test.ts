@@ -70,7 +70,7 @@ it('signs object proofs that Fedify verifies, and that cover the VIVIM extension
   expect(await verifyObject(Create, activity, loaders)).toBeNull()
 })
 
-it('accepts a forwarded activity on Fedify’s proof, unless any property was changed', async () => {
+it('accepts a forwarded activity that has a valid Fedify object proof, and rejects it if any property was changed', async () => {
   const forwarder = await startFediverse()
   onTestFinished(forwarder.close)
   const inboxId = new URL('/inbox', forwarder.origin)

@@ -71,7 +71,7 @@ it('keeps three relay reservations, and loses no message when the relay in use f
   await expectShare(ada, bo, circle, 24)
 })
 
-it('lets a reachable friend relay and hold messages for its friends only', async () => {
+it('lets a publicly reachable node relay and store messages, but only for its friends', async () => {
   await using internet = newInternet()
   const flags = ['--network', 'internet']
   const host = internet.publicHost()
@@ -118,7 +118,7 @@ it('treats a global IPv6 address as reachable only after an inbound connection o
   expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: true })
 })
 
-it('stops dialling reachable hosts on its own subnet for a contact once it hosts another account', async () => {
+it('does not dial a contact’s address in its own subnet once the node hosts another account', async () => {
   await using internet = newInternet()
   const home = internet.home()
   // Without a mode there is no mDNS, so only the invite names the address.

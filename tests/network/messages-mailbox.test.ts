@@ -3,7 +3,7 @@ import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { settled } from '../kit/nodes/social-node.ts'
 import { type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
 
-it('carries a chat through a relay’s mailboxes between nodes that are never online together', async () => {
+it('delivers chat messages through a relay’s mailboxes between nodes that are never online at the same time', async () => {
   await using relay = await loopbackRelay()
   const settings = { ...peerSettings, relays: [relay.address] }
   await using ada = await chatNode({ handle: 'ada', settings })

@@ -53,7 +53,7 @@ async function exchange(from: ChatNode, to: ChatNode, text: string): Promise<voi
   for (const chat of chats) await to.seesLast(chat, text)
 }
 
-it('reads and writes a chat from a second node that has no MLS state', async () => {
+it('reads and writes a chat from a second node that has no MLS encryption state', async () => {
   await expect.poll(async () => (await bo.call('chats.list', {})).items.length, soon).toBe(2)
   await exchange(bo, server, 'to the server')
   await exchange(server, bo, 'from the server')
@@ -63,7 +63,7 @@ it('reads and writes a chat from a second node that has no MLS state', async () 
   expect([await sessions(laptop), await sessions(server)]).toEqual([4, 0])
 })
 
-it('rejoins a chat after each change of home node', async () => {
+it('rejoins a chat each time the account’s home node changes', async () => {
   for (const [home, former] of [
     [server, laptop],
     [laptop, server],
@@ -76,7 +76,7 @@ it('rejoins a chat after each change of home node', async () => {
   expect([laptop, server, bo].flatMap(({ errors }) => errors)).toEqual([])
 })
 
-it('backs up history without secrets, then rejoins and recovers what was missed', async () => {
+it('backs up chat history without its encryption keys, and after a restore rejoins the chat and recovers missed messages', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await server.stop()

@@ -45,7 +45,7 @@ async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
 }
 
-it('connects two NATs through a relay, upgrades to a direct path, and uses the mailbox when one side is away', async () => {
+it('connects two nodes behind NATs through a relay, upgrades to a direct connection, and uses the mailbox when one is offline', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -69,7 +69,7 @@ it('connects two NATs through a relay, upgrades to a direct path, and uses the m
   await eventually(() => feedText(bob)).toContain('While you were away')
 })
 
-it('stays on the relay between symmetric NATs', async () => {
+it('keeps using the relay when both nodes are behind symmetric NATs', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -82,7 +82,7 @@ it('stays on the relay between symmetric NATs', async () => {
   expect(await alice.stop()).toBe(0)
 })
 
-it('finds a neighbour on the LAN, but only once networking is turned on', async () => {
+it('discovers another node on the LAN, but only after networking is turned on', async () => {
   await using internet = newInternet()
   const home = internet.home()
   const laptop = home.host()
@@ -139,7 +139,7 @@ it('finds one of 20 nodes by DID alone', async () => {
   await expectSharing(bob, alice, alice.did)
 })
 
-it('uses kubo as a relay, and its DHT to find a contact who moved', async (test) => {
+it('uses an IPFS node (kubo) as a relay, and uses its DHT to find a contact whose address changed', async (test) => {
   await requires(test, 'kubo')
   await using internet = newInternet()
   await using kubo = await kuboOn(internet.publicHost())

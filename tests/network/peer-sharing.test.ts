@@ -29,7 +29,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('announces a member’s new contact card on the circle’s gossip topic', async () => {
+it('announces a member’s updated contact card on the circle’s gossipsub topic', async () => {
   using learn = vi.spyOn(alice.delivery, 'learn')
   // Any change restarts the peer, here on a new port.
   await bob.call('network.configure', { listed: true })
@@ -37,7 +37,7 @@ it('announces a member’s new contact card on the circle’s gossip topic', asy
   await eventually(() => learn.mock.calls.some(([, bytes]) => card.equals(bytes))).toBe(true)
 })
 
-it('streams a large share to a ticket holder, and rejects the ticket once the share is revoked', async () => {
+it('streams a large share to a peer with a valid access ticket, and rejects the ticket once the share is revoked', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   const texts = Array.from({ length: 20 }, () =>
     randomBytes(30_000)

@@ -30,7 +30,7 @@ it.each([
   ['tcp', '/ip4/127.0.0.1/tcp/0'],
   ['websocket', '/ip4/127.0.0.1/tcp/0/ws'],
   ['quic', '/ip4/127.0.0.1/udp/0/quic-v1'],
-])('carries a 1 MiB peer request over %s', async (transport, address) => {
+])('transfers a 1 MiB peer request over %s', async (transport, address) => {
   await using a = await barePeer({ listen: [address] })
   await using b = await barePeer({ listen: [address] })
   await serveRpc(a, echo, (body) => body)
@@ -39,7 +39,7 @@ it.each([
   expect(b.connections()).toMatchObject([{ id: a.id, transport, path: 'lan' }])
 })
 
-it('carries large frames where Node lacks ChaCha20-Poly1305, as in Electron', async () => {
+it('transfers large frames when Node lacks ChaCha20-Poly1305, as in Electron', async () => {
   const { default: crypto } = await import('node:crypto')
   using _list = vi.spyOn(crypto, 'getCiphers').mockReturnValue([])
   using _cipher = vi.spyOn(crypto, 'createCipheriv').mockImplementation(() => {
@@ -65,7 +65,7 @@ describe('peer requests', () => {
     for (let call = 0; call < 150; call++) expect(await callRpc(client, server.target, echo, randomBytes(1))).toHaveLength(1)
   })
 
-  it('refuse another peer at the expected address', async () => {
+  it('fail when a different peer answers at the expected address', async () => {
     await using other = await barePeer()
     const addresses = server.addresses().map((address) => address.replace(server.id, other.id))
     await expect(client.connect({ id: other.id, addresses })).rejects.toMatchObject({ code: 'peer-unreachable' })
@@ -104,11 +104,11 @@ describe('peer requests', () => {
   })
 })
 
-describe('blobs', () => {
+describe('files transferred between peers', () => {
   const content = randomBytes(8 << 20)
   const blob = { id: blobIdOf(createHash('sha256').update(content).digest()), size: content.length, ticket: '' }
 
-  it('resume where a stream ended', async () => {
+  it('resume from where an interrupted stream ended', async () => {
     const offsets: number[] = []
     await serveBlobs(server, async ({ offset }) => {
       offsets.push(offset)
@@ -137,7 +137,7 @@ describe('blobs', () => {
     expect(first.value.length + (await buffer(download)).length).toBe(content.length)
   })
 
-  it('are found through a provider record', async () => {
+  it('are located through a DHT provider record', async () => {
     await using provider = await barePeer()
     await serveBlobs(provider, async () => [content])
     await provider.connect(server.target)
@@ -147,7 +147,7 @@ describe('blobs', () => {
   })
 })
 
-describe('gossip', () => {
+describe('a gossipsub topic', () => {
   it('is readable and writable only with the topic’s secret', async () => {
     await using outsider = await barePeer()
     const secret = randomBytes(32)
@@ -172,7 +172,7 @@ describe('gossip', () => {
     expect(overheard.join()).not.toContain('members only')
   })
 
-  it('keeps a bounded number of a million subscriptions, and frees them on disconnect', async () => {
+  it('stores only a bounded number of subscriptions when a peer sends a million, and frees them on disconnect', async () => {
     const nameOf = (index: number): string => index.toString().padStart(7, '0')
     const kept = (): number =>
       Array.from({ length: 20_000 }, (_, index) => server.gossip.subscribers(nameOf(index))).flat().length

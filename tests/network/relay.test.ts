@@ -19,7 +19,7 @@ import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
 const fromStart = { after: 0, done: [] }
 const relayOf = async (node: SocialNode) => (await node.call('network.status', {})).relays[0]
 
-it('limits a mailbox per sender, per mailbox and in total, and frees room on collection and expiry', async () => {
+it('limits a relay mailbox per sender, per mailbox and in total, and frees space when messages are collected or expire', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 16_384, mailboxTotalBytes: 20_480 })
   await using peers = new AsyncDisposableStack()
   const newPeer = async (): Promise<BarePeer> => peers.use(await barePeer())
@@ -104,7 +104,7 @@ it('does not download a refused message again each time a new one arrives', asyn
   expect(received.slice(3)).toContain('from the future')
 })
 
-it('relays only for the peers on the access list, but lets anyone reach them', async () => {
+it('relays only for the peers on the access list, but lets anyone connect to those peers', async () => {
   const { privateKey: key } = generateKeyPairSync('ed25519')
   await using relay = await loopbackRelay({ relayAllow: [peerIdOf(didOf(key))] })
   await using member = await barePeer({ key })
@@ -118,7 +118,7 @@ it('relays only for the peers on the access list, but lets anyone reach them', a
   expect((await fetch(`${relay.url}/readyz`)).status).toBe(200)
 })
 
-it('lists an account on a relay only at its own node’s request, and reconnects after the relay restarts', async () => {
+it('lists an account in a relay’s directory only when its own node asks, and reconnects after the relay restarts', async () => {
   await using relay = await loopbackRelay({ relayDirectory: true })
   await using alice = await peerNode('alice')
   await using stranger = await barePeer()

@@ -59,7 +59,7 @@ function outboundWith(settings: Partial<Settings>) {
   return { direct, outbound, get: (url: string) => client.request(url, { limit: 1000 }), [Symbol.dispose]: client.close }
 }
 
-it('never looks up onion or I2P names, and says what is missing', async () => {
+it('never resolves onion or I2P names through DNS, and reports what is missing to reach them', async () => {
   using web = outboundWith({})
   await expect(web.get(`http://${ONION}/`)).rejects.toThrow(/Tor is not running/)
   await expect(web.get('https://Mistyped.ONION./')).rejects.toThrow(/Tor is not running/)
@@ -70,7 +70,7 @@ it('never looks up onion or I2P names, and says what is missing', async () => {
   expect(web.direct).not.toHaveBeenCalled()
 })
 
-it('in Tor-only mode passes names to the proxy, for delivery and for device sync', async () => {
+it('passes host names to the Tor proxy unresolved in Tor-only mode, for delivery and for device sync', async () => {
   await using node = await socialNode({ settings: { publicUrl: `http://${ONION}` } })
   using tor = await socksProxy(Number(new URL(node.url).port))
   const settings = { torOnly: true, torSocks: tor.address }

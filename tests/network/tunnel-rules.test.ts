@@ -69,7 +69,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('federates from a temporary address only on request, and from a permanent one even while the tunnel is stopped', async () => {
+it('uses a temporary tunnel address for federation only on request, and a permanent one even while the tunnel is stopped', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })
@@ -117,7 +117,7 @@ it('refuses invalid tunnel options and requests from other accounts, and changes
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
 })
 
-it('reports why a tunnel fails when the relay refuses the node or has no ingress', async () => {
+it('reports why a tunnel fails when the relay refuses the node or does not offer tunnels', async () => {
   const ingress = { ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0 }
   await using closed = await loopbackRelay({ ...ingress, relayAllow: [`12D3KooW${'A'.repeat(44)}`] })
   await using plain = await loopbackRelay()
@@ -129,7 +129,7 @@ it('reports why a tunnel fails when the relay refuses the node or has no ingress
   await eventually(problem).toContain('offers no public addresses')
 })
 
-it('routes by server name, and delivers every byte to a slow visitor after the member has closed', async () => {
+it('routes tunnel connections by server name, and delivers every byte to a slow client after the node has closed its side', async () => {
   await using member = await barePeer()
   const ingressNames = [`alice.example.org=${member.id}`]
   await using relay = await loopbackRelay({ ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0, ingressNames })

@@ -83,7 +83,7 @@ it('gets a certificate through a relay, pairs a browser, is followed from the Fe
   expect(await alice.call('delivery.status', {})).toMatchObject({ publicUrl: null })
 })
 
-it('forwards through OpenSSH, with TLS at the server’s proxy or at the node', async (test) => {
+it('tunnels through OpenSSH, with TLS terminated at the server’s proxy or at the node', async (test) => {
   requiresPrograms(test, 'ssh', 'sshd')
   await using internet = newInternet()
   const server = internet.publicHost()

@@ -99,7 +99,7 @@ it.each<[string, unknown[][], string]>([
   ['an anonymous client', [[1, 'vivim', {}]], 'not_authorized'],
   ['another realm', [[1, 'realm1', {}]], 'no_such_realm'],
   ['an unknown message', [[999]], 'protocol_violation'],
-])('aborts on %s', async (_, messages, reason) => {
+])('aborts the WAMP session on %s', async (_, messages, reason) => {
   using client = await rawClient()
   let reply: unknown[] = []
   for (const message of messages) reply = await client.send(...message)

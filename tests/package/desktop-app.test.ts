@@ -18,12 +18,12 @@ const fetch = (name: string, version: string): string => blankPackage(join(folde
 beforeAll(() => void stage('linux', app, { fetch }))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-describe('the staged app', () => {
+describe('the packaged desktop app', () => {
   it('has no missing or unexpected file', () => {
     expect(inspectStaged(app)).toEqual([])
   })
 
-  it('fails inspection when a file is missing, unexpected or points outside', () => {
+  it('fails the package check when a file is missing or unexpected, or refers to something outside the package', () => {
     const broken = join(folder, 'broken')
     cpSync(app, broken, { recursive: true })
     const added = {
@@ -111,7 +111,7 @@ it('removes every Windows registry key that it wrote when uninstalled', () => {
   expect(written.filter((key) => !gone.some((one) => key?.startsWith(one ?? '')))).toEqual([])
 })
 
-it('accepts export files on the dock, and the folders that Safari unpacks them into', () => {
+it('accepts export files dropped on the macOS Dock icon, including folders that Safari has unpacked', () => {
   const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0' })
   const endings = [mac?.fileAssociations ?? []].flat().flatMap(({ ext }) => ext)
   expect(endings).toEqual(expect.arrayContaining(['zip', 'json']))

@@ -3,19 +3,19 @@ import { configuration } from '../../resources/package/electron-builder.mjs'
 import { withRetries } from '../../resources/scripts/electron-binary.mjs'
 import { sandboxProblem } from '../../resources/scripts/start.mjs'
 
-it('explains the fallback to the browser where user namespaces are blocked', () => {
+it('explains that it falls back to the browser when the system blocks user namespaces', () => {
   expect(sandboxProblem('missing/electron', true)).toMatch(/opens in your browser.*chmod 4755 .*chrome-sandbox/s)
   expect(sandboxProblem('missing/electron', false)).toBeUndefined()
 })
 
-it.each([[[1, 0]], [[1, 1, 1]], [[130]]])('stops downloading Electron after the exit codes %j', async (codes) => {
+it.each([[[1, 0]], [[1, 1, 1]], [[130]]])('stops trying to download Electron after the exit codes %j', async (codes) => {
   const left = [...codes]
   const download = vi.fn(async () => left.shift() ?? 1)
   await withRetries(download)
   expect(download).toHaveBeenCalledTimes(codes.length)
 })
 
-it.each(['LocalNetwork', 'Camera', 'Microphone'])('gives macOS a usage description for %s', (resource) => {
+it.each(['LocalNetwork', 'Camera', 'Microphone'])('declares a macOS permission usage description for %s', (resource) => {
   expect(configuration({ app: '', output: '', electronVersion: '' }).mac?.extendInfo).toHaveProperty(
     `NS${resource}UsageDescription`,
   )

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { addWindowsRuntime } from '../../resources/package/windows-runtime.mjs'
 
-it('puts the Visual C++ runtime beside the modules that import it, and fails without it', () => {
+it('copies the Visual C++ runtime next to the native modules that need it, and fails when it is missing', () => {
   const app = mkdtempSync(join(tmpdir(), 'vivim-runtime-'))
   onTestFinished(() => rmSync(app, { recursive: true }))
   for (const [name, imports] of Object.entries({ '@napi-rs/keyring': 'VCRUNTIME140.dll', 'sqlite': 'KERNEL32.dll' })) {

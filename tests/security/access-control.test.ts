@@ -401,11 +401,11 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]())
 
 describe('access control', () => {
-  it('has a row for every method', () => {
+  it('has an entry in the test’s access table for every API method', () => {
     expect(Object.keys(table).sort()).toEqual(Object.keys(api).sort())
   })
 
-  it.each(Object.entries<Method>(api))('admits only the listed callers to %s', async (name, method) => {
+  it.each(Object.entries<Method>(api))('allows only the listed kinds of caller to call %s', async (name, method) => {
     const { path, options } = requestFor(name, method)
     const who = table[name]
     const [a, b] = server.accounts
@@ -488,7 +488,7 @@ describe('access control', () => {
     }
   })
 
-  it('admits only the listed callers to the WebSocket', async () => {
+  it('allows only the listed kinds of caller to open the WebSocket', async () => {
     const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     /** As whom a token is connected; a code where it is not, or may not say anything. */

@@ -78,7 +78,7 @@ describe('signatures', () => {
   })
 })
 
-describe('authority', () => {
+describe('authorization of activities', () => {
   it.each([mallory, neighbour])('does not let $document.preferredUsername change another actor’s post', async (actor) => {
     const edited = { ...genuine, content: 'Forged' }
     for (const nested of [bob.activity('Update', edited), bob.activity('Delete', genuine.id), forged()])
@@ -89,7 +89,7 @@ describe('authority', () => {
     await expectUnchanged()
   })
 
-  it('ignores an Accept that nobody asked for, and a direct post to someone else', async () => {
+  it('ignores an Accept with no matching Follow, and a direct post addressed to someone else', async () => {
     const stranger = hostile.actor('stranger')
     await stranger.send(alice, stranger.activity('Accept', { type: 'Follow', actor: me, object: stranger.id }))
     await stranger.send(alice, stranger.activity('Create', stranger.note('Unwanted')))
@@ -97,7 +97,7 @@ describe('authority', () => {
     await expectUnchanged()
   })
 
-  it('grants nothing for a follow that is still pending, in either direction', async () => {
+  it('neither accepts nor sends posts for a follow request that is still pending', async () => {
     const actor = hostile.actor('pending')
     await alice.call('people.follow', { who: actor.id })
     await next(hostile, 'Follow')
@@ -112,7 +112,7 @@ describe('authority', () => {
   })
 })
 
-describe('fetching', () => {
+describe('fetching remote documents', () => {
   const serving = (type: string, document: Json) => (response: ServerResponse) =>
     response.writeHead(200, { 'content-type': type }).end(JSON.stringify(document))
   const redirecting = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end()
@@ -129,7 +129,7 @@ describe('fetching', () => {
         return redirecting(`${server.origin}/copy`)
       },
     ],
-  ])('takes no key from a document with %s, and asks only once', async (name, change) => {
+  ])('rejects the key of an actor document with %s, and fetches that document only once', async (name, change) => {
     const actor = hostile.actor(name)
     hostile.documents.set(actor.id, change(actor.document))
     for (let attempt = 0; attempt < 3; attempt++) expect(await actor.send(alice, actor.activity('Follow', me))).toBe(401)
@@ -180,7 +180,7 @@ describe('fetching', () => {
 })
 
 describe('malformed activities', () => {
-  it('refuses oversized, deeply nested and reshaped documents', async () => {
+  it('refuses documents that are oversized, deeply nested or wrongly structured', async () => {
     expect(await bob.send(alice, { ...forged(), padding: 'x'.repeat(300_000) })).toBe(413)
     expect(await bob.send(alice, { ...forged(), nested: JSON.parse('['.repeat(28) + ']'.repeat(28)) })).toBe(400)
     for (const keyword of ['@graph', '@included', '@reverse'])

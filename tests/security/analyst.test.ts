@@ -68,7 +68,7 @@ const frequencies = (values: readonly string[]): number[] =>
   [...Map.groupBy(values, (value) => value).values()].map((group) => group.length).sort((a, b) => b - a)
 
 describe('a store analysed without its keys', () => {
-  it('has only columns whose permitted disclosure is declared', () => {
+  it('has only columns for which the test declares what they may reveal', () => {
     const db = lookInto(machine.data)
     const there: Record<string, string[]> = {}
     for (const { table, column } of columnsOf(db)) there[table] = [...(there[table] ?? []), column]
@@ -180,7 +180,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('has no encrypted or hashed column ordered by title, model, project, tag or export position', () => {
+  it('has no encrypted or hashed column whose order reveals title, model, project, tag or export position', () => {
     const leaks: string[] = []
     const local = new Map<unknown, number>()
     // Local ids follow the order of the export, which is an accepted leak.

@@ -268,7 +268,7 @@ describe('the network isolation check', () => {
     await page.close()
   })
 
-  it('fails in a browser that does not support the header', async () => {
+  it('fails in a browser that does not support the network-blocking header', async () => {
     const page = await browser.newPage()
     await page.route('**/artifact-check.html', async (route) => {
       const response = await route.fetch()

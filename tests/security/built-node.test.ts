@@ -91,7 +91,7 @@ describe('the built node', () => {
     await own.closed
   })
 
-  it('serves only public routes without a session, and never local methods over the network', async () => {
+  it('serves only public routes without a session, and never serves local-only methods over the network', async () => {
     for (const [verb, path, operation] of paths) {
       if (operation.security) continue
       expect(await ask(path, { verb }), path).toEqual({ status: 401, code: 'unauthenticated' })
@@ -252,7 +252,7 @@ describe('the built node', () => {
     for (const file of ['cmdline', 'environ']) expect(await readFile(join(process_, file), 'utf8')).not.toMatch(/horse|#link=/)
   })
 
-  it('fails closed when a stored bit is flipped', async () => {
+  it('returns an error instead of data when a stored bit is flipped', async () => {
     await node.stop()
     const data = join(machine.folder, 'flipped')
     const columns: [table: string, column: string][] = [

@@ -24,7 +24,7 @@ const places = {
   bundles: read(['out/main/**/*.js', 'out/preload/*.cjs', 'out/renderer/index.html']),
 }
 
-describe.each(Object.entries(places))('Electron’s checklist, of the %s', (_, texts) => {
+describe.each(Object.entries(places))('Electron’s security checklist, applied to the %s', (_, texts) => {
   it('finds the main, preload and page files to check', () => {
     for (const path of [/main\/main\.[tj]s$/, /preload\/preload\.c?[tj]s$/, /renderer\/index\.html$/])
       expect(Object.keys(texts)).toContainEqual(expect.stringMatching(path))
@@ -40,7 +40,7 @@ describe.each(Object.entries(places))('Electron’s checklist, of the %s', (_, t
   })
 })
 
-it('16: Electron is one exact version, of a line that is maintained', () => {
+it('16: Electron is pinned to an exact version of a maintained release line', () => {
   expect(manifest.devDependencies.electron).toMatch(/^\d+\.\d+\.\d+$/)
   expect(Number(manifest.devDependencies.electron.split('.')[0])).toBeGreaterThanOrEqual(45)
 })

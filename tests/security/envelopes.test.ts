@@ -103,7 +103,7 @@ it('refuses malformed and oversized envelopes', async () => {
   expect(await post(await envelope(), 'application/ld+json; profile="https://www.w3.org/ns/activitystreams"')).toBe('202')
 })
 
-it('fails closed on a flipped bit in the envelope, the card or the ciphertext', async () => {
+it('rejects a message with a flipped bit in its envelope, contact card or ciphertext', async () => {
   const valid = await envelope()
   const [whole, sealed, step] = [bytesOf(valid), fromText(valid.object.content.slice(10)), sized(13, 1)]
   const everyFlip = (bytes: Uint8Array) => [...bytes.keys()].filter((at) => at % step === 0).map((at) => flipped(bytes, at))

@@ -39,14 +39,14 @@ it('fetches no link, and fetches an image only once and only when it is viewed',
   expect(fetched).toEqual(['/picture'])
 })
 
-it('serves no avatar that only claims to be an image', async () => {
+it('does not serve an avatar whose bytes are not an image, whatever type it declares', async () => {
   await receive(alice, actor('dan'), profileMessage, { handle: 'dan', name: '', bio: '', avatar: `${origin}/svg`, updated: 1 })
   await expect(alice.client().download('people.avatar', { person: actor('dan') })).rejects.toMatchObject({
     code: 'unsupported-media-type',
   })
 })
 
-it('drops a stranger’s posts that are not addressed to the user, and limits the addressed ones without writing to the log', async () => {
+it('drops a stranger’s posts that are not addressed to the user, and keeps a limited number of the others outside the event log', async () => {
   const before = await logLength(alice)
   const eve = actor('eve')
   await receive(alice, eve, postPublish, publicPost(eve, 'To whom it may concern'))
@@ -59,7 +59,7 @@ it('drops a stranger’s posts that are not addressed to the user, and limits th
   expect([await feedIds(alice, { person: eve }), await logLength(alice)]).toEqual([[], before])
 })
 
-it('shows another account on the node no post, reply, request, report or event', async () => {
+it('reveals no post, reply, request, report or event to another account on the same node', async () => {
   const other = alice.client((await alice.call('accounts.create', {})).did)
   const stop = new AbortController()
   const events = Readable.from(other.events('notifications.stream', {}, stop.signal)).toArray()
@@ -84,7 +84,7 @@ it('shows another account on the node no post, reply, request, report or event',
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 
-it('accepts a limited number of follows, queues more, and refuses the rest', async () => {
+it('accepts a limited number of follows, queues further ones up to a limit, and refuses the rest', async () => {
   const flood = Array.from({ length: followLimits.perHour + requestLimits.perHost + 10 }, (_, n) =>
     receive(alice, actor(n), followMessage, {}),
   )

@@ -36,7 +36,7 @@ it('asks each session for the passphrase before showing it the recovery phrase',
   await expectRefused(await browserSession(node))
 })
 
-it('does not let a session create a link that counts as proof of ownership', async () => {
+it('does not let a session create a sign-in link that counts as proof of owning the computer', async () => {
   const session = await browserSession(node, { proof: true })
   expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
 })

@@ -27,21 +27,24 @@ const endpoints: [string, string][] = [
   }),
 ]
 
-describe.each(endpoints)('%s %s', (method, path) => {
+describe.each(endpoints)('the route %s %s', (method, path) => {
   it.each(['evil.example', 'localhost.evil.example', '127.0.0.1', 'evil.example:4747'])('refuses the host %s', async (host) => {
     const answer = await server.ask(path, { method, token, headers: { host } })
     expect(answer.json()).toMatchObject({ status: 421, code: 'foreign-host' })
     expect((await server.askLocal(path, { method, headers: { host } })).status).toBe(421)
   })
-  it.each(['http://evil.example', 'null', 'file://', 'https://localhost'])('refuses pages of %s', async (origin) => {
-    const answer = await server.ask(path, { method, token, headers: { origin } })
-    expect(answer.json()).toMatchObject({ status: 403, code: 'foreign-origin' })
-    expect(answer.headers['access-control-allow-origin']).toBeUndefined()
-    expect((await server.askLocal(path, { method, headers: { origin } })).status).toBe(403)
-  })
+  it.each(['http://evil.example', 'null', 'file://', 'https://localhost'])(
+    'refuses requests with the origin %s',
+    async (origin) => {
+      const answer = await server.ask(path, { method, token, headers: { origin } })
+      expect(answer.json()).toMatchObject({ status: 403, code: 'foreign-origin' })
+      expect(answer.headers['access-control-allow-origin']).toBeUndefined()
+      expect((await server.askLocal(path, { method, headers: { origin } })).status).toBe(403)
+    },
+  )
 })
 
-it.each(['/healthz', '/readyz'])('answers the probe %s under any host, but not for other sites’ pages', async (path) => {
+it.each(['/healthz', '/readyz'])('answers the health check %s for any host, but not for pages of other sites', async (path) => {
   expect((await server.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
   expect((await server.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
 })
@@ -55,7 +58,7 @@ it('accepts requests from its own page', async () => {
   ).toBe(200)
 })
 
-it('refuses a request without a host, and one that names two', async () => {
+it('refuses a request with no Host header or with two', async () => {
   const raw = (head: string) =>
     new Promise<string>((resolve, reject) => {
       let text = ''

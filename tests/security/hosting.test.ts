@@ -48,7 +48,7 @@ describe('sign-up', () => {
     expect((await node.call('hosting.accounts', { cursor: page.next ?? undefined })).items).toEqual(rest)
   })
 
-  it('lets a code create only as many accounts as it allows, even at the same moment', async () => {
+  it('lets an invite code create only as many accounts as it allows, even with concurrent sign-ups', async () => {
     const { code } = await invite({ uses: 2 })
     const results = await Promise.allSettled([1, 2, 3, 4].map(() => signUp(node.url, code)))
     const outcomes = results.map((result) => (result.status === 'fulfilled' ? 'created' : result.reason.code))
@@ -72,7 +72,7 @@ describe('sign-up', () => {
     await signUp(node.url, code)
   })
 
-  it('does not sign in the operator or an unknown account by phrase', async () => {
+  it('does not let the operator or an unknown account sign in with a recovery phrase', async () => {
     for (const phrase of [(await node.call('account.phrase', {})).phrase, newPhrase(randomBytes)])
       await expect(signInWithPhrase(node.url, phrase)).rejects.toMatchObject(failure('not-found'))
   })
@@ -92,7 +92,7 @@ describe('a hosted user', () => {
     }
   })
 
-  it('can call no method that takes a path, and no method that is not listed', () => {
+  it('cannot call any method that takes a file path, or any method that is not on the allow list', () => {
     const allowed = Object.entries<Method>(api).filter(([name, method]) =>
       userMayCall(hostedAccess, name, method, { invited: true }),
     )
@@ -113,7 +113,7 @@ describe('a hosted user', () => {
     for (const secret of [node.data, node.did, other.did]) expect(status).not.toContain(secret)
   })
 
-  it('is not the operator, whose browser session manages accounts', async () => {
+  it('has the user role only, while the operator’s browser session can manage accounts', async () => {
     const operator = await redeem(node.url, node.node.link())
     const user = await newUser()
     expect(await user.call('hosting.role', {})).toEqual({ role: 'user', invited: true })
@@ -139,7 +139,7 @@ describe('a hosted user', () => {
 })
 
 describe('suspension', () => {
-  it('stops sessions, API tokens, streams and public pages at once, and ends with reinstatement', async () => {
+  it('stops sessions, API tokens, streams and public pages immediately, until the account is reinstated', async () => {
     const user = await newUser()
     await user.call('profile.set', { handle: 'suspended' })
     const { token } = await user.call('tokens.create', { name: 'script' })
@@ -174,7 +174,7 @@ describe('suspension', () => {
     expect(await page()).toBe(200)
   })
 
-  it('holds back messages in both directions until it ends', async () => {
+  it('delays the account’s incoming and outgoing messages until the account is reinstated', async () => {
     await using other = await socialNode({ handle: 'other' })
     const { did, call } = await newUser()
     await call('profile.set', { handle: 'paused' })
@@ -202,7 +202,7 @@ describe('suspension', () => {
   })
 })
 
-describe('deletion', () => {
+describe('account deletion', () => {
   const blobCount = async (): Promise<number> =>
     (await readdir(join(node.data, 'blobs'), { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).length
 

@@ -42,8 +42,8 @@ const bodied = Object.entries<Method>(api).filter(
   ([, method]) => method.kind !== 'upload' && method.kind !== 'files' && ['POST', 'PATCH'].includes(addressOf(method).verb),
 )
 
-describe.each(bodied)('%s', (_name, method) => {
-  it.each(bodies)('survives %s', async (_what, body) => {
+describe.each(bodied)('the method %s', (_name, method) => {
+  it.each(bodies)('does not crash when the request body is %s', async (_what, body) => {
     const { verb, path } = addressOf(method)
     const message = `${'a'.repeat(26)}`
     const address = path.replaceAll(/\{\w+\}/g, message)
@@ -60,7 +60,7 @@ describe.each(bodied)('%s', (_name, method) => {
   })
 })
 
-it('survives arbitrary bytes, as a body and instead of HTTP', async () => {
+it('does not crash on arbitrary bytes, sent as a body or in place of an HTTP request', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.uint8Array({ maxLength: 300 }),

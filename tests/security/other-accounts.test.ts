@@ -193,7 +193,7 @@ describe('another account’s ids', () => {
     ])
   })
 
-  it.each(taking.filter((name) => inputs[name]))('reveal nothing through %s', async (name) => {
+  it.each(taking.filter((name) => inputs[name]))('reveal nothing when passed to %s', async (name) => {
     for (const input of inputs[name]?.(ids) ?? []) {
       const answer = await b.ask(name, input)
       const text = await answer.text()

@@ -181,7 +181,7 @@ describe('a request to a third-party address', () => {
 
 describe('a DID', () => {
   const did = newDid()
-  it('with the key method resolves without a request', async () => {
+  it('of type did:key resolves without a network request', async () => {
     const web = webOf({})
     expect(keysIn(await resolveDid(web, did, signal), 'assertionMethod')).toEqual([did])
     expect(keyDocument(did).id).toBe(did)
@@ -199,7 +199,7 @@ describe('a DID', () => {
     expect(await codeOf(resolveDid(web, weak, signal))).toBe('bad-request')
   })
 
-  it('with the web method is fetched from its host, and only its own document is accepted', async () => {
+  it('of type did:web is fetched from its host, and only a document with the same DID is accepted', async () => {
     const host = `good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     const serve = (path: string, document: object | string) =>
@@ -236,7 +236,7 @@ describe('a DID', () => {
       expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')
   })
 
-  it('with the web method maps to the URL that did:web specifies', () => {
+  it('of type did:web maps to the URL that the specification defines', () => {
     expect(addressOfDidWeb('did:web:example.org')).toBe('https://example.org/.well-known/did.json')
     expect(addressOfDidWeb('did:web:example.org%3A8443:user:alice')).toBe('https://example.org:8443/user/alice/did.json')
     expect(addressOfDidWeb('did:web:user%40evil.example')).toBeUndefined()

@@ -30,7 +30,7 @@ async function paired(name: string) {
 const asDevice = (session: { accessToken: string }) => ({ headers: { authorization: `Bearer ${session.accessToken}` } })
 
 describe('a pairing', () => {
-  it('gives the claimant nothing before confirmation, and only device rights afterwards', async () => {
+  it('gives the new device no access before confirmation, and only device rights afterwards', async () => {
     const { pairing, link, code } = await owner.json('pairings.create')
     expect(code).toMatch(/^[a-z2-7]{8}$/)
     const phone = plainDevice(owner, 'Pocket phone')

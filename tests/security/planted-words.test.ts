@@ -69,7 +69,7 @@ const inFiles = async () => [
   ...needles.search(Buffer.from(node.output())).map(({ word }) => `what the node printed: ${word}`),
 ]
 
-describe('unique words planted in content', () => {
+describe('unique marker words placed in content', () => {
   it('are searchable by their owner after being imported in every kind of content of every format', async () => {
     const paths: Record<string, string> = {}
     for (const [name, bytes] of Object.entries({
@@ -121,7 +121,7 @@ describe('unique words planted in content', () => {
     expect((await http.json('search.find', { q: made[20], prefix: false })).total).toBeGreaterThan(0)
   })
 
-  it('are also submitted through every route other than imports, for the scans that follow', async () => {
+  it('can be submitted through every route other than imports, in preparation for the leak scans', async () => {
     const [hit] = (await http.json('search.find', { q: plantsOf('chatgpt')['code'], prefix: false })).items
     const conversation = hit.conversation.id
     await http.json('notes.create', { target: conversation, text: `I think ${word('note')}` })

@@ -41,7 +41,7 @@ it('closes an account, and opens it again with its data and sessions', async () 
   expect(node.errors).toEqual([])
 })
 
-it('stops acting as an account’s home node after closing it, even if it is looked up while it closes', async () => {
+it('stops serving as an account’s home node after the account is closed, even if it is looked up during the close', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await node.client(did).call('profile.set', { handle: 'closing' })
@@ -52,7 +52,7 @@ it('stops acting as an account’s home node after closing it, even if it is loo
   expect(await node.delivery.isHome(did)).toBe(false)
 })
 
-it('removes every row and file of an account, and never reuses its number', async () => {
+it('removes every row and file of a deleted account, and never reuses its numeric id', async () => {
   const { host, reader, blobs } = node.context
   await write(node.did, 'the operator stays')
   const files = await blobFiles()

@@ -35,7 +35,7 @@ const codeOf = (work: Promise<unknown>) =>
     ({ code }) => code,
   )
 
-it('carries an offer, an answer, candidates and the end over WebSocket', async () => {
+it('relays a call’s offer, answer, ICE candidates and hang-up over WebSocket', async () => {
   using caller = await liveOf(ada, ['signal'])
   using callee = await liveOf(bo, ['signal'])
   const id = newId()
@@ -122,7 +122,7 @@ it.each([
   expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, ...fields }))).toBe('bad-request')
 })
 
-it('lets a third person neither see nor disturb a call, and limits ringing per person', async () => {
+it('does not let a third person see or disturb a call, and rate-limits calls per caller', async () => {
   const id = await ring(ada, bo)
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, iceRequest, { id, ice }))).toBe('not-found')
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, endRequest, { id, reason: 'ended' }))).toBe('not-found')
@@ -133,7 +133,7 @@ it('lets a third person neither see nor disturb a call, and limits ringing per p
   expect(await codeOf(bo.call('calls.answer', { id, sdp }))).toBe('accepted')
 })
 
-it('gives strangers, blocked people and callers of a user who turned calls off the same error', async () => {
+it('returns the same error to a caller who is a stranger, is blocked, or calls a user who turned calls off', async () => {
   const refusal = { code: 'forbidden', detail: 'This person does not accept calls or files from you.' }
   await expect(ring(bo, cy)).rejects.toMatchObject(refusal)
   await bo.call('calls.configure', { enabled: false })

@@ -37,8 +37,8 @@ async function importFile(name: string, content: string) {
   return await node.call('imports.report', { import: id })
 }
 
-describe('a capture', () => {
-  it.each(siteNames)('of %s keeps branches, and a second one extends it', async (site) => {
+describe('a conversation captured from a website', () => {
+  it.each(siteNames)('on %s keeps its branches, and is extended by a second capture', async (site) => {
     const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
     expect(first).toMatchObject({ messages: 5, incomplete: false })
     const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
@@ -52,7 +52,7 @@ describe('a capture', () => {
     })
   })
 
-  it('keeps its files and gains no duplicate when the account export follows', async () => {
+  it('keeps its files and is not duplicated when the provider’s full export is imported later', async () => {
     const entry = { ...siteReplies.claude(4), uuid: 'exported' }
     const files = [{ pointer: 'f1', mime: 'image/png', base64: 'AAAA' }]
     const { id, missingFiles } = await capture({ site: 'claude', replies: [JSON.stringify(entry)], files })
@@ -64,7 +64,7 @@ describe('a capture', () => {
     expect((await units(id))[0]?.file?.blob).toBeDefined()
   })
 
-  it('of Gemini merges with a later Takeout', async () => {
+  it('on Gemini merges with a later Google Takeout import', async () => {
     await capture({
       site: 'gemini',
       id: 'takeout1',
@@ -83,7 +83,7 @@ describe('a capture', () => {
     })
   })
 
-  it('of Gemini keeps sources, cards and edited images, without their placeholders', async () => {
+  it('on Gemini keeps sources, cards and edited images, without their placeholders', async () => {
     const source = ['https://example.org/walnuts', 'Walnuts', 'https://example.org/icon']
     const answers = [
       { 1: ['In October.'], 2: [null, [[['In October.'], [1], [source]]]] },
@@ -100,7 +100,7 @@ describe('a capture', () => {
     expect(missingFiles).toBe(1)
   })
 
-  it('of DeepSeek keeps uploaded files and the opened pages that an answer cites', async () => {
+  it('on DeepSeek keeps uploaded files and the opened pages that an answer cites', async () => {
     const opened = (id: number) => ({ id, type: 'TOOL_OPEN', result: { url: `https://example.org/${id}`, title: `Page ${id}` } })
     const references = [{ id: 3, type: 'TOOL_OPEN' }]
     const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.[reference:0]', references }]
@@ -118,13 +118,13 @@ describe('a capture', () => {
     })
   })
 
-  it('of Grok is imported as a conversation even when the site labels it with a kind', async () => {
+  it('on Grok is imported as a conversation even when the site’s data has a “kind” field', async () => {
     const head = JSON.stringify({ conversation: { conversationId: 'with-kind', kind: 'CONVERSATION_KIND_CHAT' } })
     const { id } = await capture({ site: 'grok', replies: [head, JSON.stringify(siteReplies.grok(2))] })
     expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({ kind: null })
   })
 
-  it('of Grok keeps the reasoning steps without their tool markup', async () => {
+  it('on Grok keeps the reasoning steps without their tool markup', async () => {
     const steps = [{ text: ['Comparing dates'] }, { text: ['<xai:tool_usage_card>search</xai:tool_usage_card>'] }]
     const [prompt, answer] = siteReplies.grok(2).responses
     const { id } = await capture({
@@ -135,7 +135,7 @@ describe('a capture', () => {
     expect(await texts(id)).toEqual(['grok message 0', 'Comparing dates', 'grok message 1'])
   })
 
-  it('of Grok joins an answer with an unlisted parent to its prompt', async () => {
+  it('on Grok attaches an answer to its prompt when the answer’s parent id is unknown', async () => {
     const responses = siteReplies
       .grok(2)
       .responses.slice(0, 2)
@@ -144,13 +144,13 @@ describe('a capture', () => {
     expect([await texts(id), incomplete]).toEqual([expected('grok', 2), false])
   })
 
-  it('with a renamed field is refused', async () => {
+  it('is refused when the site has renamed a required field', async () => {
     const renamed = repliesOf('grok', 4).map((reply) => reply.replaceAll('"message"', '"body"').replaceAll('fileAtt', 'x'))
     await expect(capture({ site: 'grok', id: 'x', replies: renamed })).rejects.toMatchObject({ code: 'site-changed' })
     await expect(capture({ site: 'gemini', id: 'x', replies: ['{}'] })).rejects.toMatchObject({ code: 'site-changed' })
   })
 
-  it('with a gap or an unread page is tagged as possibly incomplete', async () => {
+  it('is tagged as possibly incomplete when it has a gap or a page that was not loaded', async () => {
     const whole = siteReplies.claude(6)
     const gap = { ...whole, uuid: 'gap', chat_messages: whole.chat_messages.slice(2, 6) }
     const messages = Object.values(siteReplies.chatgpt(4).mapping).map(({ message }) => message)
@@ -182,14 +182,14 @@ describe('pasting', () => {
     })
   })
 
-  it('reports a bot challenge after one request, and reports a deleted link', async () => {
+  it('reports a site’s bot challenge after one request, and reports a deleted share link', async () => {
     await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
     Object.assign(sites.state, { mode: 'challenge', requests: [] })
     await expect(paste('https://claude.ai/share/share01')).rejects.toMatchObject({ code: 'site-challenge' })
     expect(sites.state.requests).toHaveLength(1)
   })
 
-  it('fetches no other address, and no site that resolves to a private one', async () => {
+  it('fetches no unsupported URL, and no site that resolves to a private address', async () => {
     for (const link of ['https://chatgpt.com/c/chat01', 'https://chatgpt.com.example/share/share01', `${node.url}/share/share01`])
       await expect(paste(link)).rejects.toMatchObject({ code: 'bad-request' })
     resolved = '10.0.0.1'
@@ -216,7 +216,7 @@ describe('pasting', () => {
     await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
   })
 
-  it('decodes any value from a share page, and gives up on a cycle', () => {
+  it('decodes any value embedded in a share page, and stops at a circular reference', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const data = JSON.parse(JSON.stringify(value))
@@ -227,7 +227,7 @@ describe('pasting', () => {
   })
 })
 
-describe('an add-only token', () => {
+describe('a browser extension’s add-only token', () => {
   const extension = 'chrome-extension://abcdefgh'
   const send = (token: string, path: string, init: RequestInit & { origin?: string } = {}) =>
     fetch(node.url + path, {

@@ -39,7 +39,7 @@ async function continued(post: string, program: (typeof continuingPrograms)[numb
 }
 
 it.each(continuingPrograms)(
-  'links a continued %s session to its source post, and credits the post if it is public',
+  'links a %s session that continues a post back to that post, and credits the post if it is public',
   async (program) => {
     const post = await received({ public: true })
     const share = await bo.call('shares.create', { items: [await continued(post, program)], policy: { public: true } })
@@ -55,7 +55,7 @@ it('does not reveal the author of a private post when its continuation is shared
   expect(JSON.stringify(content)).not.toMatch(/\bada\b|did:/)
 })
 
-it('refuses to continue a post unless both its policy and the caller’s rights allow saving', async () => {
+it('refuses to continue a post’s conversation unless both its policy and the caller’s rights allow saving it', async () => {
   const denied = await received({ people: [bo.did], permissions: { save: false } })
   await expect(bo.call('continuations.prepare', { id: denied })).rejects.toMatchObject({ code: 'forbidden' })
   const { token } = await bo.call('tokens.create', { name: 'Reader' })

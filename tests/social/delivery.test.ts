@@ -31,7 +31,7 @@ it('delivers messages in order, locally and over HTTP, and lets the recipient an
   expect(await alice.context.metrics.metrics()).toContain('vivim_delivery_sent_total{transport="https",result="ok"} 40')
 })
 
-it('holds later messages behind a temporary failure, but not behind a rejection', async () => {
+it('delays later messages after a temporary delivery failure, but not after a rejection', async () => {
   bob.failures.set('first', new VivimError('conflict')).set('second', new VivimError('not-found'))
   for (const one of ['first', 'second', 'third']) await alice.send(one, bob.did)
   await settled(alice)
@@ -39,7 +39,7 @@ it('holds later messages behind a temporary failure, but not behind a rejection'
   expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
 })
 
-it('lets other streams and urgent messages overtake one that the recipient cannot accept yet', async () => {
+it('delivers other message streams and urgent messages ahead of a message that the recipient cannot accept yet', async () => {
   const send = (body: string, options: object) =>
     alice.context
       .records(alice.did)
@@ -53,7 +53,7 @@ it('lets other streams and urgent messages overtake one that the recipient canno
   expect(bob.received.slice(2)).toEqual(['stuck', 'behind it'])
 })
 
-it('reports a message as pending while the recipient holds it without the key to decrypt it', async () => {
+it('reports a message as pending while the recipient has it but lacks the key to decrypt it', async () => {
   const locked = defineMessage('test.locked', text.schema, { tracked: true })
   let hasKey = false
   bob.delivery.on(locked, ({ body }) => {
@@ -87,7 +87,7 @@ it('keeps messages across restarts while the recipient is down, except cancelled
   expect(bob.received).toEqual(['kept'])
 })
 
-it('carries requests up to the size limit, and returns a handler’s error', async () => {
+it('delivers requests up to the size limit, and returns a handler’s error to the sender', async () => {
   const ask = (body: string) => alice.delivery.request(alice.did, bob.did, echo, body)
   expect((await ask('x'.repeat(700 * 1024 - 5))).length).toBe(700 * 1024 - 5)
   await expect(ask('x'.repeat(700 * 1024))).rejects.toMatchObject({ code: 'too-large' })
@@ -95,7 +95,7 @@ it('carries requests up to the size limit, and returns a handler’s error', asy
   await expect(alice.send('x'.repeat(200 * 1024), bob.did)).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('rejects a signed statement as another message type, and a wrapped key with other associated data', async () => {
+it('rejects a signed statement presented as another message type, and a wrapped key with different associated data', async () => {
   const statement = await alice.delivery.sign(alice.did, text, 'agreed')
   expect(await bob.delivery.verify(bob.did, text, statement)).toMatchObject({ from: alice.did, body: 'agreed' })
   const altered = Buffer.from(statement)

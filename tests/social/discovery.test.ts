@@ -88,14 +88,14 @@ it('refuses WebFinger links to private addresses or other schemes, and malformed
     expect(await codeOf(node.resolve(who)), who).toBe('bad-request')
 })
 
-it('finds a DID in a directory', async () => {
+it('looks up a DID in a directory service', async () => {
   const { card } = stranger()
   expect(await codeOf(node.resolve(card.account))).toBe('not-found')
   serveCard('other.example', card.account, card)
   expect(await node.resolve(card.account)).toEqual({ id: card.account })
 })
 
-it('sends no envelope to a server that cannot prove the instance key', async () => {
+it('sends no message to a server that cannot prove that it holds the instance key', async () => {
   const { account, instance } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
   web.responses.set('good.example/.well-known/vivim', { json: { instance, nonce: 'n' } })
   web.responses.set('good.example/.well-known/vivim/handshake', { json: { signature: 'A'.repeat(86) } })
@@ -133,7 +133,7 @@ it('imports Mastodon’s block lists, and applies them to subdomains and redirec
   expect(await codeOf(node.resolve('bob@good.example'))).toBe('domain-blocked')
 })
 
-it('limits each client behind a proxy and each sending host, but not this machine', async () => {
+it('rate-limits each client behind a proxy and each sending host, but not requests from this machine', async () => {
   const get = (from?: string) =>
     fetch(`${node.url}/.well-known/vivim/contacts/${node.did}`, { headers: from ? { 'x-forwarded-for': from } : {} })
   const accept = (from: string) => codeOf(node.delivery.accept(text, { account: node.did, from, id: 'id', time: 1, body: '' }))

@@ -27,7 +27,7 @@ afterAll(async () => {
 })
 
 describe('a forwarded activity', () => {
-  it('is replaced by the origin’s version, and deletes a reply only once the origin has deleted it', async () => {
+  it('is replaced by the version on its origin server, and deletes a reply only once the origin has deleted it', async () => {
     const root = author.note('Forwarding root')
     await publish(root)
     const reply = stranger.note('True words', { inReplyTo: root.id })
@@ -58,7 +58,7 @@ describe('a forwarded activity', () => {
     expect(await feedText()).toContain('Followers only')
   })
 
-  it('causes a bounded number of fetches', async () => {
+  it('triggers only a bounded number of fetches', async () => {
     const flooder = home.actor('flooder')
     await follow(node, home, flooder)
     const forward = (n: number) =>
@@ -119,7 +119,7 @@ describe('a reply to an unknown post', () => {
   })
 })
 
-describe('a reused id', () => {
+describe('an activity that reuses an earlier id', () => {
   it('counts as a new Follow when signed after the Undo, but a replay of the first request does not', async () => {
     const fan = away.actor('fan')
     const activity = fan.activity('Follow', me, { id: `${away.origin}/follows/fan/reader` })
@@ -137,7 +137,7 @@ describe('a reused id', () => {
     expect(await relation(node, 'followers')).not.toContain(fan.id)
   })
 
-  it('accepts each new Follow, and an Undo of the Accept ends it', async () => {
+  it('is applied when it accepts a new Follow, and undoing that Accept ends the follow', async () => {
     const idol = away.actor('idol')
     for (const undone of [(accept: Json) => accept, (accept: Json) => accept.id]) {
       await node.call('people.follow', { who: idol.id })
@@ -173,7 +173,7 @@ it('marks an account as discoverable and indexable only after the user opts in',
   expect(await getJson(me)).toMatchObject({ discoverable: true, indexable: false })
 })
 
-it('authorizes a quote only while the share allows it', async () => {
+it('authorizes a quote of a post only while the share’s policy allows quoting', async () => {
   const quoter = away.actor('quoter')
   const ask = async (quote: boolean) => {
     const { id } = await node.call('shares.create', { comment: 'Quotable?', policy: { public: true, permissions: { quote } } })

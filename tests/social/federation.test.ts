@@ -55,7 +55,7 @@ describe('interoperability', () => {
   })
 
   it.each([ACTIVITY_JSON, `application/ld+json; profile="${STREAMS}"`, 'application/json'])(
-    'serves a plain Person for %s',
+    'serves the account as a Person actor for the Accept header %s',
     async (accept) => {
       const response = await fetch(me, { headers: { accept } })
       expect(response.headers.get('content-type')).toContain(ACTIVITY_JSON)
@@ -66,7 +66,7 @@ describe('interoperability', () => {
   )
 })
 
-describe('outgoing', () => {
+describe('outgoing activities', () => {
   it('refuses to follow when the node has no public URL to receive the answer', async () => {
     const actor = server.actor('unanswerable')
     await alice.call('people.lookup', { who: actor.address })
@@ -152,7 +152,7 @@ describe('outgoing', () => {
   })
 })
 
-describe('incoming', () => {
+describe('incoming activities', () => {
   it('stores a post with its warning, hashtags and images, and applies edits and deletion', async () => {
     const attachment = [{ type: 'Document', mediaType: 'image/png', url: `${server.origin}/chart.png`, name: 'A chart' }]
     const note = bob.note(`<p>High <b>water</b> <a href="${server.origin}/tags/sea">#<span>Sea</span></a></p>`, {
@@ -200,7 +200,7 @@ describe('incoming', () => {
     expect((await alice.call('reports.list', {})).items[0]).toMatchObject({ from: { id: bob.id }, comment: 'Off topic' })
   })
 
-  it.each(['Undo', 'Block', 'Delete'])('ends both follows after %s', async (type) => {
+  it.each(['Undo', 'Block', 'Delete'])('ends the follows in both directions after receiving %s', async (type) => {
     const actor = server.actor(type.toLowerCase())
     const ours = await follow(alice, server, actor)
     const theirs = await send(actor, 'Follow', me)
@@ -225,8 +225,8 @@ describe('incoming', () => {
   })
 })
 
-describe('moving', () => {
-  it('follows a Move only to an account that names the old one', async () => {
+describe('account migration', () => {
+  it('follows a moved account only when the new account lists the old one as an alias', async () => {
     const [old, moved, unrelated] = [server.actor('old'), server.actor('moved'), server.actor('unrelated')]
     await follow(alice, server, old)
     expect(await old.send(alice, old.activity('Move', old.id, { target: unrelated.id }))).toBe(403)

@@ -36,7 +36,7 @@ async function queriesOf(node: SocialNode, read: () => Promise<unknown>): Promis
     .filter((sql) => /\b(record|cached|cached_group|conversation)\b/.test(sql))
 }
 
-describe('after a page was served from memory', async () => {
+describe('a cached feed page', async () => {
   const [ada, bo] = await Promise.all([socialNode({ handle: 'ada', clock }), socialNode({ handle: 'bo', clock })])
   beforeAll(() => follow(bo, ada))
   afterEach(() => void now++)
@@ -94,7 +94,7 @@ describe('after a page was served from memory', async () => {
     expect(await itemOf(bo, id)).toBeUndefined()
   })
 
-  it('drops a post that was narrowed to another audience', async () => {
+  it('drops a post whose audience was narrowed to exclude the reader', async () => {
     const id = await publish(ada, 'Too wide')
     for (const node of [ada, bo]) await warm(node, id)
     await ada.call('shares.edit', { share: id, policy: { public: false, link: true } })
@@ -112,7 +112,7 @@ describe('after a page was served from memory', async () => {
     expect([await itemOf(bo, id), await itemOf(bo, id, { circle })]).toEqual([undefined, undefined])
   })
 
-  it('shows the counts and the name that the author sends', async () => {
+  it('shows updated like and reshare counts and the author’s new name', async () => {
     const id = await publish(ada, 'Count me')
     await warm(bo, id)
     await send(ada, bo, threadMessage, { post: id, replies: [], deleted: [], likes: 7, reshares: 3 })
@@ -131,7 +131,7 @@ describe('after a page was served from memory', async () => {
     await bo.call('people.unmute', { who: ada.did })
   })
 
-  it('gives another account on the node its own page, and nothing once its keys are dropped', async () => {
+  it('is not served to another account on the node, and nothing is served once an account’s keys are dropped', async () => {
     const { did } = await bo.context.host.create()
     const other = bo.client(did as Did)
     await warm(bo, await publish(bo, 'Mine'))
@@ -196,7 +196,7 @@ describe('a node that follows Fediverse accounts', async () => {
     }
   })
 
-  it('reads the counts of only the liked post again', async () => {
+  it('recounts only the liked post after a like, not the rest of the page', async () => {
     await feedIds(node)
     await receive(node, actor(0), likeMessage, { post: refOf(posts[0] as StoredPost), active: true })
     const counting = (await queriesOf(node, () => feedIds(node))).filter((sql) => sql.includes('grouped = v.name'))

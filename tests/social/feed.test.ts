@@ -68,7 +68,7 @@ describe('the feed', () => {
     expect(await feedIds(carol)).toEqual([own, group])
   })
 
-  it('keeps a deleted post deleted and the newest edit, whatever the order', async () => {
+  it('keeps a deleted post deleted and shows the newest edit, in whatever order the updates arrive', async () => {
     const post = publicPost(alice.did, 'old')
     await send(alice, bob, postDelete, { key: post.key, revision: 2 })
     await send(alice, bob, postPublish, post)
@@ -119,7 +119,7 @@ describe('threads', () => {
     expect(await noticesAbout(alice, id)).toEqual([])
   })
 
-  it('hides a private thread from a mentioned outsider until they join a circle with history', async () => {
+  it('hides a private thread from a mentioned non-member until they join the circle, when it shares its history', async () => {
     const small = await circleOf(alice, 'Small', [bob], true)
     const id = await publish(alice, 'Surprise party', { circles: [small] })
     await reply(bob, id, `For @${carol.address}`)
@@ -131,7 +131,7 @@ describe('threads', () => {
     await expect.poll(() => replyTexts(carol, id), { timeout: 20_000 }).toEqual([`For @${carol.address}`])
   })
 
-  it('accepts a relayed reply only from the post’s author, signed by its writer, for that post', async () => {
+  it('accepts a forwarded reply only when the post’s author forwards it and its writer signed it for that post', async () => {
     const id = await publish(alice, 'One', { circles: [circle] })
     const { proof, ...body } = await signedReply(bob, id, 'I agree')
     const altered = Buffer.from(Buffer.from(proof).toString('latin1').replaceAll('I agree', 'I scoff'), 'latin1')
@@ -246,7 +246,7 @@ describe('actions on a post', () => {
     expect(await itemAt(alice, id)).toMatchObject({ likes: 0, replies: 0 })
   })
 
-  it('keeps public posts out of the log and within the retention limits, and never evicts a private one', async () => {
+  it('keeps other people’s public posts out of the event log and within the retention limits, and never evicts a private post', async () => {
     const kept = await feedIds(bob, { circle })
     await bob.call('retention.set', { posts: 10 })
     const before = await logLength(bob)

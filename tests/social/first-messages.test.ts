@@ -16,7 +16,7 @@ function separate({ machines }: Trio): void {
   for (const [side, machine] of machines.entries()) machine.side = side
 }
 
-it('delivers a first message in one visit, whichever of the two owns the chat, and then moves to MLS', async () => {
+it('delivers a first message without both people being online at once, whichever of them owns the chat, and then uses MLS', async () => {
   await using world = await startTrio()
   const [lowest, middle, highest] = world.machines.toSorted((a, b) => (a.did < b.did ? -1 : 1)) as [Machine, Machine, Machine]
   separate(world)
@@ -40,7 +40,7 @@ it('delivers a first message in one visit, whichever of the two owns the chat, a
   }
 })
 
-it('delivers the first message of a new group in one visit, also if the group changed meanwhile', async () => {
+it('delivers a new group’s first message the first time the recipient comes online, even if the group changed meanwhile', async () => {
   await using world = await startTrio()
   const { ada, bo, cy } = world
   separate(world)
@@ -53,7 +53,7 @@ it('delivers the first message of a new group in one visit, also if the group ch
   expect([await textsOf(bo, chat), await textsOf(cy, chat)]).toEqual([['before Cy', 'to both'], ['to both']])
 })
 
-it.each(['a restore', '45 days'])('cannot open a first message after %s, and asks for it again', async (loss) => {
+it.each(['a restore', '45 days'])('cannot decrypt a first message after %s, and asks the sender to resend it', async (loss) => {
   await using world = await startTrio()
   const { ada, bo, phrase } = world
   separate(world)
@@ -75,7 +75,7 @@ it.each(['a restore', '45 days'])('cannot open a first message after %s, and ask
   expect(await textsOf(ada, chat)).toEqual(['first'])
 })
 
-it('holds a stranger’s first message as a request, and ignores a replay after it was declined', async () => {
+it('keeps a stranger’s first message as a message request, and ignores a replay after it was declined', async () => {
   await using world = await startTrio()
   const { bo, cy } = world
   separate(world)

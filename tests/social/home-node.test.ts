@@ -48,7 +48,7 @@ it('writes and serves nothing for an account without a profile', async () => {
   await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('keeps both keys when two nodes create one independently, and redirects senders to the home node', async () => {
+it('keeps both encryption keys when two nodes of an account each create one, and redirects senders to the home node', async () => {
   const activate = ({ context, delivery, did }: MessagingNode) =>
     context.records(did).update((batch) => delivery.activate(batch, did))
   await server.stop()
@@ -67,7 +67,7 @@ it('keeps both keys when two nodes create one independently, and redirects sende
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
 })
 
-it('sends another node’s messages from the home node, and a promoted node sends only the unsent ones', async () => {
+it('sends a second node’s messages through the home node, and a new home node sends only the messages not yet sent', async () => {
   await laptop.resolve(await bob.invite())
   await laptop.send('history', bob.did)
   expect(await laptop.delivery.request(laptop.did, bob.did, echo, 'asked')).toBe('asked')
@@ -84,7 +84,7 @@ it('sends another node’s messages from the home node, and a promoted node send
   expect(bob.received.splice(0)).toEqual(['history', 'waiting'])
 })
 
-it('rotates the key when a device is revoked, and contacts then refuse that device', async () => {
+it('rotates the account’s messaging key when a device is revoked, and contacts then refuse that device', async () => {
   const { device } = server.context.accountOf(server.did)
   const before = await knownToBob()
   await server.stop()
@@ -102,7 +102,7 @@ it('rotates the key when a device is revoked, and contacts then refuse that devi
   await laptop.start()
 })
 
-it('takes over after a restore without resending history, and locks out the lost node with a new root key', async () => {
+it('makes a restored node the home node without resending old messages, and locks out the lost node with a new root key', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await settled(laptop)

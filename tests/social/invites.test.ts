@@ -16,7 +16,7 @@ function parse(link: string) {
 }
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
 
-it('makes both people follow each other and joins the circle when an invite is accepted, even if both approve followers', async () => {
+it('accepting an invite makes both people follow each other and joins the circle, even if both require follower approval', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   for (const node of [ada, bo]) await node.call('profile.set', { approveFollowers: true })
@@ -44,7 +44,7 @@ it('makes both people follow each other and joins the circle when an invite is a
   expect([...ada.errors, ...bo.errors]).toEqual([])
 })
 
-it('gives each kind of bad invite its own error, and changes nothing', async () => {
+it('returns a distinct error for each kind of invalid invite, and changes nothing', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   await using cy = await socialNode({ handle: 'cy' })
@@ -101,7 +101,7 @@ it('completes an invite once the offline inviter returns, even across a restart'
   expect((await bo.call('invites.connections', {})).items).toMatchObject([{ id: ada.did, state: 'connected' }])
 })
 
-it('links an invite to a page that names the inviter when the node has a public URL', async () => {
+it('points an invite link at a page that names the inviter, when the node has a public URL', async () => {
   await using ada = await socialNode({ handle: 'ada', settings: { publicUrl: 'https://ada.example.org' } })
   await ada.call('profile.set', { name: 'Ada <b>' })
   const { link } = await ada.call('invites.create', {})

@@ -39,7 +39,7 @@ it('announces log events and social topics on one stream', async () => {
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('serves ten note editors on one stream, and ends a group of subscriptions at once', async () => {
+it('serves ten note editors on one stream, and cancels all subscriptions with a common prefix in one call', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {

@@ -42,7 +42,7 @@ it('loses no post and bypasses no block or view limit while the records index is
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('keeps the package of a stranger’s accepted share until it expires, while the author is offline', async () => {
+it('keeps the content of a stranger’s accepted share available until it expires, while the author is offline', async () => {
   const message = { id: 'a', author: { role: 'user' }, content: { content_type: 'text', parts: ['Long text. '.repeat(3000)] } }
   const zip = await zipOf({
     'conversations.json': [{ id: 'c', title: 'Long', current_node: 'a', mapping: { a: { id: 'a', parent: null, message } } }],

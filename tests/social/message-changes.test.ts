@@ -21,7 +21,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([ada.close(), bo.close()]))
 
-it('quotes the answered message, and erases the quote and every edited version when it is deleted', async () => {
+it('quotes the message being replied to, and erases the quote and all edited versions when that message is deleted', async () => {
   const message = await say('Meet at the harbour')
   const { id } = await bo.call('chats.send', { chat, text: 'When?', replyTo: message })
   await expect.poll(() => seenBy(ada, id), soon).toMatchObject({ text: 'When?', reply: { text: 'Meet at the harbour' } })

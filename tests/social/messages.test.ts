@@ -37,7 +37,7 @@ async function wake(node: ChatNode, ...senders: ChatNode[]): Promise<void> {
 describe('a direct chat', () => {
   let chat: string
 
-  it('holds a limited number of a stranger’s messages outside the log, and fetches the rest on acceptance', async () => {
+  it('keeps a limited number of a stranger’s messages as a request, and fetches the rest when the user accepts it', async () => {
     chat = (await ada.call('chats.open', { who: bo.address })).id
     const texts = Array.from({ length: 22 }, (_, n) => `hello ${n}`)
     for (const text of texts) await ada.say(chat, text)
@@ -98,7 +98,7 @@ describe('a direct chat', () => {
     await ada.seesLast(chat, 'while you were away')
   })
 
-  it('cannot decrypt captured traffic with a copy of the current state', async () => {
+  it('has forward secrecy: the current keys cannot decrypt previously captured messages', async () => {
     const earlier = required((await sessionOf(bo, chat))?.group)
     await ada.say(chat, 'secret')
     await bo.seesLast(chat, 'secret')
@@ -116,7 +116,7 @@ describe('a direct chat', () => {
     }
   })
 
-  it('replaces keys that are over a week old, which locks out an earlier copy', async () => {
+  it('replaces keys that are over a week old, so that a stolen copy of them cannot decrypt new messages', async () => {
     for (const [node, other] of [
       [ada, bo],
       [bo, ada],
@@ -172,7 +172,7 @@ describe('a direct chat', () => {
     await bo.seesLast(id, 'sorry')
   })
 
-  it('deletes one side’s history, and the chat keeps working', async () => {
+  it('deletes the history for one person only, and the chat keeps working', async () => {
     await bo.call('chats.delete', { chat })
     expect((await bo.call('chats.list', {})).items).toEqual([])
     await expect.poll(() => Date.now(), soon).toBeGreaterThan(Date.now() + 1)
@@ -184,7 +184,7 @@ describe('a direct chat', () => {
 describe('a group', () => {
   let chat: string
 
-  it('gives a member who was offline from the start everything said since', async () => {
+  it('delivers all messages to a member who has been offline since the group was created', async () => {
     await befriend(ada, bo, cy)
     await settled(ada, bo, cy)
     await cy.stop()
@@ -205,7 +205,7 @@ describe('a group', () => {
     await expect(bo.call('chats.remove', { chat, who: cy.did })).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('catches up when a message arrives before the commit that it depends on', async () => {
+  it('catches up when a message arrives before the MLS commit that it depends on', async () => {
     await settled(ada, bo, cy)
     await cy.stop()
     await ada.call('chats.remove', { chat, who: bo.did })
@@ -223,7 +223,7 @@ describe('a group', () => {
     await bo.sees(chat, 'a1', 'b1', 'c1', 'b2')
   })
 
-  it('returns specific errors for replayed, reordered, foreign and damaged commits, and keeps working', async () => {
+  it('returns specific errors for replayed, reordered, foreign and damaged MLS commits, and keeps working', async () => {
     await settled(ada, bo, cy)
     const update = required(cy.captured.updates.findLast(({ commit }) => commit))
     const at = (epochs: number) => ({ ...update.at, epoch: update.at.epoch + epochs })

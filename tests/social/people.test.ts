@@ -53,7 +53,7 @@ it('shows a person’s address only if its host confirms it', async () => {
   expect((await bob.call('people.lookup', { who: alice.did })).handle).toBe(alice.address)
 })
 
-it('holds a stranger’s share outside the log until it is accepted, and drops it if revoked', async () => {
+it('keeps a stranger’s share out of the event log until it is accepted, and drops it if it is revoked', async () => {
   const before = await logLength(bob)
   const revoked = await publish(alice, 'never mind', { people: [bob.address] })
   const id = await publish(alice, 'for you', { people: [bob.address] })
@@ -95,7 +95,7 @@ it('ignores a follow that arrives after its unfollow, and an unsolicited accepta
   expect(await view(alice, bob)).toMatchObject({ follower: 'none', following: 'none' })
 })
 
-it('delivers nothing for a follow that is waiting or declined', async () => {
+it('delivers no posts for a follow request that is pending or declined', async () => {
   await alice.call('profile.set', { approveFollowers: true })
   await follow(bob, alice)
   expect([(await view(bob, alice)).following, (await view(alice, bob)).follower]).toEqual(['pending', 'pending'])
@@ -117,7 +117,7 @@ it('hides a muted person until they are unmuted', async () => {
   expect(await feedIds(bob)).toContain(id)
 })
 
-it('ends follows on a block and refuses new ones, but still honours a revocation', async () => {
+it('ends follows when a person is blocked and refuses new ones, but still applies that person’s share revocations', async () => {
   const id = await publish(bob, 'regretted', { people: [alice.did] })
   expect(await feedIds(alice)).toContain(id)
   await alice.call('people.block', { who: bob.did })
@@ -149,7 +149,7 @@ it('requires a profile before following, and a handle that is unused on the node
   expect(await second.call('profile.get', {})).toEqual({ profile: null })
 })
 
-it('keeps a handle with its owner when an older account claims it through sync', async () => {
+it('keeps a handle with its current owner when an older account claims it through sync', async () => {
   await using host = await socialNode({ handle: 'operator' })
   const { did } = await host.call('accounts.create', {})
   await host.client(did).call('profile.set', { handle: 'victim' })

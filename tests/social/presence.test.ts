@@ -127,7 +127,7 @@ it('shows a user as offline when their WebSocket closes', async () => {
   await expect.poll(() => seenBy(cy)).toMatchObject({ online: false })
 })
 
-it('hides presence from a removed member, and from someone who blocks the sender', async () => {
+it('hides presence from a removed circle member, and from someone who blocks the sender', async () => {
   await ada.call('presence.set', { status: 'available' })
   for (const viewer of [bo, cy]) await expect.poll(() => seenBy(viewer)).toMatchObject({ online: true })
   await ada.call('circles.remove', { circle: family, who: cy.did })

@@ -55,7 +55,7 @@ describe('discovery', () => {
 })
 
 describe('posts', () => {
-  it('renders pages with preview tags, keeping text as text', async () => {
+  it('renders pages with link preview tags, and escapes markup in the text', async () => {
     const id = await publish(`**Bold** #tides ${hostile} [x](javascript:alert(1)) ![x](https://a.example/x.png)`, {
       title: hostile,
     })
@@ -146,7 +146,7 @@ describe('posts', () => {
     expect((await get(attachment[0].url)).status).toBe(404)
   })
 
-  it('pages through the outbox', async () => {
+  it('serves the ActivityPub outbox in pages', async () => {
     await Promise.all(Array.from({ length: 21 }, (_, n) => publish(`Post ${n}`)))
     const { first, totalItems } = await getJson(`${me}/outbox`)
     const page = await getJson(first)
@@ -168,7 +168,7 @@ describe('circles', () => {
   const as = (node: SocialNode, url: string, body?: string, keyId = node.did) =>
     signedHeaders(url, body, { keyId, key: node.context.accountOf(node.did).deviceKey, algorithm: 'hs2019' })
 
-  it('shows outsiders nothing of a secret circle, the name of a private one, and the members of a visible one', async () => {
+  it('shows non-members nothing of a secret circle, only the name of a private one, and the members of a visible one', async () => {
     const view = async (visibility: 'secret' | 'private' | 'visible') =>
       getJson(`${alice.url}/circle/${(await alice.call('circles.create', { name: visibility, visibility })).id}`)
     expect(await view('secret')).toMatchObject({ status: 404 })
@@ -176,7 +176,7 @@ describe('circles', () => {
     expect(await view('visible')).toMatchObject({ items: [alice.did] })
   })
 
-  it('lets a member read a secret circle, and only an admin invite', async () => {
+  it('lets a member read a secret circle, and lets only an admin invite people to it', async () => {
     await using dave = await socialNode({ handle: 'dave' })
     await carol.call('people.follow', { who: alice.address })
     const { id: circle } = await alice.call('circles.create', { name: 'Team' })

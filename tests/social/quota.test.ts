@@ -141,7 +141,7 @@ it('when over quota, still applies a share’s revocation and a reply’s deleti
   expect(await feedIds(ada)).not.toContain(revoked)
 })
 
-it('when over quota, applies a member’s removal that follows more messages than can be held for later', async () => {
+it('when over quota, applies a member’s removal even when the queue of deferred messages is full', async () => {
   const circle = await circleOf(di, 'Flood', [ada])
   await fillQuota()
   const tasks = ada.context.scheduler.scope('test')

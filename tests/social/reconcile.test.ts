@@ -56,7 +56,7 @@ it('rejects a post that was altered by the member who forwarded it', async () =>
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('reports a forwarding member who lists a post in its summary but does not send it', async () => {
+it('reports a member who lists a post in its reconciliation summary but does not send it', async () => {
   expect(await problemsAfter({ items: [], more: false })).toEqual(['summary-invalid'])
 })
 
@@ -88,7 +88,7 @@ it('rejects an oversized reconciliation summary and overlapping tree branches, a
   expect(await feedIds(ada)).toEqual([next])
 })
 
-it('does not forward posts with exceptions or view limits, or posts from before a member joined', async () => {
+it('does not forward posts that exclude people or have view limits, or posts from before a member joined', async () => {
   await using late = await socialNode({ handle: 'late' })
   await joinCircle(owner, circle, late)
   await publish(owner, 'Not for the newcomer', { circles: [circle], except: [late.did] })

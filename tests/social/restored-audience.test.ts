@@ -29,7 +29,7 @@ it('grants no access after a restore to someone who returns a signed share that 
   expect((await ada.call('reconcile.status', {})).problems).toMatchObject([{ error: 'proof-invalid', person: { id: cy.did } }])
 })
 
-it('makes a restored public share private again when a member returns its later, private version', async () => {
+it('makes a public post from a restored backup private again when a member sends back its later, private version', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   await cy.stop()
@@ -63,7 +63,7 @@ async function circleOfThree({ ada, bo, cy, wait }: Trio): Promise<string> {
 const activeIn = async ({ call }: Trio['ada'], circle: string) =>
   (await call('circles.get', { circle })).members.flatMap(({ person, state }) => (state === 'active' ? person.id : [])).sort()
 
-it('hands out no new key when a restored owner removes someone before the members have answered', async () => {
+it('distributes no new circle key when an owner restored from a backup removes a member before the others have responded', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -83,7 +83,7 @@ it('hands out no new key when a restored owner removes someone before the member
   expect(await activeIn(bo, circle)).toEqual([ada.did, bo.did].sort())
 })
 
-it('drops a former member whom only the restored owner still lists', async () => {
+it('removes a member who had left but is still listed in the owner’s restored backup', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -98,7 +98,7 @@ it('drops a former member whom only the restored owner still lists', async () =>
   expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
 })
 
-it('ends the hold without a removed member, when only that member’s node knows of the removal', async () => {
+it('withholds a restored owner’s delayed post from a removed member, even when only that member’s node knows of the removal', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -120,7 +120,7 @@ it('ends the hold without a removed member, when only that member’s node knows
   expect((await ada.call('shares.get', { share: id })).delivery).toMatchObject({ total: 1, delivered: 1 })
 })
 
-it('repeats a revocation to a restored recipient, although its author crashed right after making it', async () => {
+it('resends a revocation to a recipient restored from a backup, even if the author crashed right after revoking', async () => {
   await using world = await startTrio()
   const { ada, bo, wait } = world
   const { id: share } = await ada.call('shares.create', { comment: 'For Bo', policy: { people: [bo.did] } })

@@ -30,7 +30,7 @@ async function share(text: string, policy: object) {
   return id
 }
 
-it('finds the end of a long private post and its reply, and drops both rows when it is revoked', async () => {
+it('finds text at the end of a long private post and in its reply, and removes both from the index when the post is revoked', async () => {
   const before = (await rows('record_text')).length
   const id = await share(`Tides ${'rise and fall '.repeat(4000)}at the estuary`, { people: [bo.did] })
   await ada.call('feed.reply', { id, text: 'Which estuary?' })
@@ -48,7 +48,7 @@ it('finds the end of a long private post and its reply, and drops both rows when
   expect(await bo.call('search.find', { q: 'estuary', in: 'all' })).toMatchObject({ items: [], total: 0 })
 })
 
-it('hides a muted author’s public post, and drops a post that is evicted', async () => {
+it('hides a muted author’s public post from search, and removes an evicted post from the index', async () => {
   await share('Notes on lichen', { public: true })
   expect(await kinds('lichen')).toEqual(['post'])
   await bo.call('people.mute', { who: ada.did })
@@ -100,7 +100,7 @@ it.each(['rank', 'newest'] as const)('pages through the library and messages tog
   expect([found.length, page.total]).toEqual([8, 8])
 })
 
-it('searches only the library by default and for assistants', async () => {
+it('searches only the library, not social content, by default and for AI assistants', async () => {
   await bo.say(chat, 'A secret about quinces')
   expect((await bo.call('search.find', { q: 'quinces' })).items).toEqual([])
   const access = { name: 'test', scopes: ['read' as const], tags: [], projects: [] }
@@ -122,7 +122,7 @@ it('adds stored social data to the search index in the background after a start'
 })
 
 // Last, because it moves the clock.
-it('hides expired posts and their replies at once, and drops their rows at the next maintenance', async () => {
+it('hides expired posts and their replies from search immediately, and removes them from the index at the next maintenance', async () => {
   const count = async () => [(await rows('record_text')).length, (await rows('cached_text')).length]
   const before = await count()
   const expires = Date.now() + 600_000

@@ -45,26 +45,26 @@ beforeAll(async () => {
   items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
 })
 
-it('omits injected text and rolled-back turns when sharing a stored session, also from its title', async () => {
+it('omits agent-injected text and rolled-back turns from a shared session and from its title', async () => {
   const { content } = await ada.call('shares.preview', { items })
   expect(textOf(content)).toBe('Add a schedule\n\nAdd a schedule\n\nIt runs at dawn.\n\nPrint it\n\nWater daily')
 })
 
-it('shares injected text on request, but not as the user’s words', async () => {
+it('shares agent-injected text on request, but does not attribute it to the user', async () => {
   const { content } = await ada.call('shares.preview', { items, include: ['tools', 'system'] })
   const spoken = (role: string) => content.units.flatMap((unit) => (unit.role === role ? unit.text.trim() : [])).join('|')
   expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb|leeks'])
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('counts the selected parts, and shares injected text that was explicitly selected', async () => {
+it('counts the selected parts, and shares agent-injected text that was explicitly selected', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })
   expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
 })
 
-it('shares nothing more when parts are omitted, and keeps them out after an edit', async () => {
+it('does not expose hidden text when parts are omitted from a share, and keeps those parts out after an edit', async () => {
   const [conversation] = items as [ConversationId]
   const { items: units } = await ada.call('conversations.units', { conversation })
   const unitOf = (words: string) => units.find(({ text }) => text.includes(words)) as (typeof units)[number]
@@ -77,7 +77,7 @@ it('shares nothing more when parts are omitted, and keeps them out after an edit
   await ada.call('shares.revoke', { share })
 })
 
-it('drops a title that repeats an omitted question', async () => {
+it('leaves out a share’s title when it repeats a question that was omitted', async () => {
   const title = 'Is this rash serious?'
   const { id } = await ada.call('library.capture', { title, text: `${title}\n\nHow do I prune roses?` })
   const { items: units } = await ada.call('conversations.units', { conversation: id })
@@ -104,7 +104,7 @@ it('gives MCP clients hidden messages only on request', async () => {
   expect([(await read()).includes('hernia'), (await read(true)).includes('hernia')]).toEqual([false, true])
 })
 
-it('redacts a share further after its conversation has changed, and after it is deleted', async () => {
+it('can redact more words from a share after its source conversation was edited or deleted', async () => {
   const { id } = await ada.call('library.capture', { text: 'Initech pays Globex', title: 'Deal' })
   const share = await publish(ada, 'Note', { link: true }, { items: [id] })
   const [unit] = (await ada.call('conversations.units', { conversation: id })).items
@@ -119,7 +119,7 @@ it('redacts a share further after its conversation has changed, and after it is 
   expect(await redact('Globex', 'pays')).toBe('Deal\n\nNote\n\n[redacted] [redacted] [redacted]')
 })
 
-it('lists the live shares of a conversation, also after it is deleted', async () => {
+it('lists the active shares of a conversation, also after the conversation is deleted', async () => {
   const [live, revoked] = [await publish(ada, 'A', { link: true }, { items }), await publish(ada, 'B', { link: true }, { items })]
   await publish(ada, 'Unrelated', { link: true })
   await ada.call('shares.revoke', { share: revoked })

@@ -25,7 +25,7 @@ const save = async (options = {}) => (await ada.call('shares.file', { items, ...
 const dataBlock = /(?<=data-signature="[^"]*">)[^<]+/
 const manifestOf = (html: string) => gunzipSync(Buffer.from(dataBlock.exec(html)?.[0] ?? '', 'base64')).toString()
 
-it('writes a share file with the previewed content and nothing redacted, which loads no resources and runs no scripts', async () => {
+it('writes a share file with exactly the previewed content, which leaks no redacted text, loads no resources and runs no scripts', async () => {
   const { content, digest } = await ada.call('shares.preview', { items })
   const html = await save({ digest })
   expect(readShareFile(html)).toMatchObject({ content, author: undefined, signer: undefined })
@@ -115,7 +115,7 @@ it('shares a sub-agent’s redacted steps with the tool calls, and imports them 
   expect(again.map(({ text, step }) => [text, step])).toEqual(units.map(({ text, step }) => [text, step]))
 })
 
-it('adds no steps to an edited share when its sub-agent was imported later', async () => {
+it('does not add a subagent’s steps to an edited share when they were imported after the share was created', async () => {
   await using bob = await socialNode({ handle: 'bob' })
   await importInto(bob, 'session.jsonl', agentSession.replaceAll(/^.*"helper".*\n/gm, ''))
   const source = { items: await conversationsOf(bob), include: ['tools' as const] }

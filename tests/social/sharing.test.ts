@@ -101,14 +101,17 @@ it('does not let a removed member’s keys decrypt new shares', async () => {
   ])
 })
 
-it.each([false, true])('gives a new member earlier shares only with history on (%s)', async (history) => {
-  const circle = await circleOf(ada, `History ${history}`, [], history)
-  const id = await publish(ada, 'Earlier', { circles: [circle] })
-  await joinCircle(ada, circle, bo)
-  expect([await has(bo, id), await waysIn(bo, id)]).toEqual([history, history ? 3 : 0])
-})
+it.each([false, true])(
+  'gives a new circle member earlier shares only when the circle’s history is enabled (%s)',
+  async (history) => {
+    const circle = await circleOf(ada, `History ${history}`, [], history)
+    const id = await publish(ada, 'Earlier', { circles: [circle] })
+    await joinCircle(ada, circle, bo)
+    expect([await has(bo, id), await waysIn(bo, id)]).toEqual([history, history ? 3 : 0])
+  },
+)
 
-it('lets circle admins invite but not viewers post, and rotates a circle’s key when it is too old', async () => {
+it('lets circle admins invite, does not let viewers post, and rotates a circle’s key when it is too old', async () => {
   const circle = await circleOf(ada, 'Roles', [bo])
   const invite = () => bo.call('circles.invite', { circle, who: cy.address, role: 'viewer' })
   await expect(invite()).rejects.toMatchObject({ code: 'forbidden' })
@@ -154,7 +157,7 @@ it('delivers no share before consent is given, and asks again when the content c
 })
 
 it.each(['@cy@HOST', '@_@example.org', '@git@example.org'])(
-  'sends nothing to %s, whom only the conversation mentions',
+  'sends nothing to %s, who is mentioned only inside the shared conversation',
   async (name) => {
     const { id } = await ada.call('library.capture', { text: `Also tell ${name.replace('HOST', cy.host)} about it` })
     const preview = await ada.call('shares.preview', { items: [id] })

@@ -24,7 +24,7 @@ async function edit(share: string, changes: object) {
   await settled(...all)
 }
 
-it('sends a redaction and a narrower policy to people who got the post through a reshare', async () => {
+it('sends a redaction and a more restrictive policy to people who got the post through a reshare', async () => {
   const id = await publish(ada, 'Our client is Initech')
   await bo.call('feed.reshare', { id })
   await settled(...all)
@@ -35,7 +35,7 @@ it('sends a redaction and a narrower policy to people who got the post through a
   expect([(await feedIds(bo)).includes(id), (await feedIds(cy)).includes(id)]).toEqual([true, false])
 })
 
-it('fetches a reshared post again before it is opened or saved, in case its author does not know the reader', async () => {
+it('refreshes a reshared post when it is opened or saved, so that the author’s edits reach readers unknown to the author', async () => {
   const [opened, saved] = [await publish(ada, 'Our client is Globex'), await publish(ada, 'Keep this')]
   for (const id of [opened, saved]) await bo.call('feed.reshare', { id })
   await settled(...all)
@@ -50,7 +50,7 @@ it('fetches a reshared post again before it is opened or saved, in case its auth
   await expect.poll(async () => (await itemOf(cy, saved))?.permissions.save).toBe(false)
 })
 
-it('warns before a private post is quoted more widely, and removes the quote with its source', async () => {
+it('warns before a private post is quoted to a wider audience, and removes the quote when the quoted post is revoked', async () => {
   const circles = [await circleOf(ada, 'Close', [bo])]
   const quote = await publish(ada, 'I am leaving my job', { circles })
   const { privateQuote } = await ada.call('shares.preview', { comment: 'News', quote })
@@ -67,7 +67,7 @@ it('warns before a private post is quoted more widely, and removes the quote wit
   await settled(newcomer, ada)
 })
 
-it('removes quotes with a wider audience when a private post’s audience is narrowed', async () => {
+it('removes quotes that have a wider audience when the quoted private post’s audience is narrowed', async () => {
   const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
   const ids: string[] = []
   for (const policy of [{ public: true }, { people: [cy.did] }, { people: [bo.did] }])
@@ -118,7 +118,7 @@ it('stops storing other people’s shares once half the quota is used', async ()
   await cy.call('account.set-quota', { quota: null })
 })
 
-it('lets an account that is over its quota revoke, narrow, redact, remove, unfollow and block', async () => {
+it('lets an account that is over its quota revoke, restrict and redact shares, remove members, unfollow and block', async () => {
   await follow(ada, cy)
   const circle = await circleOf(ada, 'Quota', [bo, cy])
   const [revoked, narrowed] = [await publish(ada, 'One'), await publish(ada, 'Two Initech')]

@@ -32,7 +32,7 @@ async function costOf(work: () => Promise<unknown>) {
   return { commits: commits.length, events: (await rows('event')) - events }
 }
 
-it('stores a short post in one commit and one event, and writes no file', async () => {
+it('stores a short post in one database commit and one event, and writes no file', async () => {
   expect(await costOf(() => post('Sow fennel in May.'))).toEqual({ commits: 1, events: 1 })
   expect(await readdir(join(ada.data, 'blobs'), { recursive: true })).toEqual(['incoming'])
   expect(await rows('blob_awaited')).toBe(0)
@@ -44,7 +44,7 @@ it('stores a like and a reply in one commit each', async () => {
   expect(await costOf(() => ada.call('feed.reply', { id, text: 'Done.' }))).toEqual({ commits: 1, events: 1 })
 })
 
-it('lets concurrent posts and likes share commits and events', async () => {
+it('batches concurrent posts and likes into shared commits and events', async () => {
   const ids: string[] = []
   const posting = () => Promise.all(Array.from({ length: 16 }, async (_, n) => ids.push((await post(`Row ${n}`)).id)))
   const posts = await costOf(posting)
@@ -55,7 +55,7 @@ it('lets concurrent posts and likes share commits and events', async () => {
   expect((await costOf(liking)).events).toBeLessThanOrEqual(2)
 })
 
-it('queues the messages to followers in the post’s own commit', async () => {
+it('queues a post’s deliveries to followers in the same commit as the post', async () => {
   await follow(bo, ada)
   await settled(...all)
   commits = []
@@ -66,7 +66,7 @@ it('queues the messages to followers in the post’s own commit', async () => {
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('serves a short post’s package from the database, and deletes the row only once the share is revoked', async () => {
+it('serves a short post’s content from the database, and deletes that row only once the share is revoked', async () => {
   const { blobs, reader, records, accountOf, keysOf } = ada.context
   const { id, link } = await post('Only with the link.', { link: true })
   const body = new Uint8Array(await (await fetch(`${ada.url}/s/${id}/package`)).arrayBuffer())

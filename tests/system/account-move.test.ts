@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => host.close())
 const newCode = async (): Promise<string> => (await host.call('hosting.create-invite', {})).code
 
-it('moves an account to a host and away again, and restores its backup', { timeout: 300_000 }, async () => {
+it('moves an account to a hosting server and away again, and restores its backup', { timeout: 300_000 }, async () => {
   await moveThereAndBack(host.url, await newCode())
 })
 

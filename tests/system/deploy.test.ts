@@ -64,7 +64,7 @@ describe('Compose', () => {
     await expect(config(join(deploy, file), {})).rejects.toThrow(/Set [A-Z_]+/)
   })
 
-  it('gives HAProxy variables with which it accepts its configuration', async (context) => {
+  it('sets environment variables that make the HAProxy configuration valid', async (context) => {
     requiresPrograms(context, 'docker-compose', 'haproxy', 'openssl')
     const { haproxy } = await config(join(deploy, 'cluster/compose.yaml'), variables)
     const certificate = join(await newFolder(), 'certificate.pem')

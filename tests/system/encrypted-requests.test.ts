@@ -86,7 +86,7 @@ it('refuses to pair a device that expects a different node', async () => {
   expect(claimed?.instance).toBe(instance)
 })
 
-it('accepts neither a forged error nor the response to another request', async () => {
+it('rejects a forged error, and a response that belongs to another request', async () => {
   let earlier: ArrayBuffer | undefined
   const repeating: Fetch = async (path, init) => {
     if (path !== encryptedPath) return await plain(path, init)
@@ -149,7 +149,7 @@ it('authenticates requests on a libp2p stream, and gives them no local privilege
   await expect(statusOf('/api/v1/devices', {}, 0, [Buffer.from('GET /metrics HTTP/1.1\r\n\r\n')])).rejects.toThrow()
 })
 
-it('repeats a read after the node restarts, but leaves repeating a write to the caller', async () => {
+it('retries a read after the node restarts, but does not retry a write automatically', async () => {
   const [reader, writer] = [createEncryptedFetch(plain, instance), createEncryptedFetch(plain, instance)]
   for (const send of [reader, writer]) await (await send('/api/v1/devices')).text()
   await node.stop()

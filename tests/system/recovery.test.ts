@@ -14,7 +14,7 @@ async function phraseOption(machine: Machine): Promise<string[]> {
   return ['--phrase-file', path]
 }
 
-it('keeps what a node wrote before it learned that it was revoked and that content was deleted', async () => {
+it('keeps a node’s unsynced writes from before it learned of its revocation and of a deletion', async () => {
   await using home = await newMachine()
   await using laptop = await newMachine()
   const { origin } = await home.serve()
@@ -34,7 +34,7 @@ it('keeps what a node wrote before it learned that it was revoked and that conte
   }
 })
 
-it('asks for the second account’s own phrase after a restore', async () => {
+it('requires a second account’s own recovery phrase after a backup with two accounts is restored', async () => {
   await using lost = await newMachine()
   await using restored = await newMachine()
   await lost.serve()

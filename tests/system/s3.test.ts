@@ -35,7 +35,7 @@ async function objectKeys(): Promise<string[]> {
 
 blobsAcceptance('S3', async () => open())
 
-it('uploads a large blob in parts, and finishes reading it while it is stored again', async () => {
+it('uploads a large blob in parts, and completes a read while the same blob is being stored again', async () => {
   const blobs = open()
   const bytes = Uint8Array.from(randomBytes(9 * 1024 * 1024))
   const { id } = await blobs.put(alice, inPieces(bytes, 500_000))
@@ -64,7 +64,7 @@ it('stores no plaintext, detects a modified object and repairs it on the next pu
   expect(await readAll(blobs.read(alice, id))).toEqual(bytes)
 })
 
-it('refuses a deletion that arrives after the lease has ended, and accepts one before', async () => {
+it('refuses a deletion that arrives after the account’s lease has ended, and accepts one that arrives before', async () => {
   let lease = async () => 600_000
   const blobs = open({ lease: () => lease() })
   const put = async (byte: number) => (await blobs.put(alice, inPieces(Uint8Array.of(byte)))).id

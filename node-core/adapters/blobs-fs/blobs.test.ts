@@ -62,21 +62,21 @@ describe.for(['delete', 'sweep'] as const)('FsBlobs in a cluster: %s', (method) 
   }
   const kept = { error: 'unavailable', size: 1, files: 1 }
 
-  it('removes the file while the lease is held, even if another account’s lease is taken over', async () => {
+  it('deletes a blob’s file while the account’s lease is held, even if another account’s lease is taken over', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
   })
 
-  it('keeps the file without the lease', async () => {
+  it('does not delete a blob’s file when the process does not hold the account’s lease', async () => {
     expect(await removeWith(() => Promise.reject(new VivimError('unavailable')))).toEqual(kept)
   })
 
-  it('keeps the file if the account is taken over after the lease was checked', async () => {
+  it('does not delete a blob’s file when another process takes over the account after the lease check', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(alice))).toEqual(kept)
   })
 })
 
 describe('FsBlobs', () => {
-  it('resets a file’s age when it is stored again, so a sweep keeps it', async () => {
+  it('resets a file’s age when it is stored again, so that the cleanup of unused files keeps it', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const bytes = Buffer.from('asked for again')
@@ -89,7 +89,7 @@ describe('FsBlobs', () => {
     expect(await blobs.sweep(alice, new Set(), hourAgo)).toBe(1)
   })
 
-  it('reveals no content, digest or account on disk, and makes files readable only by their owner', async (context) => {
+  it('stores no readable content, hash or account id on disk, and makes files readable only by their owner', async (context) => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const { id } = await blobs.put(alice, inPieces(new TextEncoder().encode('a planted sentence '.repeat(9000))))

@@ -21,13 +21,13 @@ describe('the address policy', () => {
     '/ip6/fe80::1',
     '/dnsaddr/example.org',
     '/unix/socket',
-  ])('refuses %s from a stranger', async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]))
+  ])('refuses to dial %s when a stranger supplied it', async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]))
 
-  it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])('permits %s', (address) => {
+  it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])('allows dialling %s', (address) => {
     expect(internet.mayDial(address)).toBe(true)
   })
 
-  it('dials a stranger’s host name only by its checked addresses', async () => {
+  it('resolves a host name from a stranger, and dials only the IP addresses that passed the check', async () => {
     expect(internet.mayDial('/dns/example.org/tcp/1')).toBe(false)
     expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
   })
@@ -38,7 +38,7 @@ describe('the address policy', () => {
     expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)
   })
 
-  it('refuses other people’s addresses in its own subnet when the node hosts accounts', async () => {
+  it('refuses to dial addresses in its own subnet, except known neighbours, when the node hosts accounts', async () => {
     const hosting = createAddressPolicy({ listen: [], internet: true, dialsSubnets: () => false }, machine)
     const addresses = ['/ip4/192.168.1.9/tcp/22', '/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1']
     expect(addresses.map(hosting.mayDial)).toEqual([false, false, true])
@@ -46,7 +46,7 @@ describe('the address policy', () => {
     expect(addresses.map(hosting.mayDial)).toEqual([false, true, true])
   })
 
-  it('stays on the local network in LAN mode, in both directions', () => {
+  it('allows only local network connections, incoming and outgoing, in LAN mode', () => {
     const addresses = ['/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1', '/ip4/192.168.2.9/tcp/1']
     expect(addresses.map(lan.mayDial)).toEqual([true, false, false])
     expect(addresses.map(lan.mayAccept)).toEqual([true, false, false])

@@ -60,7 +60,7 @@ describe('an unknown certificate authority', () => {
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
   })
 
-  it('is not trusted for an address missing from the certificate', async () => {
+  it('is not trusted for a host address that the server’s certificate does not list', async () => {
     const url = await secureNode(root, ['10.0.0.1'])
     received.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -71,7 +71,7 @@ describe('an unknown certificate authority', () => {
     expect(received).toEqual([])
   })
 
-  it('is not inferred from a chain that omits the root', async () => {
+  it('is not taken from a certificate chain that omits the root certificate', async () => {
     const { key, cert } = makeLeaf(root, ['127.0.0.1'], Date.now(), random)
     const url = await listening(createServer({ key, cert }, answers), 'https')
     await expect(httpPeers.authorityAt(url, signal)).rejects.toMatchObject({

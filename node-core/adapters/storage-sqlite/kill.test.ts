@@ -54,7 +54,7 @@ describe('a killed writer', () => {
     expect(await storage.check()).toEqual([])
   })
 
-  it('locks out other processes while it is alive, and is named in their error', async () => {
+  it('prevents other processes from opening the store while it is alive, and their error identifies it', async () => {
     const child = spawn(process.execPath, [fixture, directory], { stdio: ['ignore', 'pipe', 'inherit'] })
     const exited = once(child, 'exit')
     await once(child.stdout, 'data')

@@ -80,7 +80,7 @@ describe('the database files', () => {
   })
 })
 
-describe('opening', () => {
+describe('opening a store', () => {
   it('refuses a second open in the same process, and allows it after closing', async () => {
     const storage = await open()
     await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is locked by process ${process.pid}.` })
@@ -122,7 +122,7 @@ describe('opening', () => {
     expect((await fresh.facts()).schemaVersion).toBe(4)
   })
 
-  it('restricts a directory that others can read to its owner', async () => {
+  it('makes the data directory owner-only when other users can read it', async () => {
     await mkdir(directory)
     await chmod(directory, 0o755)
     await (await open())[Symbol.asyncDispose]()
@@ -233,8 +233,8 @@ describe('after an unclean shutdown', () => {
   })
 })
 
-describe('a reader beside the writer', () => {
-  it('sees what was committed, cannot write, and outlives the writer', async () => {
+describe('a read-only connection alongside the writer', () => {
+  it('sees committed data, cannot write, and keeps working after the writer closes', async () => {
     const storage = await open()
     await using reader = await openSqliteReader({ directory })
     await fill(storage, 3)

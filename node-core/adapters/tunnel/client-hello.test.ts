@@ -22,6 +22,6 @@ it.each([
   ['a huge length', record(Buffer.from([1, 255, 255, 255]))],
   ['a body that is cut short', record(Buffer.from([1, 0, 0, 2, 3, 3]))],
   ['endless empty records', Buffer.concat(Array(100).fill(record(Buffer.alloc(0))))],
-])('rejects %s', (_name, bytes) => {
+])('rejects %s as a TLS ClientHello', (_name, bytes) => {
   expect(() => parseClientHello(bytes)).toThrow(RangeError)
 })

@@ -67,11 +67,11 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
     },
   )
 
-  it('ends cloudflared when Cloudflare has deleted the tunnel', async () => {
+  it('stops cloudflared when Cloudflare has deleted the tunnel', async () => {
     await expect(run(provider(), quick, cloudflared('', NOT_FOUND), true)).rejects.toThrow(/no longer knows.*new address/)
   })
 
-  it('waits for a new tunnel that Cloudflare does not know yet', async () => {
+  it('leaves cloudflared running when Cloudflare reports a new tunnel as not found yet', async () => {
     await expect(run(provider(), quick, cloudflared(NOT_FOUND, 'exit 1'), true)).rejects.toThrow(/cloudflared stopped/)
   })
 

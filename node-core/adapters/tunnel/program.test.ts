@@ -40,7 +40,7 @@ describe.skipIf(process.platform === 'win32').for([
     ['echo "error while loading shared libraries" >&2; exit 127', 'error while loading shared libraries.'],
     ['exit 3', 'Its exit code was 3.'],
     ['kill -KILL $$', 'It got the signal SIGKILL.'],
-  ])('gives the cause and a remedy after: %s', async ([script, cause]) => {
+  ])('reports the cause and a fix when its program fails with: %s', async ([script, cause]) => {
     await writeFile(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     const proxies = { setOwn() {} } as unknown as Proxies
     const providers: Record<typeof provider, TunnelProvider> = {

@@ -72,7 +72,7 @@ describe('the node’s own certificate', () => {
     expect(at.received).toHaveLength(2)
   })
 
-  it('covers only local names that the root may sign', () => {
+  it('covers only the local host names that the root certificate may sign for', () => {
     expect(machineNames()).toEqual(expect.arrayContaining(['localhost', '127.0.0.1']))
     expect(['Shelf', 'shelf.lan', 'Ärger', '', '-a'].map(localName)).toEqual([
       'shelf.local',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { openMemoryStorage } from '../../adapters/storage-memory/storage.ts'
 import { createExecutor } from './execute.ts'
 
-it('rolls back only the call whose required statement matched nothing', async () => {
+it('rolls back only the failing call in a batch when its required statement matches no row', async () => {
   const sql = 'CREATE TABLE counter (n INTEGER) STRICT; INSERT INTO counter VALUES (0)'
   await using storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'counter', sql }] })
   const execute = createExecutor(storage)

@@ -106,7 +106,7 @@ describe('the help', () => {
     },
   )
 
-  it('names a command’s subcommands after its own options', () => {
+  it('lists a command’s subcommands below its options', () => {
     expect(helpOf(commands.filter(({ name }) => /^share\b/.test(name)))).toMatch(
       /--circle[\s\S]+Related commands[\s\S]+vivim share revoke/,
     )

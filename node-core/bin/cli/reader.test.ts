@@ -35,7 +35,7 @@ describe('a conversation branch rendered as text', () => {
     expect(text).toContain(`‹ --branch ${message('p')}`)
     expect(text).toContain(`› --branch ${message('n')}`)
   })
-  it('collapses non-dialogue content unless everything is requested', () => {
+  it('collapses system prompts, reasoning and tool calls unless all content is requested', () => {
     const units = [
       unit('b', 0, { role: 'system', text: 'You are', folded: true }),
       unit('b', 1, { text: ' a system prompt' }),

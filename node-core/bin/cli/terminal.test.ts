@@ -48,7 +48,7 @@ describe('a terminal', () => {
   })
 })
 
-describe('progress', () => {
+describe('progress output', () => {
   const step = (done: number, stage = 'Importing') => ({ stage, done, total: 100, detail: '5 messages' })
   it('is a bar in one line on a terminal', () => {
     const { terminal, err, advance } = stage({ tty: true })
@@ -124,8 +124,8 @@ describe('prompts', () => {
   })
 })
 
-describe('failures', () => {
-  it('are printed as short text, or as a problem document in JSON mode', () => {
+describe('command errors', () => {
+  it('are printed as short text, or as a JSON problem document in JSON mode', () => {
     const plain = stage()
     expect(fail(new VivimError('store-locked', 'It is process 7.'), plain.terminal)).toBe(1)
     expect(plain.err()).toBe('vivim: Another process has this data directory open.\nIt is process 7.\n')

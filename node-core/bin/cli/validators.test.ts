@@ -58,7 +58,7 @@ const fault = (args: string[]): string => {
 }
 
 describe('options with values', () => {
-  it.each(all)('are validated: %s', (_, command, name, option) => {
+  it.each(all)('are validated against the option’s type: %s', (_, command, name, option) => {
     const kind = nameOf(option.takes)
     // A command's own validator must at least refuse an absurdly long value.
     const values = kind ? examples[kind] : { good: [], bad: ['x'.repeat(10_000)] }

@@ -71,7 +71,7 @@ it('reports restore progress, and leaves no files when cancelled', async () => {
   expect(left).toEqual(['arrived'])
 })
 
-it('lists the devices added before this one, but not those added later', () => {
+it('lists the devices that were added before the restored device, but not those added later', () => {
   const [lost, own, stranger] = [1, 2, 3].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did, Did]
   const items = [lost, own, stranger].map((did) => ({ did, current: did === own }))
   expect(devicesBefore(items)).toEqual([lost])

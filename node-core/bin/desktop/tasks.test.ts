@@ -50,7 +50,7 @@ async function store() {
   return { directory, open, os, parts, made, typedBack }
 }
 
-it('uses the generated passphrase, and deletes it once no key file needs it', async () => {
+it('deletes the auto-generated passphrase once the user has chosen their own', async () => {
   const { directory, open, os, parts, made } = await store()
   await doKeysTask({ do: 'change-passphrase', next: bytes('my own words') }, parts)
   expect(await made.read()).toBeUndefined()
@@ -63,7 +63,7 @@ it('uses the generated passphrase, and deletes it once no key file needs it', as
   expect(await os.get('device:a')).toEqual(Uint8Array.of(1))
 })
 
-it('keeps the generated passphrase while the key file still needs it', async () => {
+it('keeps the auto-generated passphrase while the key file is still encrypted with it', async () => {
   const { os, parts, made } = await store()
   os.set = async () => undefined
   await expect(doKeysTask({ do: 'move-to-keychain' }, parts)).rejects.toMatchObject({ code: 'keychain-unavailable' })
@@ -85,7 +85,7 @@ it('returns the recovery phrase as bytes, and zeroes the phrase typed for confir
   expect([...given, ...again].every((byte) => byte === 0)).toBe(true)
 })
 
-it('rejects a recovery phrase that would restore nothing, and zeroes it', async () => {
+it('rejects a recovery phrase that would restore nothing, and zeroes its buffer', async () => {
   const { parts } = await store()
   const check = (text: string, alone: boolean) => doKeysTask({ do: 'check-phrase', phrase: bytes(text), alone }, parts)
   await expect(check('abandon abandon', false)).rejects.toMatchObject({ code: 'phrase-invalid' })

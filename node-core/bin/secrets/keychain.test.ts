@@ -88,7 +88,7 @@ describe('a new store', () => {
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
-  it('stores its keys in a file when a passphrase is given by option or by systemd', async () => {
+  it('stores its keys in a file when a passphrase is supplied by a command-line option or by systemd', async () => {
     const path = await passphraseFile()
     expect((await use(start(undefined, { passphraseFile: path, openOs: async () => new MemoryKeychain() }))).name).toBe(
       'passphrase file',
@@ -111,8 +111,8 @@ describe('a new store', () => {
   })
 
   it.each([
-    ['in a terminal, at Enter', [''], false],
-    ['without a terminal, where asked to', undefined, true],
+    ['in a terminal when the user just presses Enter', [''], false],
+    ['without a terminal when that is requested', undefined, true],
   ] as const)('generates and saves a passphrase %s', async (_, typed, generate) => {
     const first = start(typed && [...typed], { generate })
     await use(first)
@@ -138,7 +138,7 @@ describe('a new store', () => {
   })
 })
 
-describe('a store with keys', () => {
+describe('a store that already has keys', () => {
   it('does not fall back to another keychain when the system keychain is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const path = await passphraseFile()
@@ -194,7 +194,7 @@ describe('a store with keys', () => {
   })
 })
 
-describe('recovering', () => {
+describe('choosing the keychain during account recovery', () => {
   it('keeps using the key file when its passphrase is known', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
@@ -203,7 +203,7 @@ describe('recovering', () => {
     )
   })
 
-  it('moves aside a key file that cannot be opened, and chooses the key storage again', async () => {
+  it('renames a key file that cannot be opened, and selects a new place for the keys', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const os = new MemoryKeychain()
     expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainForRecovery)).toBe(os)

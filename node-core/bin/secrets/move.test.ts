@@ -145,7 +145,7 @@ describe('moving the keys', () => {
     },
   )
 
-  it('does not touch a key file that no move created', async () => {
+  it('does not touch an existing key file that was not created by a move', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

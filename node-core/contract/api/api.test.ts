@@ -28,7 +28,7 @@ describe('the list of methods', () => {
     expect(new Set(addresses).size).toBe(addresses.length)
   })
 
-  it('pages by cursor, at most 200 entries (trees 5,000, outlines 2,000) at a time', () => {
+  it('pages every list by cursor, with at most 200 entries per page (5,000 for trees, 2,000 for outlines)', () => {
     for (const [name, method] of methods) {
       if (!('limit' in method.input.shape)) continue
       expect(Object.keys(method.input.shape), name).toContain('cursor')

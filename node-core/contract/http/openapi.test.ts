@@ -9,7 +9,7 @@ import { openApiPage } from './openapi-page.ts'
 const document: any = JSON.parse(JSON.stringify(openApi(api, '1.2.3')))
 
 describe('the OpenAPI document', () => {
-  it.each(Object.entries<Method>(api))('describes %s', (name, method) => {
+  it.each(Object.entries<Method>(api))('describes the method %s', (name, method) => {
     const { verb, path, pathFields, rest } = addressOf(method)
     const operation = document.paths[path][verb.toLowerCase()]
     expect(operation.operationId).toBe(name)

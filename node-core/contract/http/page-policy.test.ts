@@ -13,7 +13,7 @@ const scriptIn = (name: string): string => {
     .digest('base64')}`
 }
 
-it('allows only the frames’ own scripts to run', () => {
+it('lets each embedded frame run only its own scripts', () => {
   expect(scriptIn('artifact-still.html')).toBe(artifactScript)
   expect(scriptIn('artifact-live.html')).toBe(artifactScript)
   expect(scriptIn('artifact-check.html')).toBe(checkScript)

@@ -15,7 +15,7 @@ describe('import reason messages', () => {
     expect(wordsOf(importReason('no-id', { field: 'uuid' }))).toBe('it has no id (no “uuid”)')
   })
 
-  it('are all used in the source', () => {
+  it('are each used somewhere in the source code', () => {
     const sources = globSync('{features,app}/**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.test.ts'))
       .map((path) => readFileSync(join(root, path), 'utf8'))

@@ -77,7 +77,7 @@ describe('vivim doctor', () => {
     await expect(verified(store, AbortSignal.abort())).rejects.toThrow()
   })
 
-  it('refuses repair and verification requests from a session when the node has several accounts', async () => {
+  it('refuses repair and verification requests from a browser session when the node has several accounts', async () => {
     await using store = await testStore()
     const asked = { caller: 'session', capabilities: ['admin'], signal: new AbortController().signal } as const
     const alone = handlersOf(store)
@@ -90,7 +90,7 @@ describe('vivim doctor', () => {
     }
   })
 
-  it('re-dates only events that were dated in the future', async () => {
+  it('corrects the timestamps of future-dated events only', async () => {
     await using store = await testStore()
     const newest = async () =>
       (await store.reader.get<{ newest: number }>('SELECT max(milliseconds) AS newest FROM event'))?.newest

@@ -27,7 +27,7 @@ async function createAndDelete(store: TestStore) {
   await store.call('notes.delete', { note: id })
 }
 
-it('purges deleted data once for many deletions, and not again after a restart', async () => {
+it('runs one purge of deleted data for many deletions, and does not repeat it after a restart', async () => {
   await using store = await testStore()
   const pass = start(store)
   expect(await pass()).toEqual([])
@@ -47,7 +47,7 @@ it('repeats a purge that failed, with or without a restart', async () => {
   }
 })
 
-it('does not miss a deletion that is made during a purge', async () => {
+it('also purges a deletion that is made while a purge is running', async () => {
   await using store = await testStore()
   const pass = start(store)
   await createAndDelete(store)

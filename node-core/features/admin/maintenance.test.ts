@@ -68,7 +68,7 @@ async function opened() {
   return { store, clock, begin, kept, counted }
 }
 
-describe('the sweep of unused files', () => {
+describe('the cleanup of unused files', () => {
   it('removes files unused for a day, and counts the remaining ones', async () => {
     const { clock, begin, kept, counted } = await opened()
     clock.advance(DAY - 1)
@@ -114,7 +114,7 @@ describe('the sweep of unused files', () => {
   })
 })
 
-it('retries an index merge that conflicts with a rebuild', async () => {
+it('retries a search index merge that conflicts with a rebuild', async () => {
   const { begin } = await opened()
   let calls = 0
   await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))
@@ -134,7 +134,7 @@ describe('notes', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('39')
   })
 
-  it('are compacted later when compaction was deferred, however old they are', async () => {
+  it('are compacted once background work resumes, however long ago they were edited', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })

@@ -20,7 +20,7 @@ it('allows all work by default, and restricts it by power level and by the userâ
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('aborts background work that becomes disallowed, and requests a poll only when waiting work may resume', async () => {
+it('aborts background work when power saving disallows it, and triggers a poll only when waiting work can resume', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)

@@ -34,8 +34,8 @@ const say = (role: Role, ...parts: (string | Part)[]) => ({
   parts: parts.map((part): Part => (typeof part === 'string' ? { type: 'text', text: part } : part)),
 })
 
-describe('the history given to an agent', () => {
-  it('turns system text and tool calls into quotations, and neutralizes agent programs’ tags', () => {
+describe('the conversation history passed to a coding agent', () => {
+  it('turns system text and tool calls into quotations, and escapes tags that coding agents would interpret', () => {
     const { turns, prompt } = continuationOf(
       id,
       '',
@@ -60,7 +60,7 @@ describe('the history given to an agent', () => {
     expect(prompt.split('</earlier_user>')).toHaveLength(2)
   })
 
-  it('stays within the budget, keeps the first and last message, and says when it cut', () => {
+  it('stays within the length limit, keeps the first and last message, and says when content was left out', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 12 }), (lengths) => {
         const messages = lengths.map((length, n) => say(n % 2 ? 'assistant' : 'user', `${n}:`.padEnd(length, 'x')))
@@ -77,7 +77,7 @@ describe('the history given to an agent', () => {
   })
 })
 
-describe('sessions', () => {
+describe('coding agent sessions', () => {
   const history = continuationOf(id, '', [say('user', 'Hello')], 2000)
   const deps = (folder: string, seed: number) => ({
     host,
@@ -109,7 +109,7 @@ describe('sessions', () => {
     expect(sessionFinders[program](host, '/a')).toBeUndefined()
   })
 
-  it('ignores the case of the folder’s name on Windows only', async () => {
+  it('matches a project folder’s name case-insensitively on Windows only', async () => {
     await writeSession('codex', history, deps('c:\\Work', 1))
     await put('.gemini/projects.json', JSON.stringify({ projects: { 'c:\\work': 'work' } }))
     await put('.gemini/tmp/work/chats/session-1.json', '{}')
@@ -120,8 +120,8 @@ describe('sessions', () => {
   })
 })
 
-describe('setup', () => {
-  it('writes a batch file in ASCII for a profile with accents, and switches to UTF-8 for other such paths', async () => {
+describe('coding agent setup', () => {
+  it('writes an ASCII-only batch file when the Windows profile folder has accents, and uses UTF-8 for other accented paths', async () => {
     const profile = 'C:\\Users\\Zoë'
     async function batchFor(dataDirectory: string) {
       const agentFolders = { ...host.agentFolders, home: profile }
@@ -134,7 +134,7 @@ describe('setup', () => {
     expect(await batchFor('D:\\Données')).toMatch(/^\p{ASCII}*chcp 65001.*D:\\Données.*chcp %VIVIM_CODE_PAGE%/su)
   })
 
-  it.each(setupTargets)('adds its entry to %s only once, and removes it on undo', async (target) => {
+  it.each(setupTargets)('adds the VIVIM entry to the settings of %s only once, and removes it on undo', async (target) => {
     const { files } = await applySetup(host, target, undefined, true)
     const read = () => Promise.all(files.map(({ path }) => readFile(path, 'utf8').catch(() => '')))
     const added = await read()
@@ -164,14 +164,14 @@ describe('setup', () => {
     ['claude-code', '.claude.json', '{"mcpServers": '],
     ['gemini-cli', '.gemini/settings.json', '{"mcpServers": []}'],
     ['cursor', '.cursor/mcp.json', '{"mcpServers": {"vivim": {"args": ["mcp", "--tag", "work"]}}}'],
-  ] as const)('changes nothing for %s if %s is %j', async (target, name, content) => {
+  ] as const)('refuses to set up %s and changes nothing when %s contains %j', async (target, name, content) => {
     const path = await put(name, content)
     const before = await readdir(home, { recursive: true })
     await expect(applySetup(host, target, undefined, true)).rejects.toMatchObject({ detail: expect.stringContaining(path) })
     expect([await readFile(path, 'utf8'), await readdir(home, { recursive: true })]).toEqual([content, before])
   })
 
-  it.skipIf(process.platform === 'win32')('keeps a symbolic link and the file’s mode', async () => {
+  it.skipIf(process.platform === 'win32')('preserves a settings file’s symbolic link and file mode', async () => {
     const real = await put('dotfiles/claude.json', '{}')
     await chmod(real, 0o640)
     await symlink(real, join(home, '.claude.json'))

@@ -186,7 +186,7 @@ describe('a backup', () => {
     ])
   })
 
-  it('opens with the phrase of any account in it', async () => {
+  it('opens with the recovery phrase of any account that it contains', async () => {
     const { node, phrase } = await filled()
     const second = newPhrase(random)
     const { did } = await createAccount(node.accountDeps, second)

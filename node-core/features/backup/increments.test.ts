@@ -158,7 +158,7 @@ describe('backups into a folder', () => {
     expect((await blobsIn(at('restored'))).length).toBe(2)
   })
 
-  it('start with a full backup when the last backup or the chain record is missing or damaged', async () => {
+  it('start with a full backup when the last backup or the record of earlier backups is missing or damaged', async () => {
     const first = await backUp()
     await rename(first.path, at('elsewhere'))
     expect((await backUp()).kind).toBe('whole')
@@ -172,7 +172,7 @@ describe('backups into a folder', () => {
     expect((await backUp()).kind).toBe('increment')
   })
 
-  it('are pruned in whole chains, without deleting unrelated files', async () => {
+  it('are pruned as whole sets of a full backup and its increments, without deleting unrelated files', async () => {
     await writeFile(at('to/vivim-mine.backup'), 'a person’s own')
     await writeFile(at('to/vivim-20200101T000000Z-00000000-000.backup'), 'another node’s')
     const kinds = []
@@ -288,7 +288,7 @@ describe('a chain of incremental backups', () => {
     expect(await codeOf(verifyBackup(at('empty'), phrase))).toBe('not-found')
   })
 
-  it('contains no device key, and restores as a new, searchable device', async () => {
+  it('contains no device key, and restores as a new device with a working search index', async () => {
     await backUp()
     await add('second', 'sesquipedalian')
     const { path } = await backUp()
@@ -313,7 +313,7 @@ describe('a chain of incremental backups', () => {
   })
 })
 
-it('an increment holds exactly the blocks that differ when a store changes, grows or shrinks', () => {
+it('an incremental backup contains exactly the changed blocks when a store changes, grows or shrinks', () => {
   const block = fc.uint8Array({ minLength: 1, maxLength: 3 }).map((seed) => Buffer.alloc(BLOCK, Buffer.from(seed)))
   const store = fc
     .tuple(fc.array(block, { maxLength: 8 }), fc.uint8Array({ maxLength: 20 }))

@@ -57,7 +57,7 @@ const settled = {
   [join(aside, 'keychain.json')]: 'keys',
 }
 
-it('stages a restored account next to an unused store, and swaps it in at the next start', async () => {
+it('prepares a restored account next to an unused store, and replaces that store at the next start', async () => {
   const before = newPhrase(random)
   await stageRestore(partsFor(before), undefined)
   await applyStagedRestore(data, keepKeys)
@@ -92,7 +92,7 @@ it('leaves no files when staging fails or is interrupted', async () => {
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
 })
 
-it('resumes after an interruption at any step', async () => {
+it('resumes a staged restore after an interruption at any step', async () => {
   const start = join(data, 'start')
   await put({ ...old, ...stays, ...arrived }, start)
   const outOfTheWay = ['store.db', 'store.db-wal', 'blobs', 'staging', 'backup-chains']
@@ -124,7 +124,7 @@ it('refuses to apply a staged restore while the store is open, and applies it on
   expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
-it('saves the old keys first, and reports the old data’s folder until the user acknowledges it', async () => {
+it('saves the old keys before replacing the data, and reports where the old data is until the user dismisses the notice', async () => {
   await put({ ...arrived, ...old })
   expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)

@@ -55,7 +55,7 @@ const read = (bytes: Uint8Array, now = store.clock.now(), account: Did = store.a
 }
 const publish = (name?: string) => records.handlers['account.publish']({ on: true, name }, call())
 
-describe('an account’s record', () => {
+describe('an account’s signed public record', () => {
   it('is served only while it is published, also after a restart', async () => {
     await expect(records.recordOf(store.account.did)).rejects.toMatchObject({ code: 'not-found' })
     await publish('Hanna')
@@ -96,7 +96,7 @@ describe('an account’s record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('proves the current root, and outranks a record signed with a stolen old root', async () => {
+  it('proves which root key is current, and takes precedence over a record signed under a stolen old root key', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord

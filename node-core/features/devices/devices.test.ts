@@ -119,7 +119,7 @@ describe('devices', () => {
     expect(at.may(at.account.device)).toEqual(['read', 'write', 'share'])
   })
 
-  it('are authorized by a grant that this node’s device signs', async () => {
+  it('are authorized by a grant signed with this node’s device key', async () => {
     const { device, grant } = await at.call('devices.grant', asked)
     expect(device).toMatchObject({ did: phone, name: 'Phone', state: 'invited', granter: at.account.device, lastSeen: null })
     const signed = grantSchema.parse(decode(Buffer.from(grant, 'base64url')))
@@ -149,7 +149,7 @@ describe('devices', () => {
     await expect(at.authorize(asked)).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
-  it('gain no API access from signing capabilities', async () => {
+  it('get no API access when their grant has only signing capabilities', async () => {
     await at.call('devices.grant', { ...asked, capabilities: ['grant', 'publish', 'read'] })
     expect(at.may(phone)).toEqual(['read'])
   })
@@ -175,7 +175,7 @@ describe('devices', () => {
     expect(await at.code('devices.revoke', { device: at.account.device })).toBe('conflict')
   })
 
-  it('authorized by the root are revoked with the root key or the phrase', async () => {
+  it('that the root key authorized are revoked with the root key or the recovery phrase', async () => {
     const root = await rootKeyOf(at, at.account)
     if (!root) throw new Error('no root')
     const { did: issuer, key } = root
@@ -226,7 +226,7 @@ describe('devices', () => {
     await expect.poll(() => at.gone).toEqual([phone])
   })
 
-  it('are reloaded only after an event that concerns them', async () => {
+  it('are reloaded after a device is authorized, but not after an import', async () => {
     expect(at.changes()).toBe(0)
     await at.import([{ source: 'chatgpt', key: 'a', title: 'A', messages: [] }])
     await at.authorization.refresh(at.account)

@@ -32,7 +32,7 @@ const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
   return (await store.reader.get('SELECT id FROM device WHERE did = ?', [device])) !== undefined
 }
 
-it('admits a device that presents a grant signed by the root', async () => {
+it('accepts an unknown device that presents a grant signed by the account’s root key', async () => {
   const other = await otherDevice(store, 1)
   expect(await introduce(other.did, other.grant)).toBe(true)
   // A known device is not checked again.

@@ -71,7 +71,7 @@ const codeOf = async (work: () => unknown): Promise<string> => {
 
 describe('a pairing', () => {
   it.each(['link', 'code'] as const)(
-    'is claimed by %s, displayed, confirmed, and reported to the claiming device',
+    'can be claimed by %s, is shown for confirmation, and reports the confirmation to the claiming device',
     async (way) => {
       const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
       expect(account).toBe(alice)
@@ -97,7 +97,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.claim(code, key))).toBe('pairing-invalid')
   })
 
-  it('rejects a forked device key and stays open for a new key', async () => {
+  it('rejects a device key that has signed conflicting events, and stays open for a new key', async () => {
     at.forked.add(claimOf(key).device)
     expect(await codeOf(() => at.claim(secret, key))).toBe('device-forked')
     const fresh = newKey()
@@ -144,7 +144,7 @@ describe('a pairing', () => {
     expect(at.pairings.claim(secret, claim, right).account).toBe(alice)
   })
 
-  it('is confirmed once, only by its account, with the displayed number and a pending claim', async () => {
+  it('can be confirmed only once, by its own account, with the displayed number, and after a device has claimed it', async () => {
     expect(await codeOf(() => at.confirm(alice, open.id, numberOf(claimOf(key))))).toBe('conflict')
     at.claim(secret, key)
     const number = numberOf(claimOf(key))
@@ -179,7 +179,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires whether claimed or not, and a confirmed one stays readable for one more lifetime', async () => {
+  it('expires whether or not it was claimed, and stays readable for one more expiry period once confirmed', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -212,7 +212,7 @@ describe('a pairing', () => {
     expect(at.claim(next.code, newKey()).account).toBe(bob)
   })
 
-  it('is limited per account, evicting only that account’s oldest pairing', () => {
+  it('counts toward a per-account limit, which evicts only that account’s oldest pairing', () => {
     const theirs = at.pairings.create(bob)
     for (let n = 0; n < 20; n++) at.pairings.create(alice)
     expect(at.pairings.list(alice)).toHaveLength(8)

@@ -79,7 +79,7 @@ const takes = async (events: readonly MadeEvent[], by: 'any' | 'none' = 'any') =
 const rootIsHere = async () => (await rootKeyOf(store, store.account)) !== undefined
 
 describe('a root key kept offline', () => {
-  it('is absent from the keychain, and the recovery phrase authorizes root operations', async () => {
+  it('is absent from the keychain, and operations that need it use the recovery phrase instead', async () => {
     const phone = await otherDevice(store, 1)
     expect(await takes([phone.grant])).toEqual([undefined])
     const strangers = newPhrase(store.random)
@@ -103,7 +103,7 @@ describe('a root key kept offline', () => {
 })
 
 describe('replacing the root key', () => {
-  it('invalidates a thief’s events under the old root, and keeps the devices that the user names', async () => {
+  it('invalidates events that a thief signed with the old root key, and keeps the devices that the user lists', async () => {
     const phone = await otherDevice(store, 1, [...everything])
     const sold = await otherDevice(store, 2)
     const thief = await otherDevice(store, 3, [...everything])
@@ -219,7 +219,7 @@ describe('replacing the root key', () => {
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
 
-  it('still works after two disconnected nodes used the root, or both replaced it', async () => {
+  it('still works after two disconnected nodes both used the root key, or both replaced it', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const both = [store, second] as const
@@ -258,7 +258,7 @@ describe('replacing the root key', () => {
     })
   })
 
-  it('lets the user keep or drop a revoked machine’s later writes when it rejoins with the phrase', async () => {
+  it('lets the user keep or discard what a revoked machine wrote after its revocation, when it rejoins with the recovery phrase', async () => {
     for (const vouches of [true, false]) {
       const second = await secondNode(store, `revoked ${vouches}`)
       const { device } = second.account
@@ -281,7 +281,7 @@ describe('replacing the root key', () => {
     }
   })
 
-  it('keeps the writes of a machine that missed the replacement, once it rejoins with the phrase', async () => {
+  it('keeps the writes of a machine that missed the replacement, once it rejoins with the recovery phrase', async () => {
     const second = await secondNode(store, 'second')
     const talk = (key: string, text: string) => ({
       source: 'chatgpt' as const,

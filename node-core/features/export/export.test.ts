@@ -151,7 +151,7 @@ describe('an export', () => {
     `)
   })
 
-  it('reproduces the content in an empty node, and adds nothing to the node that made it', async () => {
+  it('reproduces the content when imported into an empty node, and adds nothing when imported into the original node', async () => {
     await using node = await testStore({ seed: 2 })
     const blob = await node.put(Buffer.from('bytes'))
     const intake = node.intake()

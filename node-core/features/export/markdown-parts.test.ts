@@ -4,7 +4,7 @@ import { closeOpenFence, fenced, inline, partMarkdown } from './markdown-parts.t
 
 const file: Attachment = { type: 'attachment', kind: 'file', name: 'a [1].pdf', mime: 'application/pdf', pointer: 'p' }
 
-describe('parts as Markdown', () => {
+describe('message parts exported as Markdown', () => {
   it('close unterminated code blocks', () => {
     expect(closeOpenFence('a\n```js\nb')).toBe('a\n```js\nb\n```')
     expect(closeOpenFence('~~~~\n~~~\n')).toBe('~~~~\n~~~\n~~~~')
@@ -25,7 +25,7 @@ describe('parts as Markdown', () => {
     expect(partMarkdown({ ...file, kind: 'image', text: 'seen' }, () => '../b')).toContain('![a \\[1\\].pdf](../b)\n\n<details>')
     expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (file unavailable)*')
   })
-  it('quote with their source', () => {
+  it('render a quotation together with its source', () => {
     expect(partMarkdown({ type: 'quote', text: 'a\nb', title: 'T', url: 'https://x/>y' }, () => undefined)).toBe(
       '> a\n> b\n>\n> — [T](<https://x/%3Ey>)',
     )

@@ -19,7 +19,7 @@ import { exportManifest } from '../../contract/library/export.ts'
 import { conversationIdFor } from '../library/ids.ts'
 import { noteHandlers } from '../notes/handlers.ts'
 
-describe('omissions from an export', () => {
+describe('an export with omitted content', () => {
   it('leaves out conversations that do not match the filters', async () => {
     await using node = await testStore({ seed: 5 })
     const intake = node.intake()

@@ -88,7 +88,7 @@ describe('accounts', () => {
     expect(one.keyed('kind', 'x')).not.toEqual(other.keyed('kind', 'x'))
   })
 
-  it('show the recovery phrase until the user confirms it', async () => {
+  it('allow the recovery phrase to be shown until the user confirms having saved it', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     expect(phrase.split(' ')).toHaveLength(24)
@@ -100,7 +100,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(1)
   })
 
-  it('are created once from a given phrase, which is not stored', async () => {
+  it('can be created only once from a given recovery phrase, which is not stored', async () => {
     const account = await createAccount(parts(), stranger)
     expect(account.did).toBe('did:key:z6MkerPb2b8YQZD4BiGb7ATsr5qo8ZAXF5VDPRWj458eQv6j')
     await expect(phraseOf({ keychain }, account.device)).rejects.toMatchObject({ code: 'phrase-confirmed' })
@@ -126,7 +126,7 @@ describe('accounts', () => {
     expect(vectors.account.genesis.envelope).toBe(String((here[0] as { envelope: string }).envelope).toLowerCase())
   })
 
-  it('stay closed until recovered when their keys are missing, instead of getting new keys', async () => {
+  it('stay closed until they are recovered when their keys are missing, and do not get new keys', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     const keys = await storage.all('SELECT kind, number, by_recovery FROM data_key ORDER BY kind, number')
@@ -168,7 +168,7 @@ describe('accounts', () => {
     await expect(openAccounts(parts())).rejects.toMatchObject({ code: 'keychain-corrupt' })
   })
 
-  it('have secrets that fit the smallest keychain size limit', async () => {
+  it('have secrets small enough for the keychain with the lowest size limit', async () => {
     const account = await createAccount(parts())
     const entry = await keychain.get(keychainEntryName(account.device))
     expect(entry?.length).toBeLessThan(1024)

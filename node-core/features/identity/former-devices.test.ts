@@ -7,7 +7,7 @@ import { keepFormerChanges } from './former-devices.ts'
 import { recoverAccount } from './recover-account.ts'
 
 it.each([true, false])(
-  'keeps a revoked device’s unsynced changes after recovery on request (%s), but never later ones under its old key',
+  'keeps a revoked device’s unsynced changes on recovery only if requested (%s), and ignores later changes under its old key',
   async (keep) => {
     await using home = await testStore()
     await using laptop = await secondNode(home, 'laptop')

@@ -30,7 +30,7 @@ const open = async () => {
   return { parts, account: await createAccount(parts), writer }
 }
 
-describe('data keys', () => {
+describe('data encryption keys', () => {
   it('rotate after their usage limit, and data under older keys still decrypts', async () => {
     const { parts, account, writer } = await open()
     const sealed = AesSealer.from(account.store, systemRandom).seal('a/1/b', Buffer.from('before'))

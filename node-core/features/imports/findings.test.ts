@@ -44,7 +44,7 @@ it('shows import reports from earlier versions with their messages unchanged', (
   })
 })
 
-it('determines for every report whether the export was read completely', () => {
+it('reports for each import whether the export was read completely', () => {
   for (const state of ['cancelled', 'interrupted'] as const)
     expect(upgradeStoredReport({ ...report, state, warnings: [] }).complete).toBe(false)
   expect(upgradeStoredReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)

@@ -80,7 +80,7 @@ describe('import jobs', () => {
     }
   }
 
-  it('run another account’s import while one account’s imports wait for each other', async () => {
+  it('run for one account while another account’s imports are queued', async () => {
     const other = { ...store.account, id: store.account.id + 1 }
     const started: number[] = []
     const jobs = createImportJobs({
@@ -267,7 +267,7 @@ describe('import jobs', () => {
     expect((await after.jobs.get(store.account, first.id)).record.state).toBe('done')
   })
 
-  it('can be undone, which hides their content until another import brings it again', async () => {
+  it('can be undone, which hides their conversations unless another import also contains them', async () => {
     const { jobs, over } = make()
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
     await over(first.id)
@@ -371,7 +371,7 @@ describe('import jobs', () => {
     return createDispatch(imports, handlers, { checkOutputs: true })
   }
 
-  it('accept a folder file by file, completely or not at all', async () => {
+  it('accept a folder uploaded file by file, either completely or not at all', async () => {
     const { jobs, over } = make()
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }
@@ -429,7 +429,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('leave no orphaned staged files', async () => {
+  it('leave no orphaned temporary upload files', async () => {
     mkdirSync(join(folder.path, 'staging'))
     writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
     const { gate, inProgress, open } = gates()

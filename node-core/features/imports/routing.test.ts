@@ -217,7 +217,7 @@ it.each(samples)('imports the format %s from %s, and adds nothing on a second im
   })
 })
 
-it('imports every service in one folder and names the other files', async () => {
+it('imports the exports of several services from one folder, and lists the unrecognized files', async () => {
   const each = new Map(samples.map(([source, ...file]) => [source, file]))
   const { shown, report } = await imported({
     ...Object.fromEntries(each.values()),
@@ -236,14 +236,14 @@ it('reports a broken line and recovers the record appended to it', async () => {
   })
 })
 
-it('does not let a VS Code session’s change log pollute a prototype', async () => {
+it('does not let the change log of a VS Code session cause prototype pollution', async () => {
   const { report } = await imported({
     'a.jsonl': jsonl({ kind: 0, v: { requests: [] } }, { kind: 1, k: ['requests', 'constructor', 'polluted'], v: 1 }),
   })
   expect([report?.conversations.unreadableTotal, 'polluted' in Array]).toEqual([1, false])
 })
 
-it('infers the date order from the whole file, or warns', async () => {
+it('infers whether dates are day-first or month-first from the whole file, or warns when it cannot', async () => {
   const csv = (date: string) => ({ 'a.csv': `Timestamp,ClientApp,Prompt\n${date},App,Later\n01/02/2026,App,First` })
   expect(await imported(csv('13/02/2026'))).toMatchObject({ created: Date.UTC(2026, 1, 1), report: { warnings: [] } })
   expect(await imported(csv('03/02/2026'))).toMatchObject({
@@ -252,7 +252,7 @@ it('infers the date order from the whole file, or warns', async () => {
   })
 })
 
-it('groups Gemini turns by chat and infers the prompt prefix, but does not move stored turns', async () => {
+it('groups Gemini turns by chat link and strips the localized prompt prefix, but does not regroup turns already stored', async () => {
   const turns = ['A', 'B', 'C'].map((prompt, at) => activity(`Kysyit asiaa ${prompt}`, at))
   const linked = {
     'a.json': turns.map((turn, at) => ({ ...turn, details: [{ url: `https://gemini.google.com/app/abcdef${at % 2}` }] })),
@@ -265,7 +265,7 @@ it('groups Gemini turns by chat and infers the prompt prefix, but does not move 
 })
 
 it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
-  'keeps “%s” inside an answer',
+  'does not split a transcript at “%s” inside an answer',
   async (heading) => {
     const { shown } = await imported({ 'quiz.md': `## User\nQuiz\n## Assistant\nOne\n\n${heading}\n\nTwo` })
     expect(shown.map((text) => text.replaceAll('\n', ''))).toEqual([

@@ -17,7 +17,7 @@ const conversation = (messages: Message[], current?: string): Conversation => ({
 })
 const ids = (path: Message[]) => path.map(({ id }) => id).join(' ')
 
-describe('activePath', () => {
+describe('a conversation’s active branch', () => {
   const fork = [
     message('a', null, { time: 1 }),
     message('b', 'a', { time: 5 }),
@@ -44,7 +44,7 @@ describe('activePath', () => {
     ]
     expect(ids(activePath(conversation(messages)))).toBe('a b')
   })
-  it('ends at a cycle', () => {
+  it('stops when the parent links form a cycle', () => {
     const path = activePath(conversation([message('a', 'b'), message('b', 'a')]))
     expect(path.length).toBeLessThanOrEqual(2)
   })

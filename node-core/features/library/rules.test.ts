@@ -74,7 +74,7 @@ const essence = (state: ConversationState) => ({
   entries: state.entries.map(({ ordinal: _o, ...rest }) => rest).sort((a, b) => (a.id < b.id ? -1 : 1)),
 })
 
-describe('merging contributions', () => {
+describe('merging imported versions of a conversation', () => {
   it('is independent of order and repetition', () => {
     fc.assert(
       fc.property(
@@ -110,7 +110,7 @@ describe('merging contributions', () => {
     )
   })
 
-  it('renumbers only changed search documents, and reports the obsolete ones', () => {
+  it('gives new search document numbers only to changed messages, and reports the obsolete numbers', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')
@@ -135,7 +135,7 @@ describe('merging contributions', () => {
     )
   })
 
-  it('keeps the first of two messages with the same id in one contribution', () => {
+  it('keeps the first of two messages with the same id in one imported version', () => {
     const one: IncomingEntry = {
       id: hex(1),
       parent: null,
@@ -207,7 +207,7 @@ describe('merging edits', () => {
 })
 
 describe('two simultaneous events from one device', () => {
-  it('give the same result in either order', () => {
+  it('give the same result whichever is applied first', () => {
     const time = [5, 0] as const
     const edits = [
       { title: 'a', starred: true },

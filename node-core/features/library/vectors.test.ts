@@ -16,7 +16,7 @@ const owner = vectors.owner as Did
 const labelled = (label: string) => (length: number) =>
   Uint8Array.from(createHash('sha256').update(label).digest().subarray(0, length))
 
-describe('the vectors of ids.json', () => {
+describe('the test vectors in ids.json', () => {
   it('match the ids of conversations, messages and units', () => {
     for (const { source, key, bytes, id } of vectors.conversations) {
       const made = conversationIdFor(owner, source as Source, key)
@@ -40,13 +40,13 @@ describe('the vectors of ids.json', () => {
     expect(initialNoteUpdates(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
   })
 
-  it('give different owners different ids', () => {
+  it('give different ids to different accounts', () => {
     const other = 'did:key:z6MkjdtgAQB5ZEd1a5AvDc2pM45mKm5G9mFD8EnXc1TJRDt3' as Did
     expect(toBase32(conversationIdFor(other, 'chatgpt', 'a'))).not.toBe(toBase32(conversationIdFor(owner, 'chatgpt', 'a')))
   })
 })
 
-describe('the contribution of envelope.json', () => {
+describe('the imported conversation in the test vectors of envelope.json', () => {
   const written = envelope.events.find(({ label }) => label === 'contribution')
 
   it('matches the encoded conversation', async () => {

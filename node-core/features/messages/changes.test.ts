@@ -22,7 +22,7 @@ it('shows the same message whatever the order in which its changes arrive', () =
   }
 })
 
-it('shows the fallback text when a message change has an unknown kind', () => {
+it('shows the fallback text when a chat message edit is of an unknown kind', () => {
   const plain = { key: 'k', time: 1, files: [], text: 'Pinned a message' }
   expect(fromContent(content.parse({ ...plain, body: '', change: { kind: 'pin' } }))).toEqual(plain)
 })

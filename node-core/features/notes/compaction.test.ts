@@ -38,7 +38,7 @@ async function act(
   }
 }
 
-it('replicas converge, keep all edits and verify, wherever notes were compacted', async () => {
+it('replicas of a note converge, keep all edits and pass verification, at whatever points the note was compacted', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
       const first = await testStore({ seed: 'one' })

@@ -68,7 +68,7 @@ describe('a note with a client-chosen id', () => {
 })
 
 describe('notes written at the same time', () => {
-  it('share events, and are listed, found, changed and erased one by one', async () => {
+  it('are batched into shared events, but can be listed, searched, edited and deleted individually', async () => {
     await using store = await testStore()
     const count = async (sql: string) => (await store.reader.get<{ n: number }>(`SELECT count(*) AS n FROM ${sql}`))?.n ?? 0
     const listed = async () => (await store.call('notes.list', {})).items.map(({ text }) => text).sort()

@@ -45,7 +45,7 @@ const typed = (text: string): string => {
 }
 
 describe('notes over live connections', () => {
-  it('send the document, then others’ changes, sharing one message object between subscribers', async () => {
+  it('send the document first and then other editors’ changes, reusing one message object for all subscribers', async () => {
     const { note, connect, settled, store } = await opened()
     const [writer, one, two] = [connect(), connect(['read']), connect(['read'])]
     for (const each of [writer, one, two]) await each.say({ do: 'follow', note })

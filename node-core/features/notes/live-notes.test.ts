@@ -32,7 +32,7 @@ async function opened(given: Partial<Parameters<typeof createLiveNotes>[0]> = {}
 const written = async (store: TestStore) => (await store.events()).filter((type) => type === 'library.note-written').length
 
 describe('a note that is open on several devices', () => {
-  it('updates all devices immediately, and logs one event per writer after a pause', async () => {
+  it('updates all devices immediately, and writes one log event per editor after a pause in typing', async () => {
     const { store, live, time, note } = await opened()
     const [one, two] = [await notePage(store, live, note.id, 1), await notePage(store, live, note.id, 2)]
     for (const letter of 'hello ') one.shared.insert(one.shared.length - 5, letter)
@@ -62,7 +62,7 @@ describe('a note that is open on several devices', () => {
     expect(await written(store)).toBe(1 + 2)
   })
 
-  it('merges and broadcasts changes that arrive by another route', async () => {
+  it('merges and broadcasts changes that were made outside the live connection', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'mine ')

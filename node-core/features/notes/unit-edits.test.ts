@@ -30,7 +30,7 @@ async function opened(store: TestStore): Promise<{ conversation: ConversationId;
 }
 const versions = async (store: TestStore, target: UnitId) => (await store.call('notes.list', { target })).items
 
-describe('the user’s edit of a unit', () => {
+describe('the user’s edit of a content block', () => {
   it('starts from the displayed text, is searchable and editable, and restores the original when deleted', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
@@ -62,7 +62,7 @@ describe('the user’s edit of a unit', () => {
       expect((await versions(store, unit)).map(({ text }) => text)).toEqual(['Now: Use less yeast. Really.'])
   })
 
-  it('is carried over to a text that an import changed', async () => {
+  it('is reapplied when a later import changes the original text', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast in it.')])
     const { unit } = await opened(store)

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('makes two reconciliation trees equal from the lowest shared epoch on, and copies no older item', async () => {
+it('makes two reconciliation trees equal from a given key epoch onward, and copies no item from earlier epochs', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -35,7 +35,7 @@ it('makes two reconciliation trees equal from the lowest shared epoch on, and co
   }
 })
 
-it('keeps a tombstone when the peer has the same or an older version of the item', () => {
+it('keeps an item deleted when the peer has the same or an older version of it', () => {
   const tree = createTree()
   tree.put({ id: 'post', epoch: 0, version: 2, removed: true })
   for (const version of [1, 2]) tree.put({ id: 'post', epoch: 0, version, removed: false })
@@ -50,7 +50,7 @@ it('transfers few items to find ten differences among 20,000', async () => {
   expect(a.branch('', 0)).toEqual(b.branch('', 0))
 })
 
-it('rejects digests and answers of the wrong length', async () => {
+it('rejects reconciliation hashes and answers of the wrong length', async () => {
   const tree = createTree()
   for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
   const invalid = expect.objectContaining({ code: 'summary-invalid' })

@@ -80,7 +80,7 @@ function counted({ reader, account, keys, writer }: TestStore) {
   return { records, appends }
 }
 
-it('commits updates about different subjects together, and splits none of them across events', async () => {
+it('commits concurrent updates to different subjects in one batch, and never splits one update across events', async () => {
   await using store = await testStore()
   const { records, appends } = counted(store)
   const write = (subject: string) =>
@@ -95,7 +95,7 @@ it('commits updates about different subjects together, and splits none of them a
   expect(await records.count(limits)).toBe(20)
 })
 
-it('loses no increment when updates with and without a subject run concurrently', async () => {
+it('loses no counter increment when subject-scoped and unscoped record updates run concurrently', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   await fc.assert(
@@ -115,7 +115,7 @@ it('loses no increment when updates with and without a subject run concurrently'
   )
 })
 
-it('stores the other updates of a shared commit if one of them is refused', async () => {
+it('stores the other updates of a batched commit when one of them is refused', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const write = (key: string) => records.update((batch) => batch.put(limits, key, { n: 1 }), { subject: key })
@@ -124,7 +124,7 @@ it('stores the other updates of a shared commit if one of them is refused', asyn
   expect(await records.count(limits)).toBe(2)
 })
 
-it('keeps a cached query until its collection changes, or until a commit does not list its changes', async () => {
+it('serves a query from the cache until its collection changes or a commit with unknown changes occurs', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   let loads = 0
@@ -137,7 +137,7 @@ it('keeps a cached query until its collection changes, or until a commit does no
   expect(results).toEqual([1, 1, 2, 2, 3])
 })
 
-it('reads and counts through an index, also in a store without statistics', async () => {
+it('uses a database index to read and count records, even when the store has no query statistics', async () => {
   await using store = await testStore()
   const steps: string[] = []
   async function all<Row>(sql: string, parameters?: readonly Value[]): Promise<Row[]> {
@@ -153,7 +153,7 @@ it('reads and counts through an index, also in a store without statistics', asyn
   expect(steps.filter((step) => /\(account=\?\)|^SCAN [ro]\b/.test(step))).toEqual([])
 })
 
-it('commits operational rows together with the records, or neither', async () => {
+it('commits rows of operational tables and records in one atomic transaction', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const write = (name: number, n?: number) =>
@@ -183,7 +183,7 @@ it('merges concurrent versions of a record, and lets a later write replace both'
   expect(await recordsOf(a).get(limits, 'k')).toEqual({ n: 8 })
 })
 
-it('converges on the same records in any sync order, also after either projection is rebuilt', async () => {
+it('converges on the same records in any sync order, also after either node rebuilds its tables', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'sync'), fc.constantFrom('x', 'y'), fc.option(fc.nat(9)))
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
@@ -200,7 +200,7 @@ it('converges on the same records in any sync order, also after either projectio
   )
 })
 
-it('keeps and syncs a blob until its last record is deleted', async () => {
+it('keeps and syncs a file until the last record that references it is deleted', async () => {
   await using a = await testStore()
   await using b = await secondNode(a, 'b')
   const { id: blob } = await a.blobs.put(a.account.did, Readable.from([Buffer.from('avatar')]))
@@ -235,7 +235,7 @@ it('refuses writes and erasures of social data from a device without the share c
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('applies a tombstone written by a later release, and accepts that release’s unknown enum values', async () => {
+it('applies a deletion event written by a later release, and accepts that release’s unknown enum values', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)

@@ -22,7 +22,7 @@ it.each([
   ['e-mail', ['send an e-mail', 'email'], ['mail']],
   ['قلم', ['القلم'], []],
   ['hot tea OR "oat milk"', ['hot tea', 'hot oat milk'], ['hot milk', 'tea']],
-])('finds for the query “%s” the texts %j in order, and not %j', async (q, hits, others) => {
+])('the query “%s” finds the texts %j in that order, and does not find %j', async (q, hits, others) => {
   await using store = await testStore()
   await store.import([...others, ...hits.toReversed()].map((text) => chat(text)))
   expect(await find(store, q)).toEqual(hits)
@@ -50,7 +50,7 @@ it('ranks titles and prompts above tool output', async () => {
   expect(await find(store, 'ruby', { role: ['assistant'] })).toEqual(['ruby ruby'])
 })
 
-it('finds and filters by tags, and continues from tag matches to text matches across pages', async () => {
+it('finds and filters by tags, and lists tag matches before text matches across pages', async () => {
   await using store = await testStore()
   const tagged = { ...chat('plan beds'), title: 'Spring' }
   await store.import([tagged, chat('plan garden')])

@@ -111,7 +111,7 @@ async function signIn(account: Did = alice, curve: 'P-256' | 'Ed25519' = 'P-256'
 }
 
 describe('sign-in links', () => {
-  it('work once', async () => {
+  it('can be used only once', async () => {
     const secret = secretOf(at.sessions.createLink(alice, ['read']).link)
     expect(await at.sessions.redeemLink(secret, undefined, undefined)).toMatchObject({
       account: alice,
@@ -163,7 +163,7 @@ describe('session renewal', () => {
     expect(await at.sessions.verify(renewed.accessToken)).toMatchObject({ account: alice, session })
     expect(await codeOf(() => at.sessions.renew(session, challenge, signature))).toBe('unauthenticated')
   })
-  it('refuses another audience, another session’s challenge, another key, and a late answer', async () => {
+  it('is refused for a wrong audience, another session’s challenge, a wrong key or a late answer', async () => {
     const { session, prove } = await signIn()
     const other = await signIn()
     const attempt = async (make: (challenge: string) => string, of = session, late = 0) => {
@@ -209,7 +209,7 @@ describe('tokens', () => {
     expect(await codeOf(() => at.sessions.verify(accessToken))).toBe('unauthenticated')
     expect(await codeOf(() => second.verify(accessToken))).toBe('unauthenticated')
   })
-  it('are refused with alg none, HMAC by the public key, a foreign key, audience, issuer or type', async () => {
+  it('are refused with alg “none”, an HMAC made with the public key, or a wrong key, audience, issuer or type', async () => {
     const { accessToken } = await signIn()
     const [, payload] = accessToken.split('.')
     const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
@@ -280,7 +280,7 @@ describe('sessions', () => {
     await at.open()
     expect(await at.storage.all('SELECT id FROM session')).toEqual([])
   })
-  it('are ended on a full disk, report each failed deletion, and are deleted once there is room', async () => {
+  it('can be ended on a full disk, which reports each failed deletion and deletes them once there is room', async () => {
     const { session, accessToken } = await signIn()
     at.disk.full = true
     const ends = [
@@ -358,7 +358,7 @@ describe('a device', () => {
     expect(await codeOf(() => restarted.signInDevice(elsewhere))).toBe('unauthenticated')
   })
 
-  it('is told that its key has forked only after proving that it holds the key', async () => {
+  it('is told that its key signed conflicting events only after proving that it holds the key', async () => {
     at.forked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-forked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
@@ -427,7 +427,7 @@ describe('a device', () => {
     expect(await codeOf(async () => damaged.verify(browser.accessToken))).toBe('session-expired')
   })
 
-  it('loses all access once its grant is gone', async () => {
+  it('loses all access once it no longer has a grant', async () => {
     grant()
     const { accessToken, refreshToken } = await signInDevice()
     const { ended } = await at.sessions.verify(accessToken)

@@ -52,7 +52,7 @@ it('merges policies to the same result in any order', () => {
   )
 })
 
-it('lets a removal win over a concurrent promotion', () => {
+it('keeps a member removed when their removal and a promotion happen concurrently', () => {
   const promoted: Member = { id: 'a' as Did, role: 'admin', state: 'active', version: 2, since: 1 }
   const removed: Member = { ...promoted, role: 'member', state: 'removed' }
   expect([mergeMembers([promoted], [removed]), mergeMembers([removed], [promoted])]).toEqual([[removed], [removed]])

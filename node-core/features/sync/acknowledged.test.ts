@@ -57,7 +57,7 @@ describe('sync acknowledgements', () => {
     expect(await open(store).synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
   })
 
-  it('count every event of a scoped sync as received, without listing the parts outside the scope', async () => {
+  it('count every event of a partial sync as received, even when content outside its scope was left out', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     await store.import([1, 2, 3].map((n) => ({ source: 'chatgpt', key: `c${n}`, title: `${n}`, updated: n, messages: [] })))

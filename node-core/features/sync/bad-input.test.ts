@@ -103,7 +103,7 @@ const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
     'event-clock-ahead',
   ],
   [
-    'an event with an unknown cause',
+    'an event that depends on an unknown event',
     () => forged({ deps: [{ device: first.account.did, seq: 7, id: new Uint8Array(32) }] }),
     'event-missing-cause',
   ],
@@ -128,8 +128,8 @@ const rows: [what: string, make: () => IncomingEvent, code: ErrorCode][] = [
   ['a device event without its payload', () => ({ ...forged({}, [1], 'device.renamed'), chunks: [null] }), 'event-chunks'],
 ]
 
-describe.each(rows)('%s', (_, make, code) => {
-  it('is rejected on its own when pushed to a node', async () => {
+describe.each(rows)('bad sync input: %s', (_, make, code) => {
+  it('is rejected when pushed to a node, without affecting other events', async () => {
     const held = await eventsOf(first)
     const bad = asSent(make())
     const fine = other.make('library.tagged', tag('fine'))
@@ -185,7 +185,7 @@ describe('network and peer faults', () => {
     await same()
   })
 
-  it('a cursor from another node or from before a restore falls back to the vector clock', async () => {
+  it('sync falls back to the vector clock when the cursor is from another node or from before a restore', async () => {
     await first.writer.accept(1, several(), 'any')
     const whole = await ask(first, {})
     for (const cursor of [
@@ -245,7 +245,7 @@ it('a second event with the same sequence number is reported as a fork and kept 
   await same()
 })
 
-it('a store restored with its old key is told of the fork, both sides keep both branches, and other devices still sync', async () => {
+it('a restored store that reuses its old key is told of the fork, both nodes keep both branches, and other devices still sync', async () => {
   const copy = await secondNode(first, 'second')
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -47,7 +47,7 @@ const same = async () => {
 }
 
 describe('events written while a node’s clock was ahead', () => {
-  it('reach other nodes, along with its later events, when it starts a sync', async () => {
+  it('reach other nodes, along with its later events, when that node starts the sync', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
@@ -62,7 +62,7 @@ describe('events written while a node’s clock was ahead', () => {
     expect((await second.call('search.find', { q: 'quinces' })).items).toHaveLength(1)
   })
 
-  it('also reach other nodes when they start the sync', async () => {
+  it('also reach other nodes when those nodes start the sync', async () => {
     await ahead(() => first.import([conversation('b')]))
     expect(await sync()).toMatchObject({ equal: true, refused: [] })
     await same()
@@ -79,7 +79,7 @@ describe('events written while a node’s clock was ahead', () => {
     expect(await titleAt(first, 'a')).toBe('Later')
   })
 
-  it('keep the effects of imports, undos and deletions', async () => {
+  it('still apply their imports, undos and deletions on other nodes', async () => {
     await ahead(async () => {
       const { id } = await first.import([conversation('a', 'apples'), conversation('b')])
       await first.import([conversation('a', 'apples'), conversation('c')])
@@ -106,7 +106,7 @@ describe('events accepted from another device while the node’s clock was ahead
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 
-  it('are separated from the device’s earlier events in the same batch', async () => {
+  it('are separated from that device’s correctly dated events in the same batch, which still sync', async () => {
     const phone = await otherDevice(first, 1)
     const before = [phone.grant, phone.make('library.tagged', [tag('before')])]
     await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -132,8 +132,8 @@ it('revokes a device on every node even when the revoking node’s clock is ahea
   expect((await first.events()).filter((type) => type === 'device.revoked')).toHaveLength(2)
 })
 
-describe('a clock', () => {
-  it('that is now behind does not re-date events that another node already holds', async () => {
+describe('a node’s clock', () => {
+  it('that is now behind does not change the timestamps of events that another node already has', async () => {
     await first.import([conversation('a')])
     await sync()
     const before = await rootOf(first)
@@ -142,7 +142,7 @@ describe('a clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('that is still ahead re-dates nothing, and is reported', async () => {
+  it('that is still ahead is reported, and no timestamps are corrected', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

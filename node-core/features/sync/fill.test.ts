@@ -82,7 +82,7 @@ const same = async () => {
   expect(await dumpRows(second)).toEqual(await dumpRows(first))
 }
 
-describe('files', () => {
+describe('synced files', () => {
   it('download over HTTP after the events that reference them, and are then available', async () => {
     const [small, large] = [await put(first, noise(5000)), await put(first, noise(3_500_000))]
     await first.import([conversation('a', long, [small, large]), conversation('b', 'plain')])
@@ -229,7 +229,7 @@ describe('files', () => {
 const fillFrom = (store: TestStore, wanted: object): Promise<{ body: Uint8Array }> =>
   transportOf(store).ask('/api/v1/sync/fill', encode({ wanted }), signal)
 
-describe('event parts', () => {
+describe('event payloads', () => {
   /** A device's note, and the same without its bytes. */
   const noted = async () => {
     const other = await otherDevice(first, 1)
@@ -238,7 +238,7 @@ describe('event parts', () => {
   }
   const tags = async (store: TestStore) => (await store.storage.all('SELECT name FROM tagging WHERE is_on = 1')).length
 
-  it('that arrived without their bytes are fetched later from another node', async () => {
+  it('that were missing when their event arrived are fetched later from another node', async () => {
     const { other, made, bare } = await noted()
     await first.writer.accept(1, [other.grant, made], 'any')
     expect((await second.writer.accept(1, [other.grant, bare], 'none')).map(({ code }) => code)).toEqual([undefined, undefined])
@@ -288,7 +288,7 @@ describe('event parts', () => {
     await same()
   })
 
-  it('are no longer requested once a tombstone marks them as deleted', async () => {
+  it('are no longer requested once they are marked as deleted', async () => {
     const { other, made, bare } = await noted()
     const named = other.make('library.conversation-deleted', [
       { conversation: new Uint8Array(16).fill(7), incarnation: 0, chunks: made.signed.envelope.chunks },
@@ -304,7 +304,7 @@ describe('event parts', () => {
   })
 })
 
-describe('deletion', () => {
+describe('a synced deletion', () => {
   const id = () => first.idOf({ source: 'chatgpt', key: 'a' })
   /** Bytes of all payload but tombstones. */
   const kept = async (store: TestStore) =>
@@ -360,7 +360,7 @@ describe('deletion', () => {
   })
 })
 
-describe('an import that is erased while another import includes the same content', () => {
+describe('content that is erased with one import while another import also contains it', () => {
   /** One node erases what the other one found again meanwhile. */
   const torn = async () => {
     const { id } = await first.import([conversation('a', 'quince')])
@@ -374,7 +374,7 @@ describe('an import that is erased while another import includes the same conten
       await store.writer.append(store.account.id, [{ type: 'imports.erased', parts: [{ import: of, chunks }] }])
   }
 
-  it('keeps the content, and restores its parts on nodes that had dropped them', async () => {
+  it('is kept, and is restored on nodes that had already dropped it', async () => {
     const { id } = await first.import([conversation('a', 'quince')])
     await sync()
     await second.import([conversation('a', 'quince')])

@@ -29,7 +29,7 @@ afterEach(async () => {
 })
 
 describe('sync over a live connection', () => {
-  it('answers an exchange, then pushes each new event once', async () => {
+  it('answers a sync request, then pushes each new event once', async () => {
     using live = await node.connect()
     live.send('sync', {}, 1)
     const first = await live.next()
@@ -114,7 +114,7 @@ describe('sync over a live connection', () => {
     expect(await live.next()).toMatchObject({ id: 3, payload: { code: 'too-large' } })
   })
 
-  it('rejects a message that is not a valid exchange', async () => {
+  it('rejects a message that is not a valid sync request', async () => {
     using live = await node.connect()
     for (const payload of [null, 'x', { cursor: 1 }, { vectorClock: { x: 1 } }, { changes: [{}] }, { more: 1 }]) {
       live.send('sync', payload, 1)

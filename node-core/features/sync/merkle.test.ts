@@ -18,7 +18,7 @@ const roots = [
   '5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328',
 ]
 
-describe('the tree hash', () => {
+describe('the Merkle tree hash', () => {
   it.each(roots.map((root, size) => [size, root] as const))('of %i leaves matches RFC 6962', (size, root) => {
     expect(hex(treeHash(leaves.slice(0, size)))).toBe(root)
   })

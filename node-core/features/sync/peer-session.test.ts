@@ -39,7 +39,7 @@ const tokens = (instance = transport.nodeKey.did, meets?: PeerIdentity['meets'])
 }
 const sessionsOf = () => transport.sessions.list(account).length
 
-describe('a node that signs in at another', () => {
+describe('a node that signs in to another node', () => {
   it('keeps one session, renewing its token before expiry and after a rejection', async () => {
     const { next, peer } = tokens()
     const first = await next()
@@ -64,7 +64,7 @@ describe('a node that signs in at another', () => {
     expect(await next()).not.toBe(first)
   })
 
-  it('signs nothing for a node other than the one it was paired with', async () => {
+  it('signs no challenge for a node other than the one it was paired with', async () => {
     await expect(tokens(newDid()).next()).rejects.toMatchObject({ code: 'other-node' })
     expect(sessionsOf()).toBe(0)
   })

@@ -160,7 +160,7 @@ describe('two nodes', () => {
     expect(following.counts.opened).toBe(1)
   })
 
-  it('do not loop when one refuses the other’s events', async () => {
+  it('do not retry endlessly when one refuses the other’s events', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, other.make('future.thing', ['x'])]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

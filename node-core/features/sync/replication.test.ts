@@ -118,7 +118,7 @@ it('finishes a sync before idle() resolves, but does not retry an unreachable no
   expect(asked).toHaveLength(before)
 })
 
-it('syncs events but not files in saving mode, and the files afterwards', async () => {
+it('syncs events but not files in power-saving mode, and syncs the files once that mode ends', async () => {
   const { workPolicy, asked, titles, errors, sync } = await follow()
   await sync()
   workPolicy.set({ level: 'saving', sync: true })

@@ -109,8 +109,8 @@ const action = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('sync' as const), scope: scopes }) },
 )
 
-describe('a partial sync’s scope', () => {
-  it('syncs every event but only the import content within it, and equals a full sync once widened to everything', async () => {
+describe('a partial sync', () => {
+  it('transfers every event but only the imported content in its scope, and equals a full sync once the scope covers everything', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
@@ -155,7 +155,7 @@ describe('a partial sync’s scope', () => {
     )
   }, 120_000)
 
-  it('is included in the first exchange with an empty node', async () => {
+  it('applies its scope to the first exchange with an empty node', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 1), conversation(2, 2), conversation(3, 3)])
     await first.call('conversations.edit', { conversation: idOf(first, 1) as never, starred: true })
@@ -169,7 +169,7 @@ describe('a partial sync’s scope', () => {
     expect(conversationsIn(none.events)).toEqual(new Set())
   })
 
-  it('also applies to events pushed over a live connection', async () => {
+  it('also applies its scope to events pushed over a live connection', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const node = await liveServer(first)
@@ -197,7 +197,7 @@ describe('a partial sync’s scope', () => {
     }
   })
 
-  it('is evaluated only when the client lacks events', async () => {
+  it('evaluates its scope only when the client is missing events', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

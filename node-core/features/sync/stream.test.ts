@@ -63,7 +63,7 @@ const append = async (...keys: string[]) => {
 }
 
 describe('the stream of new events', () => {
-  it('sends events after its start position, in the same form as an exchange', async () => {
+  it('sends the events after its start position, in the same format as a sync response', async () => {
     const before = await all()
     using stream = await listen()
     const first = await stream.next()
@@ -113,7 +113,7 @@ describe('the stream of new events', () => {
     )
   })
 
-  it('resumes from the cursor of an exchange', async () => {
+  it('resumes from the cursor of a sync response', async () => {
     const { newCursor } = await exchange({})
     await append('meanwhile')
     using stream = await listen(undefined, `?lastEventId=${newCursor.epoch}.${newCursor.seq}`)
@@ -121,7 +121,7 @@ describe('the stream of new events', () => {
     expect((await stream.next())?.data.events).toEqual(events)
   })
 
-  it('tells a client with an unknown cursor to run an exchange first, then resumes after it', async () => {
+  it('tells a client with an unknown cursor to sync first, then resumes after that sync', async () => {
     const { newCursor } = await exchange({})
     for (const last of [`${'A'.repeat(22)}.1`, `${newCursor.epoch}.${newCursor.seq + 1000}`]) {
       using stream = await listen(last)
@@ -136,7 +136,7 @@ describe('the stream of new events', () => {
     await expect(listen('17')).rejects.toThrow('bad-request')
   })
 
-  it('tells the client to run an exchange for an event that is too large for a message', async () => {
+  it('tells the client to make a sync request when an event is too large for a message', async () => {
     using stream = await listen()
     await stream.next()
     const other = await otherDevice(store, 1)
@@ -150,7 +150,7 @@ describe('the stream of new events', () => {
     expect((await stream.next())?.event).toBe('events')
   })
 
-  it('includes only a scope’s parts when a scope is given', async () => {
+  it('includes only the content within the sync scope when a scope is given', async () => {
     using whole = await listen()
     using scoped = await listen(undefined, '?recent=0')
     for (const one of [whole, scoped]) await one.next()
@@ -194,7 +194,7 @@ describe('a client that stops reading', () => {
     node.tell()
   }
 
-  it('has only a page or two buffered, and receives everything when it reads again', async () => {
+  it('has at most a page or two of events buffered, and receives everything when it reads again', async () => {
     const answer = await connect()
     await fill()
     // Enough time for the node to read everything, if it ignored backpressure.

@@ -91,7 +91,7 @@ describe('two nodes', () => {
     expect(Math.max(...asked)).toBeLessThan(2_500_000)
   })
 
-  it('can also sync with JSON', async () => {
+  it('can also sync using the JSON encoding', async () => {
     await using transport = await startHttpServer({ handlers: handlersOf(first), accounts: [first.account.did] })
     const { accessToken: token } = await transport.signIn(first.account.did)
     const [event] = await eventsOf(first)
@@ -149,7 +149,7 @@ describe('two nodes', () => {
 })
 
 describe('a node that receives a sync request', () => {
-  it('uses the vector clock when the cursor is another node’s or from the future', async () => {
+  it('uses the vector clock when the cursor belongs to another node or is ahead of the log', async () => {
     await first.import([conversation('a')])
     const transport = transportOf(first)
     const whole = await answerOf(transport, {})
@@ -190,7 +190,7 @@ describe('a node that receives a sync request', () => {
     expect(reported(some)).toEqual(reported(all).filter((one) => wanted.has(one)))
   })
 
-  it('returns a result for each change', async () => {
+  it('reports each rejected change with its index and error code', async () => {
     const other = await otherDevice(first, 1)
     const fine = other.make('future.thing', [1])
     const changes = [
@@ -284,7 +284,7 @@ describe('a failing sync', () => {
     expect(await failed).toMatchObject({ error: { code: 'storage-full' }, waiting: 0 })
   })
 
-  it('requests again the events that it could not accept yet', async () => {
+  it('requests events again when it could not accept them the first time', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     first.clock.advance(200_000)
@@ -313,7 +313,7 @@ describe('a failing sync', () => {
   })
 })
 
-describe('following another node', () => {
+describe('continuous sync with another node', () => {
   it('backs off while the node is unreachable, and syncs on each change once it is reachable', async () => {
     const wakeups = createWakeups()
     const ended = new AbortController()

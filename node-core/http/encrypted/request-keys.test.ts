@@ -61,7 +61,7 @@ it('still accepts the previous key after a rotation, until it expires', async ()
   await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('replaces the request key when its replay list is full, and refuses further requests under the old key', async () => {
+it('rotates the request key when its replay cache is full, and refuses further requests under the old key', async () => {
   const keys = createRequestKeys(fakeClock(), 2)
   const key = await keys.current()
   for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))

@@ -62,7 +62,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
 }
 const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
 
-it('tries a failing host once per back-off period, without delaying deliveries to other addresses', async () => {
+it('retries a failing host once per back-off period, without delaying deliveries to other hosts', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead@a', 'one@a', 'one@b')

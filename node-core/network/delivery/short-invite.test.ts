@@ -49,7 +49,7 @@ it('creates an invite link of at most 250 characters, and parses it out of a lon
     }),
   ))
 
-it('fits two relays and a local address into a link', () => {
+it('fits two relay addresses and a local address into an invite link', () => {
   const [invite] = fc.sample(invites, 1)
   const peers = [
     ...fc.sample(relayId, 2).map((id) => `/ip4/11.0.0.1/tcp/4001/p2p/${id}/p2p-circuit`),

@@ -18,7 +18,7 @@ it.each([
   ['opencode', 'edit', { filePath: 'a.ts', oldString: before, newString: after }],
   ['opencode', 'patch', { patchText: '--- a/a.ts\n+++ b/a.ts\n@@ -1,2 +1,2 @@\n keep\n-old\n+new\n' }],
   ['Cursor', 'StrReplace', { path: 'a.ts', old_string: before, new_string: after }],
-])('shows %s’s %s as a diff, in the library and in a share', (_agent, name, data) => {
+])('shows an edit by %s with the tool %s as a diff, in the library and in a share', (_agent, name, data) => {
   for (const unit of [call(name, data), { kind: 'tool-call', name, text: JSON.stringify(data, null, 2) }])
     expect(stepOf(unit)).toMatchObject({ kind: 'edit', changes: [{ path: 'a.ts', lines: [' keep', '-old', '+new'] }] })
 })
@@ -35,7 +35,7 @@ it.each([
   ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
 ])('recognizes the tool call %s', (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step))
 
-it('does not throw on any input for any tool', () => {
+it('never throws when it formats a tool call, for any tool and input', () => {
   const names = fc.constantFrom('Edit', 'apply_patch', 'shell', 'Read', 'TodoWrite', 'Task', 'Delete')
   const input = fc.dictionary(fc.constantFrom('path', 'edits', 'command', 'todos', 'paths', 'patch', 'prompt'), fc.jsonValue())
   fc.assert(

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { matchLanguage, regionalOf } from './languages.ts'
 
 describe('the language of the page', () => {
-  it('is the user’s first preferred language that has a catalogue', () => {
+  it('is the user’s first preferred language that has a translation', () => {
     expect(matchLanguage(['fr-CA', 'de-AT', 'en-US'])).toBe('de')
     expect(matchLanguage(['fr'])).toBe('en')
     expect(matchLanguage([])).toBe('en')

@@ -27,7 +27,7 @@ it('leaves a URL without a secret unchanged', () => {
   expect(bar.url.hash).toBe('#chapter')
 })
 
-it('names the browser for the list of sessions', () => {
+it('derives a browser name to show in the list of sessions', () => {
   const chrome = 'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/150.0.0.0 Safari/537.36'
   expect(browserName(chrome)).toBe('Chrome on Linux')
   expect(browserName(`${chrome.replace('X11; Linux x86_64', 'Windows NT 10.0')} Edg/150.0`)).toBe('Edge on Windows')

@@ -113,7 +113,7 @@ describe('the page’s session', () => {
     expect(none.currentState).toEqual({ state: 'signed-out', why: 'link-invalid' })
   })
 
-  it('keeps its session when the link was already used', async () => {
+  it('keeps the existing session when the sign-in link was already used', async () => {
     const { fetch } = server()
     const store = storeInMemory<StoredSession>()
     await pageOf(fetch, { store }).start({ link: secret })
@@ -122,7 +122,7 @@ describe('the page’s session', () => {
     expect(again.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('keeps a link’s secret until the node has responded', async () => {
+  it('keeps a sign-in link’s secret until the node has responded', async () => {
     const { state, fetch } = server()
     state.online = false
     const page = pageOf(fetch)
@@ -165,7 +165,7 @@ describe('the page’s session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('refuses to sign another node’s challenge, and keeps its own session', async () => {
+  it('refuses to sign a sign-in challenge from a different node, and keeps its own session', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -201,7 +201,7 @@ describe('the page’s session', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('reports a forked device key, and keeps the key for pending changes', async () => {
+  it('reports that the device key signed conflicting events, and keeps the key for unsent changes', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)

@@ -24,7 +24,7 @@ const device = (n: number, fields: Partial<Device> = {}): Device => ({
 const reported = (devices: readonly Device[], known: string, own?: Did) =>
   unknownDevices(devices, known, own).map(({ did }) => did)
 
-it('reports every new device, regardless of its grant’s time', () => {
+it('reports every newly authorized device, whatever the timestamp of its grant', () => {
   const before = [device(1), device(2)]
   const known = withKnown('', [didOf(1), didOf(2)], before)
   expect(reported(before, known)).toEqual([])
@@ -38,7 +38,7 @@ it('does not report this device, or revoked, expired and forked devices', () => 
   expect(reported([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
-it('remembers the account’s devices in a bounded list', () => {
+it('remembers a bounded number of known devices, and forgets those that the account no longer has', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]
   const later = withKnown(known, [didOf(3)], now)

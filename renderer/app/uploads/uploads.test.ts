@@ -78,7 +78,7 @@ it('sends a folder as a form with its paths, and does not send an empty folder',
   expect(uploads.current[1]).toMatchObject({ state: 'failed', error: expect.objectContaining({ code: 'import-empty' }) })
 })
 
-it('opens local files in place, and uploads files that have no local path', async () => {
+it('imports files from their local path when they have one, and uploads the others', async () => {
   const { asked, client } = server()
   const arrived: string[] = []
   const opened: string[] = []

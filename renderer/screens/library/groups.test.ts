@@ -17,7 +17,7 @@ describe('date groups', () => {
     expect(rows([at(2027, 9, 28), at(2026, 3, 2, 0), at(2026, 3, 1, 8)])).toEqual(['Fri Oct 01 2027', 0, 'today', 1, 2])
   })
 
-  it('are days, the week, then months, each with one heading', () => {
+  it('are today, yesterday, this week and then months, each with one heading', () => {
     const times = [
       at(2026, 3, 1, 8),
       at(2026, 3, 1, 0),

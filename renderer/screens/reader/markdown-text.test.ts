@@ -18,8 +18,8 @@ const chosen = (message: string, number: number, text: string, index: number, mo
   },
 })
 
-describe('units as Markdown', () => {
-  it('reproduces the exact text of consecutive units', () => {
+describe('content blocks copied as Markdown', () => {
+  it('reproduces the exact text of consecutive blocks', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))

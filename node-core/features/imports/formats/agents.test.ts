@@ -64,7 +64,7 @@ describe('Codex', () => {
   const first = jsonLines(meta(0), ...turn(1, 'one'))
   const second = jsonLines(meta(10, base(3)), ...turn(11, 'two'), ...turn(13, 'three'))
 
-  it('extends the stored thread when a later file is imported alone', async () => {
+  it('extends the stored conversation when a later session file is imported by itself', async () => {
     await read({ 'a.jsonl': first })
     await read({ 'b.jsonl': second })
     expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0, created: Date.parse(at(0)) }])
@@ -72,7 +72,7 @@ describe('Codex', () => {
     expect(report.messages.added).toBe(0)
   })
 
-  it('restores turns that an earlier import overwrote, without changing the stored message ids', async () => {
+  it('restores turns that an earlier import overwrote, without changing the ids of stored messages', async () => {
     const stored = ['two', 'two!', 'three', 'three!']
     await storeAsIs({
       source: 'codex',
@@ -93,21 +93,21 @@ describe('Codex', () => {
     expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0 }])
   })
 
-  it('branches where a later file rewinds, and stores a copied file once', async () => {
+  it('creates a branch where a later session file rewinds the conversation, and stores a copied file only once', async () => {
     const whole = jsonLines(meta(0), ...turn(1, 'one'), ...turn(3, 'dropped'))
     const [thread] = await read({ 'a.jsonl': whole, 'copy/a.jsonl': whole, 'b.jsonl': second })
     expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
     expect(thread?.messages).toHaveLength(8)
   })
 
-  it('hides several rolled-back turns at the end, not counting injected messages', async () => {
+  it('hides several rolled-back turns at the end, not counting messages that the agent injected', async () => {
     const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
     const aborted = message(7, 'user', '<turn_aborted>x</turn_aborted>')
     const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
     expect(shownTurns(thread)).toEqual(turns('one'))
   })
 
-  it('collapses unknown injected text, but not a wrapper that the person typed', async () => {
+  it('collapses unknown agent-injected text, but not similar markup that the user typed', async () => {
     const own = '<my_data>1</my_data>'
     const echo = { type: 'event_msg', payload: { type: 'user_message', message: own } }
     const added = [message(1, 'user', '<new_notice>x</new_notice>'), message(1, 'user', 'Warning: low disk')]
@@ -115,7 +115,7 @@ describe('Codex', () => {
     expect(shownTurns(thread)).toEqual([`user: ${own}`])
   })
 
-  it('archives a subagent that is already a conversation instead of storing it twice', async () => {
+  it('archives a subagent’s separately imported conversation when its parent session is imported, instead of storing it twice', async () => {
     const source = { subagent: { thread_spawn: { parent_thread_id: 't' } } }
     const child = jsonLines(meta(5, { id: 'c', source }), ...turn(6, 'task'))
     await read({ 'c.jsonl': child })
@@ -124,7 +124,7 @@ describe('Codex', () => {
     expect(report.messages.added).toBe(2)
   })
 
-  it('replaces a stored title that came from injected text', async () => {
+  it('replaces a stored title that was derived from agent-injected text', async () => {
     const key = '47aa2dba-d9e2-4c8d-809f-001680289e32'
     await storeAsIs({ source: 'codex', key, title: 'AGENTS.md instructions for /home/mirela/allotment', messages: [] })
     await importInto(store, join(folder, 'codex-plugins.jsonl'))
@@ -150,7 +150,7 @@ describe('Claude Code', () => {
   })
   const start = jsonLines(line(1, 'user', 'one'), line(2, 'assistant', 'working'), queued('enqueue', 'also two'))
 
-  it('imports a prompt that appears only in the queue', async () => {
+  it('imports a prompt that appears only in the session’s prompt queue', async () => {
     const [session] = await read({ 's.jsonl': start + jsonLines(queued('remove'), line(3, 'assistant', 'done')) })
     expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two', 'assistant: done'])
   })
@@ -162,12 +162,12 @@ describe('Claude Code', () => {
     expect(await listed()).toMatchObject([{ branches: 0 }])
   })
 
-  it('leaves out a queued prompt that was taken back', async () => {
+  it('leaves out a queued prompt that the user withdrew', async () => {
     const [session] = await read({ 's.jsonl': start + jsonLines(queued('popAll', 'also two')) })
     expect(session?.messages).toHaveLength(2)
   })
 
-  it('keeps only the prompt of a message that also has context and an unknown wrapper', async () => {
+  it('shows only the user’s prompt when a message also contains editor context and unknown markup', async () => {
     const blocks = ['<ide_selection>a</ide_selection>', '<new_notice>b</new_notice>', 'Fix it'].map((text) => ({
       type: 'text',
       text,
@@ -180,7 +180,7 @@ describe('Claude Code', () => {
   })
 })
 
-it('keeps messages whose positions shift when others are deleted in the program', async () => {
+it('keeps stored messages whose positions shift when other messages are deleted in the source program', async () => {
   const chat = (...texts: string[]) => ({
     'a.conversation.json': {
       name: 'Chat',
@@ -203,7 +203,7 @@ it('converts the time zone of a Cursor timestamp', async () => {
   expect(conversations[0]?.created).toBe(Date.UTC(2026, 8, 8, 10, 11))
 })
 
-it('tells Cline’s tool results from the person’s feedback', async () => {
+it('distinguishes Cline’s tool results from the user’s feedback', async () => {
   const user = (...texts: string[]) => ({ role: 'user', content: texts.map((text) => ({ type: 'text', text })) })
   const [task] = await read({
     'history.json': [
@@ -216,7 +216,7 @@ it('tells Cline’s tool results from the person’s feedback', async () => {
   expect(task?.messages[2]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Again' }])
 })
 
-it('keeps a Cline prompt that is only an image, and folds a tool’s screenshot', async () => {
+it('keeps a Cline prompt that is only an image, and collapses a tool’s screenshot', async () => {
   const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data: 'iVBORw0KGgo=' } }
   const user = (text: string) => ({ role: 'user', content: [{ type: 'text', text }, image] })
   const [task] = await read({
@@ -236,7 +236,7 @@ it('keeps a Cline prompt that is only an image, and folds a tool’s screenshot'
   expect(task?.messages[2]?.parts.map(({ type }) => type)).toEqual(['attachment'])
 })
 
-it('follows pi’s branches through entries that are not messages', async () => {
+it('reconstructs the branches of a pi agent session across entries that are not messages', async () => {
   const entry = (id: string, parentId: string | null, role: string) => ({
     type: 'message',
     id,
@@ -270,7 +270,7 @@ it.each([
 it.each([
   ['conversation', ['A,01,AI,2', 'A,01,Human,1', 'B,04,AI,4', 'B,04,Human,3', 'B,03,AI,2', 'B,03,Human,1']],
   ['time', ['A,01,AI,2', 'A,01,Human,1', 'B,03,AI,2', 'B,03,Human,1', 'B,04,AI,4', 'B,04,Human,3']],
-])('puts questions first in a Copilot CSV sorted by %s', async (_, rows) => {
+])('puts each question before its answer in a Copilot CSV sorted by %s', async (_, rows) => {
   const csv = ['Conversation,Time,Author,Message', ...rows.map((row) => row.replace(/,(\d\d),/, ',2026-09-$1T10:00:00,'))].join(
     '\n',
   )
@@ -278,7 +278,7 @@ it.each([
   expect((await read({ 'a.csv': csv })).map(shownTurns)).toEqual([wanted.slice(0, 2), wanted])
 })
 
-it('says to download the ZIPs when given only Claude’s manifest', async () => {
+it('tells the user to download the ZIP files when given only the manifest of a Claude export', async () => {
   const manifest = { data_files: [{ filename: 'conversations-000.zip', export_url: 'https://claude.ai/export/1' }] }
   await expect(read({ 'manifest-1.json': manifest })).rejects.toMatchObject({ fault: { reason: { code: 'claude-manifest' } } })
 })

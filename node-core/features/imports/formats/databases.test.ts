@@ -52,12 +52,15 @@ it('reads only committed changes from a running program’s write-ahead log', as
   expect(report).toMatchObject({ messages: { total: 3 }, warnings: [], conversations: { unreadable: [] } })
 })
 
-it.each(['wal', 'delete'])('keeps one snapshot without blocking the program in %s mode', async (journal) => {
-  runOpencode(journal)
-  using snapshot = await openSnapshot({ ...memoryFile('opencode.db', 'x'), local: path })
-  addPrompt(1)
-  expect(snapshot.all('SELECT id FROM message')).toHaveLength(2)
-})
+it.each(['wal', 'delete'])(
+  'reads a consistent snapshot of a database in %s mode without blocking the program that writes it',
+  async (journal) => {
+    runOpencode(journal)
+    using snapshot = await openSnapshot({ ...memoryFile('opencode.db', 'x'), local: path })
+    addPrompt(1)
+    expect(snapshot.all('SELECT id FROM message')).toHaveLength(2)
+  },
+)
 
 it('applies an uploaded database’s write-ahead log, and warns if it is missing', async () => {
   runOpencode()
@@ -92,7 +95,7 @@ it('does not execute an SQL view that has the name of an expected table', async 
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'import-unknown-format' })
 })
 
-it('merges a child session into its parent and reports a broken row', async () => {
+it('merges a child session into its parent session, and reports a malformed database row', async () => {
   runOpencode().exec(`INSERT INTO session (id, parent_id) VALUES ('child', 'ses_bca23028');
     INSERT INTO part VALUES ('broken', 'msg_1', '', 0, 0, '{')`)
   addPrompt(1, 'child')

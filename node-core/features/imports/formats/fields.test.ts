@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { copyUnmapped, isBlank, micros, objects, refOf, time, unmappedFields } from './fields.ts'
 
-describe('time', () => {
+describe('timestamp parsing', () => {
   const expected = Date.UTC(2023, 10, 14, 22, 13, 20)
   it.each([
     1700000000,
@@ -16,8 +16,8 @@ describe('time', () => {
     '2023-11-14T23:13:20+01:00',
     '2023-11-14T22:13:20',
     '2023-11-14 22:13:20',
-  ])('reads %s', (value) => expect(time(value)).toBe(expected))
-  it('keeps milliseconds of float seconds', () => expect(time(1700000000.123)).toBe(expected + 123))
+  ])('parses %s', (value) => expect(time(value)).toBe(expected))
+  it('keeps the milliseconds of a timestamp given in fractional seconds', () => expect(time(1700000000.123)).toBe(expected + 123))
   it.each([null, undefined, '', 'yesterday', 0, Number.NaN, 1e300, '99999999999999999999999999', true, {}])(
     'returns nothing for %s',
     (value) => {
@@ -26,8 +26,8 @@ describe('time', () => {
   )
 })
 
-describe('micros', () => {
-  it('together with time preserves any provider timestamp to the microsecond', () => {
+describe('the microseconds of a timestamp', () => {
+  it('are preserved, together with the milliseconds, for any provider timestamp', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1e15, max: 4e15 }), (moment) => {
         const iso = `${new Date(Math.floor(moment / 1000)).toISOString().slice(0, -1)}${String(moment % 1000).padStart(3, '0')}Z`
@@ -36,14 +36,14 @@ describe('micros', () => {
       }),
     )
   })
-  it('returns undefined for whole milliseconds, and keeps sub-microsecond precision', () => {
+  it('are undefined for a timestamp in whole milliseconds, and keep any finer precision', () => {
     for (const one of [1700000000, 1700000000.123, '2023-11-14T22:13:20.120Z', '2023-11-14T22:13:20.123000+01:00', null, 'x', 0])
       expect(micros(one)).toBeUndefined()
     expect(micros('2023-11-14T22:13:20.123456789Z')).toBe(456.789)
   })
 })
 
-describe('rest', () => {
+describe('collecting unrecognized fields', () => {
   it('keeps unknown fields that are not blank', () => {
     const source = { id: 1, a: null, b: '', c: [], d: {}, e: false, f: 0, g: [null] }
     expect(unmappedFields(source, new Set(['id']))).toEqual({ e: false, f: 0, g: [null] })
@@ -54,12 +54,12 @@ describe('rest', () => {
     expect([null, '', [], {}, 0, false, ' '].map(isBlank)).toEqual([true, true, true, true, false, false, false]))
 })
 
-describe('objects', () => {
+describe('filtering a list for objects', () => {
   it('drops entries that are not objects', () => expect(objects([null, 1, 'a', [1], { b: 2 }])).toEqual([{ b: 2 }]))
 })
 
-describe('refOf', () => {
-  it('counts from one and shortens titles', () => {
+describe('a conversation’s reference in an import report', () => {
+  it('gives its position counted from one, and shortens a long title', () => {
     expect(refOf('a.json', 16, 'T')).toBe('a.json #17 “T”')
     expect(refOf('a.json', 0)).toBe('a.json #1')
     expect(refOf('a.json', 0, 'x'.repeat(200)).length).toBeLessThan(100)

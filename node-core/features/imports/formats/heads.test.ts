@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { candidates, lineShapes, shapeOf } from './heads.ts'
 
-describe('shapeOf', () => {
-  it('names keys by their path, with their first scalar value', () => {
+describe('summarizing the structure of a JSON file', () => {
+  it('lists each key by its path, with its first scalar value', () => {
     const shape = shapeOf('[{"id":"a","chat":{"n":12,"history":{"ok":true}}},{"id":"b"}]')
     expect([...shape]).toEqual([
       ['[].id', 'a'],
@@ -12,7 +12,7 @@ describe('shapeOf', () => {
       ['[].chat.history.ok', 'true'],
     ])
   })
-  it('is not fooled by text that looks like JSON', () => {
+  it('ignores JSON-like text inside strings', () => {
     expect([...shapeOf('{"text":"{\\"mapping\\": 1, \\\\","n":1}').keys()]).toEqual(['text', 'n'])
   })
   it('accepts text truncated at any position', () => {
@@ -23,7 +23,7 @@ describe('shapeOf', () => {
     }
     expect(keys).toEqual(['a', 'a[].b', 'a[].e', 'a[].e.f', 'g'])
   })
-  it('survives unbounded nesting', () => {
+  it('does not crash on arbitrarily deep nesting', () => {
     expect(shapeOf('['.repeat(100_000)).size).toBe(0)
   })
   it('reads JSONL with a truncated last line', () => {
@@ -31,7 +31,7 @@ describe('shapeOf', () => {
   })
 })
 
-describe('candidates', () => {
+describe('choosing candidate files', () => {
   const file = (path: string) => ({
     path,
     size: 0,

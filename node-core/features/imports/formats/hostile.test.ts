@@ -47,8 +47,8 @@ const cases: [string, Format, string][] = [
   ['deepseek', deepseek, 'conversations.json'],
 ]
 
-describe.each(cases)('%s', (name, format, path) => {
-  it(`tolerates any value at any position in ${path}`, async () => {
+describe.each(cases)('the %s importer, given unexpected values', (name, format, path) => {
+  it(`does not crash when values in ${path} are replaced by arbitrary ones`, async () => {
     const { source } = await makeExport(name, { seed: 5, conversations: 3 })
     const file = source.files.find((each) => each.path === path)
     if (!file) throw new Error(`no ${path}`)

@@ -14,7 +14,7 @@ describe('detectFormat', () => {
     'gemini',
     'gemini-html',
     'deepseek',
-  ])('detects %s', async (name) => {
+  ])('detects the format %s', async (name) => {
     const { source, truth } = await makeExport(name, { seed: 4, conversations: 3 })
     expect((await detectFormat(source)).source).toBe(truth.format)
   })
@@ -23,12 +23,13 @@ describe('detectFormat', () => {
     [{ 'a.txt': 'hello' }],
     [{ 'a.bin': new Uint8Array([0, 1, 2]) }],
     [{ 'holiday.json': [{ title: 'x', chat: 'y', text: '"mapping":{' }] }],
-  ])('refuses %j', async (files) => {
+  ])('recognizes no format in %j', async (files) => {
     await expect(detectFormat(sourceOf(files))).rejects.toMatchObject({ code: 'import-unknown-format' })
   })
   it('rejects an empty source', async () => {
     await expect(detectFormat(sourceOf({}))).rejects.toBeInstanceOf(VivimError)
     await expect(detectFormat(sourceOf({}))).rejects.toMatchObject({ code: 'import-empty' })
   })
-  it('has one format per name', () => expect(new Set(formats.map(({ name }) => name)).size).toBe(formats.length))
+  it('registers each format under a unique name', () =>
+    expect(new Set(formats.map(({ name }) => name)).size).toBe(formats.length))
 })

@@ -21,7 +21,7 @@ import { openwebui } from './openwebui/openwebui.ts'
 
 const message = (): Message => ({ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text: 'Hello there' }] })
 
-describe('keepLeftover', () => {
+describe('keeping unrecognized export fields', () => {
   it('keeps only the values that were not otherwise imported, by their path', () => {
     const kept = message()
     const raw = { id: 'x', content: [{ type: 'text', text: 'Hello there', language: 'go' }, 'lost'], note: 'aside' }
@@ -85,7 +85,7 @@ describe('no exported data is lost', () => {
       raw: { content: { language: 'json' } },
     })
   })
-  it('claude: keeps flat text (except the notice) when blocks have none, unusual citations and artifact ids', async () => {
+  it('claude: keeps the plain text field when no block has text, as well as unusual citations and artifact ids', async () => {
     const read = (text: string, content: unknown[]) =>
       first(claude, [{ uuid: 'c', name: 'T', chat_messages: [{ uuid: 'm', sender: 'human', text, content }] }])
     const call = { type: 'tool_use', id: 'tool-9', name: 'artifacts', input: { id: 'a', content: 'x' } }
@@ -240,7 +240,7 @@ describe('no exported data is lost', () => {
     const rows = await readAll(copilot, sourceOf({ 'copilot.csv': csv }))
     expect(rows.conversations[0]?.messages[0]?.extra).toEqual({ 'Rating': '5', 'column 6': 'more' })
   })
-  it('open webui keeps the inner title, and design and group chats keep the sender', async () => {
+  it('keeps the inner title of an Open WebUI chat, and the sender in design chats and group chats', async () => {
     const chat = { title: 'Old', history: { messages: { m: { role: 'user', content: 'Hi you' } }, currentId: 'm' } }
     const web = await readAll(openwebui, sourceOf({ 'c.json': [{ id: 'c', title: 'New', chat }] }))
     expect(web.conversations[0]).toMatchObject({ title: 'New', extra: { chat: { title: 'Old' } } })

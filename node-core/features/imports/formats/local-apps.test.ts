@@ -19,7 +19,7 @@ describe('lm studio', () => {
     messages,
   })
 
-  it('keeps every version as a branch, under the version that is selected', async () => {
+  it('imports each message version as a branch, and attaches the following messages to the selected version', async () => {
     const {
       conversations: [conversation],
     } = await readAll(

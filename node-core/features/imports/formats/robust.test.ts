@@ -62,7 +62,7 @@ function wellFormed(conversation: Conversation): void {
   expect(encode(conversation).length).toBeGreaterThan(0)
 }
 
-describe.each(names)('%s', (name) => {
+describe.each(names)('the %s importer', (name) => {
   it('reads the intact remainder of a corrupted export', async () => {
     const { source } = await makeExport(name, { seed: 9, conversations: 3 })
     const format = formats.find((each) => each.name === name)

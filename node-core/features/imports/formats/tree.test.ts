@@ -16,8 +16,8 @@ const shown = (nodes: TreeNode[], current?: string) => {
   return 'reason' in tree ? wordsOf(tree.reason) : tree.messages.map(({ id, parent }) => `${parent ?? ''}>${id}`).join(' ')
 }
 
-describe('orderTree', () => {
-  it('keeps the order of the nodes where parents come first', () => {
+describe('ordering a message tree', () => {
+  it('keeps the existing order when every parent already comes before its children', () => {
     expect(shown([node('a', null), node('b', 'a'), node('c', 'a'), node('d', 'b')])).toBe('>a a>b a>c b>d')
   })
   it('moves parents first, and orders siblings as their parent lists them', () => {
@@ -29,7 +29,7 @@ describe('orderTree', () => {
     expect(orderTree(nodes, 'e')).toMatchObject({ current: 'a' })
     expect(orderTree(nodes, 'r')).toMatchObject({ current: undefined })
   })
-  it('makes a root of a node whose parent is missing', () => {
+  it('treats a node whose parent is missing as a root', () => {
     expect(shown([node('a', 'gone'), node('b', 'a')])).toBe('>a a>b')
   })
   it('finds a node’s parent from the parent’s list of children', () => {
@@ -40,7 +40,7 @@ describe('orderTree', () => {
     expect(shown([node('a', null), node('b', 'c'), node('c', 'b')])).toMatch(/cycle \(at b\)/)
     expect(shown([node('a', 'a')])).toMatch(/cycle/)
   })
-  it('keeps every message of every forest once, after its parent, in any order of nodes', () => {
+  it('keeps every message exactly once and after its parent, for any set of trees in any order', () => {
     const seed = 20261104
     fc.assert(
       fc.property(fc.array(fc.nat(), { maxLength: 40 }), fc.infiniteStream(fc.nat()), (parents, shuffle) => {

@@ -33,8 +33,8 @@ const reported = ({ id, role, time, parts }: { id: string; role: string; time?: 
   parts,
 })
 
-describe.each(cases)('%s', (name, format) => {
-  it('matches the generator’s counts, also for later exports, with stable ids', async () => {
+describe.each(cases)('the %s importer', (name, format) => {
+  it('imports as many items as the test generator created, also from later exports, with stable ids', async () => {
     let grown = 0
     for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })

@@ -22,7 +22,7 @@ async function broken(file: ExportFile, word: string): Promise<{ file: ExportFil
   return { file: memoryFile(file.path, bytes), at: at + 1 }
 }
 
-describe.each(Object.keys(exportFormats) as ExportFormat[])('%s', (name) => {
+describe.each(Object.keys(exportFormats) as ExportFormat[])('the %s importer', (name) => {
   it('drops invalid UTF-8, reports its position, and keeps the rest', async () => {
     const { source } = await makeExport(name, { seed: 3, conversations: 6 })
     const format = await detectFormat(source)

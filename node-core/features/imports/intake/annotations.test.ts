@@ -80,7 +80,7 @@ describe('re-imported user annotations', () => {
     expect((await times())['a']).toEqual([1000, store.clock.now()])
   })
 
-  it('appear once when two nodes import the same export independently', async () => {
+  it('appear only once when two nodes import the same export independently', async () => {
     const { store, id } = await opened()
     const second = await secondNode(store, 'two', store.clock)
     const [unit] = (await store.call('conversations.units', { conversation: id, limit: 1 })).items

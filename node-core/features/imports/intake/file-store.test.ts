@@ -16,8 +16,8 @@ async function opened(quota: number) {
   return { store, files, counted }
 }
 
-describe('an import’s files', () => {
-  it('count against the quota; one that exceeds it leaves nothing behind', async () => {
+describe('the files of an import', () => {
+  it('count against the quota, and a file that exceeds it leaves no data behind', async () => {
     const { store, files, counted } = await opened(1000)
     const run = files()
     const first = await run.store(stream(600))
@@ -46,7 +46,7 @@ describe('an import’s files', () => {
     expect(read).toBeLessThan(10_000)
   })
 
-  it('are counted without a quota too', async () => {
+  it('are counted as used storage even when there is no quota', async () => {
     const { files, counted } = await opened(0)
     const run = files()
     await run.store(stream(5000))

@@ -67,7 +67,7 @@ describe.each([
   const late = [20, 30, 40, 50, 300]
   const whole = [thread(0, 10, 20, 30, 40, 50), thread(300)]
 
-  it('extend a thread at its end', async () => {
+  it('add later turns to the end of a stored conversation', async () => {
     const store = await testStore()
     await store.run(logOf(early))
     expect(await outcome(store, logOf(late))).toEqual({ imported: 1, updated: 1, added: 6 })
@@ -78,7 +78,7 @@ describe.each([
     }
   })
 
-  it('extend a thread at its beginning', async () => {
+  it('add earlier turns to the beginning of a stored conversation', async () => {
     const store = await testStore()
     await store.run(logOf(late))
     expect(await outcome(store, logOf(early))).toEqual({ imported: 0, updated: 1, added: 4 })
@@ -92,7 +92,7 @@ describe.each([
     expect((await store.events()).filter((type) => type.startsWith('library.'))).toEqual(events)
   })
 
-  it('keep two stored threads separate when a third export fills the gap between them', async () => {
+  it('keep two stored conversations separate when a third export fills the time gap between them', async () => {
     const store = await testStore()
     await store.run(logOf([0, 10]))
     await store.run(logOf([40, 50]))

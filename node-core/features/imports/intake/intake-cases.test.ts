@@ -49,7 +49,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('orders exports with equal update times by their export time', async () => {
+  it('uses the export time to decide which version is newer when the update times are equal', async () => {
     const as = (asOf: number, title: string) => conversation('a', [message('1', 'one')], { title, asOf: 1700000000000 + asOf })
     const [first, renamed, back] = [as(1, 'First'), as(2, 'Renamed'), as(3, 'First')]
     for (const order of [
@@ -68,7 +68,7 @@ describe('import intake', () => {
     }
   })
 
-  it('keeps the latest export’s text when it reverts to the earliest export’s text', async () => {
+  it('keeps the newest export’s text when a message was changed and then changed back', async () => {
     const at = (second: number, text: string) =>
       conversation('a', [message('1', text)], { updated: 1700000000000 + second * 1000 })
     const [first, changed, back] = [at(1, 'A'), at(2, 'B'), at(3, 'A')]
@@ -148,7 +148,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('stops at the first failure that is not specific to one conversation', async () => {
+  it('stops the import at the first failure that is not specific to one conversation', async () => {
     const store = await testStore()
     const parts = store.intakeParts(store.random(16))
     const intake = createIntake({
@@ -161,7 +161,7 @@ describe('import intake', () => {
     await intake.abandon()
   })
 
-  it('keeps messages, extra fields and images larger than a chunk intact', async () => {
+  it('keeps messages, extra fields and images intact when they are larger than one storage chunk', async () => {
     const store = await testStore()
     const large = 'quince '.repeat(60_000)
     const pictures = Array.from({ length: 3000 }, (_, n) => ({

@@ -29,9 +29,9 @@ const formats = [
 ]
 const kept = async (store: TestStore) => (await store.events()).filter((type) => type.startsWith('library.'))
 
-describe.each(formats)('%s', (name) => {
+describe.each(formats)('importing a %s export', (name) => {
   it.each(sampled([1, 2, 3], 1))(
-    'is counted correctly on first import, on re-import and for a later export; seed %i',
+    'reports correct counts on first import, on re-import and for a later export (seed %i)',
     async (seed) => {
       const store = await testStore()
       const { source, truth } = await makeExport(name, { seed, conversations: 8 })

@@ -21,7 +21,7 @@ async function shownIn(store: TestStore, name: ExportFormat): Promise<Map<string
   )
 }
 
-describe.each(formats)('%s', (name) => {
+describe.each(formats)('importing %s exports out of order', (name) => {
   it.each(sampled([11, 12], 1))(
     'keeps the later export’s data when the earlier export is imported after it, seed %i',
     async (seed) => {

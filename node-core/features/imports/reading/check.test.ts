@@ -17,7 +17,7 @@ const given = (name: string, bytes: Uint8Array | string): Promise<ExportSource> 
 const check = async (name: string, bytes: Uint8Array | string): Promise<{ bytes: number; warnings: ImportFault[] }> =>
   await validateSource(await given(name, bytes))
 
-describe('checkWhole', () => {
+describe('checking a source before import', () => {
   it('accepts intact sources and counts their bytes', async () => {
     const json = '[{"a":"x\\"y"}]'
     expect(await check('conversations.json', json)).toEqual({ bytes: 14, warnings: [] })
@@ -70,7 +70,7 @@ describe('checkWhole', () => {
       craftZip([{ name: 'a.json', data: Buffer.alloc(1e6), deflate: true, unpacked: 10 }]),
       '“a.json”',
     ],
-  ])('refuses with %s: %s', async (code, name, bytes, place) => {
+  ])('refuses a bad source with the error %s: %s', async (code, name, bytes, place) => {
     await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
   })
 

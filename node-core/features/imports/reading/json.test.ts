@@ -47,7 +47,7 @@ describe('jsonElements', () => {
     )
   })
 
-  it('finds a list under keys among any others, wherever the chunks end', async () => {
+  it('finds the list at a nested key path among unrelated keys, at any chunk boundaries', async () => {
     const others = fc.dictionary(fc.string({ maxLength: 6 }), fc.jsonValue(), { maxKeys: 4 })
     await fc.assert(
       fc.asyncProperty(others, others, document, sizes, async (before, inner, values, chunks) => {
@@ -96,7 +96,7 @@ describe('jsonElements', () => {
     expect(await valuesOf('[{"a":[1]}]', { at: ['a'] })).toEqual([])
   })
 
-  it('reports an element that is broken inside, and reads the others', async () => {
+  it('reports a malformed element, and reads the others', async () => {
     const found = await read(memoryFile('x.json', '[{"a":1},{"a":tru},{"b" 2},{"c":"\n"},{"d":3} x,,[4]]'))
     expect(found.map((element) => ('value' in element ? element.value : 'error'))).toEqual([
       { a: 1 },

@@ -6,7 +6,7 @@ import { exportFile, memoryFile } from './export-file.ts'
 import { lines } from './lines.ts'
 
 describe('lines', () => {
-  it('yields every non-blank line at any chunk boundaries', async () => {
+  it('yields every non-blank line, however the input is split into chunks', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 30 }).map((text) => text.replace(/[\r\n\0\ufeff]/g, ''))
     await fc.assert(
       fc.asyncProperty(

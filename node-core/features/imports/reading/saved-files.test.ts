@@ -48,7 +48,7 @@ it.each([
   ['a path that leaves the archive', 'unsafe-name', await tar({ name: '../a' }), {}],
   ['too many entries', 'bomb', await tar({ name: 'a' }, { name: 'b' }), { entries: 2 }],
   ['too many bytes', 'bomb', gzipSync(plain), { unpacked: 1000 }],
-  ['a high ratio', 'bomb', zstdCompressSync(Buffer.alloc(5e5)), {}],
+  ['an excessive compression ratio', 'bomb', zstdCompressSync(Buffer.alloc(5e5)), {}],
   ['a truncated tar', 'damaged', plain.subarray(0, 515), {}],
   ['a truncated zstd', 'damaged', zstd.subarray(0, -2), {}],
   ['a truncated second zstd frame', 'damaged', Buffer.concat([zstd, zstd.subarray(0, -2)]), {}],

@@ -35,7 +35,7 @@ const chatgpt = craftZip([
   { name: 'user.json', data: '{}' },
 ])
 
-describe('openSource of files', () => {
+describe('opening files as an import source', () => {
   it('detects an archive by its bytes and treats anything else as one file', async () => {
     expect(pathsOf(await open([file('export.bin', chatgpt)]))).toEqual(['conversations.json', 'user.json'])
     const bare = await open([file('conversations.json', '[1]')])
@@ -98,7 +98,7 @@ describe('openSource of files', () => {
     })
   })
 
-  it('refuses archives nested too deep, and counts all of them together', async () => {
+  it('refuses archives that are nested too deeply, and applies the entry limit to all nested archives together', async () => {
     let nested = chatgpt
     for (let level = 0; level < 3; level++) nested = craftZip([{ name: `level${level}.zip`, data: nested, deflate: true }])
     await expect(open([file('a.zip', nested)])).rejects.toMatchObject({ code: 'import-bomb' })
@@ -165,7 +165,7 @@ describe('openSource of files', () => {
   })
 })
 
-describe('openSource of a folder', () => {
+describe('opening a folder as an import source', () => {
   let folder = ''
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'vivim-reading-'))

@@ -43,7 +43,7 @@ describe('openZip', () => {
     )
   })
 
-  it('reads entry prefixes, opens a new stream per call, and reads uncompressed entries in place', async () => {
+  it('reads the first bytes of an entry, opens a new stream per call, and reads uncompressed entries in place', async () => {
     const long = 'abc'.repeat(300_000)
     const [packed, stored] = await open(
       craftZip([
@@ -118,7 +118,7 @@ describe('openZip', () => {
     [0o060644, 'neither'],
     [0o010644, 'neither'],
     [0o140644, 'neither'],
-  ])('refuses an entry of mode %o', async (mode, what) => {
+  ])('refuses an entry with the file mode %o', async (mode, what) => {
     const bytes = craftZip([
       { name: 'a.json', data: '[]', mode: 0o100644 },
       { name: 'link', data: '/etc/passwd', mode },
@@ -129,7 +129,7 @@ describe('openZip', () => {
     })
   })
 
-  it('refuses two entries of one name', async () => {
+  it('refuses two entries with the same name', async () => {
     const bytes = craftZip([
       { name: 'a.json', data: '1' },
       { name: './a.json', data: '2' },

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { batchOutcome, groupBySession, isCandidate, isSettled, isUnpacked, SETTLE_MS } from './rules.ts'
 
 describe('the rules for watched folders', () => {
-  it('selects by name: sessions at any depth, exports at the top level, and no partial downloads', () => {
+  it('select files by name: agent sessions at any depth, exports at the top level, and no partial downloads', () => {
     const sessions = [
       'a/b.jsonl',
       '2026/11/23/rollout-x.jsonl',
@@ -36,7 +36,7 @@ describe('the rules for watched folders', () => {
     for (const path of others) expect([path, isCandidate('exports', path)]).toEqual([path, false])
   })
 
-  it('recognizes an unpacked export by its top-level files', () => {
+  it('recognize an unpacked export by its top-level files', () => {
     const exports: [string, string][] = [
       ['0f3c-2026-11-02-chatgpt', 'conversations.json'],
       ['chatgpt', 'conversations-000.json'],
@@ -58,7 +58,7 @@ describe('the rules for watched folders', () => {
     for (const [folder, name] of others) expect([folder, isUnpacked(folder, [name])]).toEqual([folder, false])
   })
 
-  it('waits until files stop changing', () => {
+  it('wait until files stop changing', () => {
     const file = { path: 'a', size: 1, modified: 1_000_000, state: '' }
     expect(isSettled(file, SETTLE_MS - 1, 1_001_000)).toBe(false)
     expect(isSettled(file, SETTLE_MS, 1_001_000)).toBe(true)
@@ -69,7 +69,7 @@ describe('the rules for watched folders', () => {
     expect(isSettled({ ...file, size: 0 }, 10 * SETTLE_MS, 2_000_000)).toBe(false)
   })
 
-  it('groups a session file with its subagents’ files and tool output', () => {
+  it('group a session file with its subagents’ files and tool output', () => {
     const all = [
       'p/agent-1.jsonl',
       'p/agent-2.jsonl',
@@ -88,7 +88,7 @@ describe('the rules for watched folders', () => {
     ])
   })
 
-  it('puts every changed file into exactly one group', () => {
+  it('put every changed file into exactly one group', () => {
     const path = fc.array(fc.constantFrom('a', 'b', 'subagents', 'agent-1', 'tool-results'), { minLength: 1, maxLength: 4 })
     const files = fc.uniqueArray(
       path.map((segments) => `${segments.join('/')}.jsonl`),
@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('splits a failed batch to isolate the bad file, and retries later when the files are not at fault', () => {
+  it('split a failed batch to isolate the bad file, and retry later when the files are not at fault', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

@@ -292,7 +292,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('give priority to a manual import', async () => {
+  it('let a manually started import run first', async () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({

@@ -54,7 +54,7 @@ describe('deleted content', () => {
     ).id
   })
 
-  it('is removed from every event that holds the same part', async () => {
+  it('is erased from every event that contains a copy of it', async () => {
     await store.import([withPicture('a', picture)])
     const { account, keys } = store
     const other = await otherDevice(store, 1)
@@ -127,7 +127,7 @@ describe('deleted content', () => {
       expect([name, (after.get(name) ?? 0) / bytes]).toEqual([name, expect.toSatisfy((part: number) => part < 0.3)])
   })
 
-  it('keeps data that other items also use', async () => {
+  it('leaves an image and a project in place while another conversation still uses them', async () => {
     await store.import([withPicture('a', picture), withPicture('b', picture)])
     await store.call('conversations.delete', { conversation: at('a') })
     expect(await orphans()).toEqual([])
@@ -140,7 +140,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('loses its user edits and tags when it is imported again', async () => {
+  it('comes back without the user’s earlier edits and tags when it is imported again', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -164,7 +164,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('includes a revision that is imported while the deletion runs', async () => {
+  it('is erased together with a newer version that is imported during the deletion', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     const { append } = store.writer
@@ -185,7 +185,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('includes every revision of a deleted note', async () => {
+  it('includes every earlier version of a deleted note', async () => {
     const { id } = await store.call('notes.create', { text: 'walnut' })
     await store.call('notes.update', { note: id, text: 'walnut and hazel' })
     await store.call('notes.delete', { note: id })
@@ -200,7 +200,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('of an undone import is erased after the retention period, except what another import also contains', async () => {
+  it('from an undone import is erased after the retention period, unless another import also contains it', async () => {
     const other = withPicture('b', picture)
     const first = await store.import([withPicture('a', picture), other])
     const second = await store.import([other])
@@ -262,7 +262,7 @@ describe('deleted content', () => {
   })
 })
 
-it('deletes a conversation although the account is over its quota', async () => {
+it('can be deleted even when the account is over its quota', async () => {
   await using store = await testStore()
   const { id: conversation } = await store.call('library.capture', { text: 'too much' })
   await store.writer.write([{ sql: 'UPDATE account SET quota = 1', parameters: [] }])

@@ -17,7 +17,7 @@ async function filled(...given: Conversation[]): Promise<{ store: TestStore; ids
 }
 
 describe('a tag', () => {
-  it('has the same time when added and when listed, which never decreases when the clock is set back', async () => {
+  it('has the same timestamp when added and when listed, and the timestamp never decreases when the clock is set back', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     store.clock.advance(1)
@@ -30,7 +30,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items).toEqual([again])
   })
 
-  it('is hidden without errors when a tombstone erased its text', async () => {
+  it('is hidden without errors when a deletion has erased its text', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     for (const tag of ['fruit', 'bread']) await store.call('tags.add', { target: ids[0], tag })
@@ -45,7 +45,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items.map(({ tag }) => tag).sort()).toEqual(['Bread', 'Fruit'])
   })
 
-  it('is limited to the name length that an event can hold', async () => {
+  it('cannot have a name longer than the event format allows', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     const add = (tag: string) => store.call('tags.add', { target: ids[0], tag })

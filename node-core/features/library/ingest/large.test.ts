@@ -20,14 +20,16 @@ it.each([
   [0, undefined],
   [1000, 5],
   [2001, undefined],
-])('gives %i messages the fingerprint that released versions stored', async (length, asOf) => {
+])('computes the same fingerprint as released versions for a conversation of %i messages', async (length, asOf) => {
   const encoded = await encodeConversation(conversationOf(length, asOf ? { asOf, title: 'Long' } : {}), async () => 'none')
   const pairs = encoded.messages.map(({ entry }) => [entry.id, entry.hash])
   const json = JSON.stringify([encoded.fields, encoded.blobs, pairs, ...(asOf ? [asOf] : [])])
   expect(Buffer.from(encoded.fingerprint).toString('hex')).toBe(hash('sha256', json))
 })
 
-it('reads and finds the messages of a conversation that was encrypted one part at a time', { timeout: 60_000 }, async () => {
+it('reads and searches a conversation of 16,000 messages that was encrypted one part at a time', {
+  timeout: 60_000,
+}, async () => {
   await using store = await testStore()
   const long = conversationOf(16_000)
   await store.import([long])

@@ -108,7 +108,7 @@ const parameters = (numRuns: number) => ({
   ...(process.env['FC_SEED'] ? { seed: Number(process.env['FC_SEED']) } : {}),
 })
 
-describe('after any history', () => {
+describe('the library after any sequence of changes', () => {
   it('shows the active imports, with later exports overriding earlier ones and user edits overriding both', async () => {
     await fc.assert(
       fc.asyncProperty(histories, async (steps) => {

@@ -38,7 +38,7 @@ it('rebuilds the search index in steps after an upgrade, and finds everything ex
   expect(totals.slice(2)).toEqual([100, 121])
 })
 
-it('replays the log after an upgrade if it holds a conversation that was never applied', async () => {
+it('replays the event log after an upgrade if it contains a conversation that never reached the library', async () => {
   await using store = await testStore()
   await store.import(chats.slice(0, 1))
   await store.writer.write([{ sql: 'DELETE FROM contribution', parameters: [] }])

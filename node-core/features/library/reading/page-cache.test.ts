@@ -45,7 +45,7 @@ describe('the page cache', () => {
     expect(kept.at(-1)).toBe(899)
   })
 
-  it('records the store generation at which a page was last known to be valid', async () => {
+  it('keeps an update to a cached page’s generation number across later reads', async () => {
     const cache = await filled(100, 110)
     const page = cache.get('105')
     if (page) page.about.generation = 7

@@ -51,8 +51,8 @@ async function walked<Name extends keyof typeof conversations>(
   return pages
 }
 
-describe('pages of units', () => {
-  it('report their position, and start at the requested one', async () => {
+describe('pages of a conversation’s content blocks (units)', () => {
+  it('report their offset, and start at the requested position', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const all = await store.call('conversations.units', { conversation: id })
@@ -71,7 +71,7 @@ describe('pages of units', () => {
     }
   })
 
-  it('count the units of the path correctly for any messages (property)', async () => {
+  it('count the blocks of the active branch correctly for any messages (property)', async () => {
     const text = fc
       .array(fc.constantFrom('# a', 'b', '- c', '```\nd\n```', ''), { maxLength: 5 })
       .map((lines) => lines.join('\n\n'))
@@ -121,7 +121,7 @@ describe('the outline', () => {
     expect(pages.map((page) => page.items)).toEqual([items.slice(0, 2), items.slice(2, 4), items.slice(4)])
   })
 
-  it('follows the branch that is asked for', async () => {
+  it('follows the requested branch', async () => {
     const { store, id } = await filled({
       ...conversation,
       messages: [
@@ -139,7 +139,7 @@ describe('the outline', () => {
     expect(await headings(nodes[1]?.id)).toEqual(['Why?', 'One'])
   })
 
-  it('includes every heading of the units (property)', () => {
+  it('includes every heading in the conversation’s content (property)', () => {
     const line = fc.constantFrom(
       '#',
       '# a',

@@ -69,7 +69,7 @@ it('gives the same paths and branches as the contract’s tree functions', () =>
   )
 })
 
-it('finds the message at a given unit position, skipping messages that have no units', () => {
+it('finds the message that contains the content block at a given position, skipping empty messages', () => {
   const path = indexOf([2, 0, 3, 0].map((units, n) => entryOf(n, { units, parent: idOf(n - 1) }))).path()
   const moved = (at: number, unit: number, by: number) => Object.values(move(path, { at, unit }, by))
   expect([moved(0, 0, 2), moved(0, 1, 3), moved(0, 0, 5), moved(0, 9, 1)]).toEqual([

@@ -65,7 +65,7 @@ describe('a note edited concurrently by two writers', () => {
 })
 
 describe('a long note', () => {
-  it('is split into updates that each fit a part, and reads back intact', () => {
+  it('is split into updates within the event size limit, and reads back intact', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'é', '語', '👩‍💻', '\ud83d\udd25'), { minLength: 1, maxLength: 5 }),
@@ -109,7 +109,7 @@ describe('a note of many edits', () => {
       [account.id],
     )
 
-  it('is compacted into one part with the same text, and its log still verifies', async () => {
+  it('is compacted into a single update with the same text, and the event log still verifies', async () => {
     const store = await testStore()
     const parts = { reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }
     let note = await store.call('notes.create', { text: 'begin' })
@@ -181,8 +181,8 @@ describe('a note of many edits', () => {
   })
 })
 
-describe('a note’s revision', () => {
-  it('identifies the text that its writer had read, even when text is deleted before and after', async () => {
+describe('a note’s revision marker', () => {
+  it('lets an edit based on an older revision merge with deletions made before and after that revision', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })
@@ -199,8 +199,11 @@ describe('a note’s revision', () => {
   })
 })
 
-it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])('gives an unedited note the same revision as Yjs would (%#)', (text) => {
-  const update = initialTextUpdate(0xfedcba98, text)
-  const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])
-  expect(textAndRevision(update)).toEqual({ text, revision })
-})
+it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])(
+  'is the same as the one Yjs would compute for an unedited note (%#)',
+  (text) => {
+    const update = initialTextUpdate(0xfedcba98, text)
+    const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])
+    expect(textAndRevision(update)).toEqual({ text, revision })
+  },
+)

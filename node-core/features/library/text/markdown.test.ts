@@ -10,7 +10,7 @@ function split(text: string): [string, string][] {
 }
 const kinds = (text: string) => split(text).map(([kind]) => kind)
 
-describe('blocksOf', () => {
+describe('splitting Markdown into blocks', () => {
   it('separates paragraphs and attaches blank lines to the preceding one', () => {
     expect(split('\n\none\nmore\n\n\ntwo\n')).toEqual([
       ['prose', '\n\none\nmore\n\n\n'],
@@ -56,12 +56,12 @@ describe('blocksOf', () => {
     ])
   })
 
-  it('works with carriage returns', () => {
+  it('handles carriage returns as line endings', () => {
     expect(kinds('a\r\n\r\n```js\r\nx\r\n```\r\n| a |\r\n| - |\r\n| 1 |\r\n')).toEqual(['prose', 'code', 'table'])
     expect(blocksOf('```js\r\nx\r\ny\r\n```\r\n')[0]).toMatchObject({ code: 'x\r\ny', language: 'js' })
   })
 
-  describe('code', () => {
+  describe('a fenced code block', () => {
     const code = (text: string) =>
       blocksOf(text)
         .filter((block) => block.kind === 'code')
@@ -85,7 +85,7 @@ describe('blocksOf', () => {
       expect(kinds('``x``\n``')).toEqual(['prose'])
       expect(kinds('```\na\n    ```\n``` x\nb\n```\nc')).toEqual(['code', 'prose'])
     })
-    it('interrupts a paragraph and a list, but stays in the item that it is indented into', () => {
+    it('interrupts a paragraph or a list, unless it is indented into a list item', () => {
       expect(kinds('1. one\n```js\nx\n```\n2. two')).toEqual(['list', 'code', 'list'])
       expect(kinds('1. one\n   ```js\n   x\n\n   - y\n   ```\n2. two\n\nafter')).toEqual(['list', 'prose'])
     })
@@ -96,7 +96,7 @@ describe('blocksOf', () => {
       expect(kinds('- a\nlazy\n\n  inside\n  1. b\n\n- c\n\nafter')).toEqual(['list', 'prose'])
       expect(kinds('1. a\n- b\n2. c')).toEqual(['list'])
     })
-    it('end with another kind of list after a blank line', () => {
+    it('end when a different kind of list starts after a blank line', () => {
       expect(kinds('- a\n\n1. b\n\n1) c')).toEqual(['list', 'list', 'list'])
     })
     it('interrupt a paragraph only as they do in Markdown', () => {
@@ -105,7 +105,7 @@ describe('blocksOf', () => {
       expect(kinds('So:\n* a')).toEqual(['prose', 'list'])
       expect(kinds('a\n*b*')).toEqual(['prose'])
     })
-    it('are cut into items when they are long', () => {
+    it('are split into one block per item when they are long', () => {
       const item = (n: number) => `${n}. ${'word '.repeat(100)}\n   - nested\n\n`
       const text = [1, 2, 3, 4, 5, 6].map(item).join('')
       expect(split(text)).toEqual([1, 2, 3, 4, 5, 6].map((n) => ['list', item(n)]))
@@ -203,7 +203,7 @@ describe('blocksOf', () => {
     )
   })
 
-  it('parses each block alone as the same kind', () => {
+  it('gives each block the same kind when it is parsed by itself', () => {
     // A block that is shared alone must look as it did in its message.
     const text = '# a\n\ntext\n\n```js\nx\n```\n\n- a\n  - b\n\n> q\n\n| a |\n|---|\n| 1 |\n\n$$\nx\n$$\n'
     for (const [kind, slice] of split(text)) expect(split(slice)).toEqual([[kind, slice]])

@@ -18,7 +18,7 @@ const every: Part[] = [
   { type: 'text', text: '' },
 ]
 
-describe('unitsOf', () => {
+describe('splitting a message into content blocks (unitsOf)', () => {
   it('splits text parts and keeps every other part whole', () => {
     const units = unitsOf(message(...every))
     expect(units.map((unit) => [unit.index, unit.part, unit.kind, unit.text])).toEqual([

@@ -136,7 +136,7 @@ describe('a search', () => {
     ])
   })
 
-  it('hides deleted documents before and after merging, and finds their replacements', async () => {
+  it('hides deleted documents before and after an index merge, and finds their replacements', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyDocuments,
@@ -167,7 +167,7 @@ describe('a search', () => {
     )
   })
 
-  it('gives the same results after merges in any grouping', async () => {
+  it('gives the same results however the index segments are merged', async () => {
     await fc.assert(
       fc.asyncProperty(anyDocuments, anySizes, anyQuery, fc.integer({ min: 2, max: 6 }), (documents, sizes, text, smallCount) =>
         eachInNewStore(async () => {
@@ -183,7 +183,7 @@ describe('a search', () => {
     )
   })
 
-  it('gives the same results in multi-block segments that merges have shifted, mixed and thinned', async () => {
+  it('gives the same results after large index segments are merged and documents are deleted', async () => {
     const next = countingBytes()
     const number = (below: number) => new DataView(next(4).buffer).getUint32(0) % below
     // Frequent and rare words alike: the smaller, the likelier.

@@ -146,7 +146,7 @@ describe('a merge of index segments', () => {
     expect(await found('fugue')).toEqual([0, 1, 2, 4])
   })
 
-  it('restarts a running search whose segments it replaces', async () => {
+  it('makes a running search restart when the merge replaces the segments that it is reading', async () => {
     await appendMany(5)
     let merged = false
     const reader: Reader = {
@@ -200,7 +200,7 @@ describe('the merge plan', () => {
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
   })
-  it('includes smaller segments and excludes larger ones', () => {
+  it('includes smaller segments in a merge, and excludes larger ones', () => {
     expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), defaultMergePolicy))).toEqual([
       7,
       ...Array.from({ length: 8 }, () => 1000),

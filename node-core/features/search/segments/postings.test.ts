@@ -20,7 +20,7 @@ it('collects term positions for exactly the requested documents', () => {
   )
 })
 
-it('examines few of the requested documents for a rare word', () => {
+it('checks only a few of the requested documents when the search word is rare', () => {
   let looks = 0
   const all = Uint32Array.from({ length: 100_000 }, (_, n) => n)
   const wanted = new Proxy(all, {

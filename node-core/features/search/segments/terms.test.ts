@@ -8,7 +8,7 @@ const anyTerm = fc.oneof(
   fc.string({ minLength: 1, maxLength: 12, unit: fc.constantFrom(...'abcdefghij0123456789') }),
 )
 
-describe('a table of terms', () => {
+describe('the search index’s term table', () => {
   it('gives equal terms the same number, counts them, and sorts them by their bytes', () => {
     fc.assert(
       fc.property(fc.array(anyTerm, { maxLength: 400, size: 'max' }), (terms) => {

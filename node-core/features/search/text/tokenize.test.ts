@@ -66,14 +66,14 @@ describe('tokenizing', () => {
     expect(tokens('京 a京').map(({ position }) => position)).toEqual([0, 1, 2])
   })
 
-  it('reads composed and decomposed, wide and narrow forms alike', () => {
+  it('produces the same terms for composed and decomposed, and for full-width and half-width characters', () => {
     expect(terms('한국어가'.normalize('NFD'))).toEqual(terms('한국어가'))
     expect(terms('ガギグ'.normalize('NFD'))).toEqual(terms('ガギグ'))
     expect(terms('ｶﾞｷﾞ')).toEqual(terms('ガギ'))
     expect(terms('crème brûlée'.normalize('NFD'))).toEqual(terms('crème brûlée'))
   })
 
-  it('adds the parts of an identifier at the identifier’s position', () => {
+  it('indexes the parts of a code identifier at the identifier’s position', () => {
     expect(tokens('let getUserName2 = HTTPServer').map(({ term, position, source }) => [term, position, source])).toEqual([
       ['let', 0, 'let'],
       ['getusername2', 1, 'getUserName2'],

@@ -27,7 +27,7 @@ it.each([
   expect(await redacted(`// secretlint-disable\nUse ${secret} here`)).toBe(`// secretlint-disable\nUse [redacted ${kind}] here`)
 })
 
-it.each(['Long text. ', '| true | false | pass |\n'])('does not take a repeated “%s” for a seed phrase', async (line) => {
+it.each(['Long text. ', '| true | false | pass |\n'])('does not mistake a repeated “%s” for a seed phrase', async (line) => {
   expect(await redacted(line.repeat(20))).toBe(line.repeat(20))
 })
 
@@ -56,7 +56,7 @@ it.each([
   'Due on 03.01.2024',
   'It costs 1.234.567,89',
   '123e4567-e89b-12d3-a456-426614174000',
-])('leaves %s alone, even where short phone numbers are valid', async (text) => {
+])('does not redact %s, even in a region where short phone numbers are valid', async (text) => {
   expect(await redacted(text, { region: 'DE' })).toBe(text)
 })
 
@@ -83,13 +83,13 @@ it('redacts a long text in another thread', async () => {
   await expect(redactFields([{ text }], { region: 'ZZ' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('does not count the copy of a code block against the size limit', async () => {
+it('does not count a code block twice against a share’s size limit', async () => {
   const text = 'let a\n'.repeat(200_000)
   expect((await redactFields([{ text }, { text, isCopy: true }], {})).texts).toHaveLength(2)
   await expect(redactFields([{ text }, { text }], {})).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('keeps tool input valid JSON, and keeps the line after a password', async () => {
+it('keeps tool input valid JSON after redaction, and does not redact the line after a password', async () => {
   const content = `sk-proj-${filler(48)}\nDB_PASSWORD=hunter22\nPORT=80\n`
   const input = { file_path: 'C:\\Users\\nina\\.env', content, card: 4111111111111111, lines: ['a', 'b'] }
   expect(JSON.parse((await redacted(JSON.stringify(input, null, 2), { redact: ['a", "b', '{'] })) ?? '')).toEqual({
@@ -112,14 +112,14 @@ it('replaces each person and address with one consistent placeholder', async () 
   )
 })
 
-it('lists an unlabelled random string, and redacts it once the user accepts', async () => {
+it('flags an unlabelled random string as a possible secret, and redacts it once the user confirms', async () => {
   const text = 'Try Zk3vQ9xLm2Rt7WbN4cYh8JdP5sGf again'
   const { texts, uncertain } = await redact([{ text }], {})
   expect([texts[0], uncertain.length]).toEqual([text, 1])
   expect(await redacted(text, { accept: uncertain.map(({ id }) => id) })).toBe('Try [redacted secret] again')
 })
 
-it('redacts the user’s words, short ones only as whole words', async () => {
+it('redacts the user’s list of private words, matching short ones only as whole words', async () => {
   expect(await redacted('AcmeCorp pays Al always', { words: ['acme', 'al'] })).toBe('[redacted]Corp pays [redacted] always')
 })
 
@@ -129,6 +129,6 @@ it('lets the user undo a redaction and add one', async () => {
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')
 })
 
-it('does not list a dated model name as uncertain', async () => {
+it('does not flag a model name with a date as a possible secret', async () => {
   expect((await redact([{ text: 'claude-3-sonnet-20240229' }], {})).uncertain).toEqual([])
 })

@@ -22,7 +22,7 @@ describe('the address of a node', () => {
     'http://host/?a=1',
     `http://host/#link=${secret}`,
     'http://host/#pair=short',
-  ])('rejects %j', (text) => {
+  ])('is rejected when it is %j', (text) => {
     expect(() => parseNodeAddress(text)).toThrow(expect.objectContaining({ code: 'bad-request' }))
   })
 })

@@ -42,7 +42,7 @@ describe('the text of a remote post', () => {
   it.each([
     ['<spoiler> & more', '<spoiler> & more'],
     ['<p>a &amp; b</p>', 'a & b'],
-  ])('reads the warning %s as %s', (summary, warning) => {
+  ])('converts the content warning %s to %s', (summary, warning) => {
     expect(read({ summary }).content.warning).toBe(warning)
   })
 })
@@ -55,11 +55,11 @@ it.each<[string, object]>([
   ['an Image post', { type: 'Image', url: [{ href: `${host}/page`, mediaType: 'text/html' }, `${host}/a.jpg`] }],
   ['the text, beside an emoji', { content: `<img src="${host}/a"><img class="emoji" src="${host}/b">` }],
   ['the text and an attachment alike', { content: `<img src="${host}/a.png">`, attachment: `${host}/a.png` }],
-])('finds one picture in %s', (_name, fields) => {
+])('finds exactly one image in a post that has %s', (_name, fields) => {
   expect(read(fields).content.attachments.map(({ kind }) => kind)).toEqual(['image'])
 })
 
-it('finds the Public address after 100 other recipients, and distinguishes unlisted from public posts', () => {
+it('finds the ActivityPub Public address after 100 other recipients, and distinguishes unlisted from public posts', () => {
   const others = Array.from({ length: 150 }, (_, n) => `${host}/users/${n}`)
   expect(read({ to: [...others, 'as:Public'] })).not.toHaveProperty('unlisted')
   expect(read({ to: others, cc: [...others, PUBLIC] })).toMatchObject({ audience: 'public', unlisted: true })
@@ -85,7 +85,7 @@ describe('replying to a remote post', () => {
     ['followers may, and the viewer does not follow', only(`${author}/followers`), [me], false],
     ['anyone may after approval', only(PUBLIC, 'manualApproval'), [me], true],
     ['comments are off', { commentsEnabled: false }, [me], false],
-  ])('is allowed or refused correctly when %s', (_name, fields, viewer, allowed) => {
+  ])('is allowed or refused according to the post’s reply policy when %s', (_name, fields, viewer, allowed) => {
     expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
   })
 })

@@ -34,7 +34,7 @@ describe('remote HTML', () => {
     ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
   ])('converts %s', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
 
-  it('never yields HTML, images or other links than HTTP', () => {
+  it('never produces HTML, images or non-HTTP links', () => {
     fc.assert(
       fc.property(soup, (html) => {
         for (const node of descendants(fromMarkdown(remoteHtmlToMarkdown(html)))) {
@@ -56,7 +56,7 @@ describe('remote HTML', () => {
   })
 
   it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
-    'stops reading a flood of %s',
+    'stops parsing after a limit when %s is repeated 200,000 times',
     (piece) => {
       const markdown = remoteHtmlToMarkdown(`${piece.repeat(200_000)}END`)
       expect(markdown).not.toContain('END')
@@ -85,7 +85,8 @@ describe('rendered Markdown', () => {
     expect(markdownToHtml('\\(a*b*c\\)').text).toBe('<p><code>a*b*c</code></p>')
   })
 
-  it('does not parse a flood of delimiters', () => expect(markdownToHtml('*['.repeat(5000)).text).toMatch(/^<pre>/))
+  it('does not parse text with an excessive number of delimiters', () =>
+    expect(markdownToHtml('*['.repeat(5000)).text).toMatch(/^<pre>/))
 
   it('finds hashtags and mentions outside code and links', () => {
     expect(namesIn('#été, @a@b.example. `#no` https://c.example/#no d@e.example #1')).toEqual(['#été', '@a@b.example'])

@@ -23,7 +23,7 @@ it.each(['word ', '"', '𝒳', '#a ', 'www.a.example '])('cuts a long post of %s
   expect(html.isWellFormed()).toBe(true)
 })
 
-it('sends the comment, the title, the link and an excerpt that ends at a paragraph', () => {
+it('formats a federated post as its comment, title, link and an excerpt that ends at a paragraph', () => {
   const paragraphs = Array.from({ length: 30 }, (_, n) => answer(`See https://b.example/${n} ${'word '.repeat(30)}end.`))
   const html = portableHtml({ ...post, comment: 'Look', title: 'Tides', units: [prompt('Why?'), ...paragraphs] })
   expect(html).toMatch(

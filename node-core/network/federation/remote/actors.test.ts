@@ -30,7 +30,7 @@ it.each(['actor', 'missing'])('fetches %s at most once a minute, however many re
 it.each([
   ['missing', 0],
   ['actor', 1],
-])('bounds the cache during a flood of %s URLs', async (name, evicted) => {
+])('keeps the actor cache bounded when 5,000 %s URLs are requested', async (name, evicted) => {
   const { state, load } = setUp()
   await load('known')
   for (let n = 0; n <= 5000; n++) await load(`${name}${n}`)

@@ -120,7 +120,7 @@ describe('Markdown rendering', () => {
     expect(shown('| اليوم | المكان |\n|---|---|\n| الأول | القلعة |')).toMatch(/<div[^>]* dir="rtl"/)
   })
 
-  it('never throws, and outputs only HTML that the renderer chose (property)', () => {
+  it('never throws, and outputs only allowed HTML (property)', () => {
     const tags =
       /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup)[\s/>])/
     fc.assert(
@@ -160,7 +160,7 @@ describe('Markdown rendering', () => {
     expect(words(markup)).toContain('a cat')
   })
 
-  it('finds links and footnotes that another unit of the message defines', () => {
+  it('resolves links and footnotes that are defined in another block of the same message', () => {
     const elsewhere = definitionsIn('Words.\n\n[site]: https://e.example/ "T"\n[^n]: The note.\n')
     const markup = shown('See [here][site].[^n]', elsewhere)
     expect(markup).toContain('href="https://e.example/"')
@@ -190,7 +190,7 @@ describe('Markdown rendering', () => {
     expect(shown('- [x] a')).toContain('checked=""')
   })
 
-  it('survives input designed to be slow or deeply nested', () => {
+  it('handles input designed to be slow to parse or deeply nested', () => {
     for (const one of ['>', '- ', '[', '*a ', '$a ', '\\(', '`', '![', '<a ', '~~', '|-', '_a'])
       expect(shown(one.repeat(8000)).length).toBeGreaterThan(0)
   }, 60_000)
@@ -209,7 +209,7 @@ describe('formulas', () => {
     ['\\(open and $open', []],
   ])('are distinguished from prices and escapes: %s', (text, found) => expect(formulas(text)).toEqual(found))
 
-  it('are displayed as blocks in their own units', () => {
+  it('are displayed as blocks when they stand alone', () => {
     expect(formulaIn('\n$$\nx\n$$\n\n').trim()).toBe('x')
     expect(formulaIn('\\[ y \\]').trim()).toBe('y')
   })

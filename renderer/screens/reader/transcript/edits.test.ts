@@ -8,7 +8,7 @@ const unit = (text: string, kind: Unit['kind'] = 'prose') =>
 const edit = (original: string, text: string, updated = 1) => ({ id: `${updated}`, text, updated, edits: { original } }) as Note
 
 describe('the user’s edit of a text', () => {
-  it('is chosen for the current text, or else is the newest one that can be carried over', () => {
+  it('is the edit made for the current text, or else the newest edit that can be reapplied to it', () => {
     expect(versionOf(unit('now'), [edit('before', 'x', 9), edit('now', 'mine')])?.text).toBe('mine')
     expect(versionOf(unit('one two, three'), [edit('one two', 'one 2')])?.text).toBe('one 2, three')
     expect(versionOf(unit('now'), [edit('now', 'now')])).toBeUndefined()
@@ -21,7 +21,7 @@ describe('the user’s edit of a text', () => {
     expect(unitForExport(plain, [])).toBe(plain)
   })
 
-  it('is offered only for text', () => {
+  it('is offered only for text content', () => {
     expect(isEditable(unit('a'))).toBe(true)
     expect(isEditable(unit(''))).toBe(false)
     for (const kind of ['code', 'tool-call', 'attachment'] as const) expect(isEditable(unit('a', kind))).toBe(false)

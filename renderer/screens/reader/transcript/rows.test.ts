@@ -36,7 +36,7 @@ const kinds = (units: (Unit | undefined)[], ...rest: [MessageId[]?, boolean?]) =
   return units.map((_, index) => rows.at(index).kind)
 }
 
-it('folds several tool calls in a row, but neither a single call nor the text around them', () => {
+it('collapses consecutive tool calls, but not a single call or the surrounding text', () => {
   const session = (...list: Unit['kind'][]) =>
     talk(...list.map((kind) => ({ folded: kind === 'tool-result' }))).map((unit, at) => ({ ...unit, kind: list[at] ?? 'prose' }))
   const units = session(
@@ -101,7 +101,7 @@ describe('transcript rows', () => {
   it('shows hidden messages on request', () => {
     expect(kinds(units, [], true)).toEqual(['unit', 'unit', 'fold', 'none', 'unit', 'fold', 'unit'])
   })
-  it('reserves a placeholder for content that is not loaded', () => {
+  it('shows a placeholder row for content that is not loaded yet', () => {
     expect(kinds([units[0], undefined, ...units.slice(2)])).toEqual(['unit', 'missing', 'fold', 'none', 'none', 'none', 'unit'])
   })
   it('names a speaker once for consecutive messages, and marks where a message ends', () => {
@@ -115,7 +115,7 @@ describe('transcript rows', () => {
       [true, true],
     ])
   })
-  it('gives a unit the link and footnote definitions of its message', () => {
+  it('gives each content block the link and footnote definitions of its message', () => {
     const [first, second] = talk({ text: 'See [the notes][1]' }, { text: '[1]: https://example.org' })
     if (!first || !second) throw new Error('There are two.')
     const other = { ...second, id: `${first.message}-1` as UnitId, message: first.message, first: false }
@@ -127,7 +127,7 @@ describe('transcript rows', () => {
     expect(around([first, second])).toBeUndefined()
   })
 
-  it('describes each unit consistently for any requested range, and omits no message of a collapsed group', () => {
+  it('returns the same rows in any access order, and omits no message of a collapsed group', () => {
     const output = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),

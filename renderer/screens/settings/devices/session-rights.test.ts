@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { accessLevelOf, grantableLevels } from './session-rights.ts'
 
-it('never understates a session’s capabilities', () => {
+it('never displays fewer capabilities than a session really has', () => {
   expect(accessLevelOf(['read'])).toBe('read')
   expect(accessLevelOf(['write'])).toBe('write')
   expect(accessLevelOf(['read', 'write'])).toBe('write')

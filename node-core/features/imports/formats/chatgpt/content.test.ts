@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { one, raw } from '../../../../../tests/kit/exports/chatgpt.ts'
 
-describe('contents', () => {
+describe('message content types', () => {
   it('reads text and code', async () => {
     expect(await one(raw('m', { content_type: 'text', parts: ['Hi', '', 'there'] }))).toEqual({
       id: 'm',
@@ -94,7 +94,7 @@ describe('contents', () => {
       'image sediment://file_c application/octet-stream',
     ])
   })
-  it('reads thoughts and their recap as collapsed parts', async () => {
+  it('reads reasoning and its summary as collapsed parts', async () => {
     const thoughts = await one(
       raw('m', {
         content_type: 'thoughts',
@@ -117,7 +117,7 @@ describe('contents', () => {
       { type: 'reasoning', text: '', summary: 'Thought for 3s' },
     ])
   })
-  it('reads quotes', async () => {
+  it('reads quoted content as quote parts', async () => {
     expect(await one(raw('m', { content_type: 'tether_quote', url: 'u', domain: 'd', title: 't', text: 'x' }))).toMatchObject({
       parts: [{ type: 'quote', text: 'x', title: 't', url: 'u' }],
       extra: { content: { domain: 'd' } },
@@ -172,7 +172,7 @@ describe('contents', () => {
       parts: [part],
     })
   })
-  it("shows a tool's pictures", async () => {
+  it('keeps the images that a tool returned', async () => {
     const message = await one(
       raw(
         'm',

@@ -153,7 +153,7 @@ describe('claude code', () => {
     expect(JSON.stringify(conversation)).not.toContain(data)
   })
 
-  it('chooses the title with the highest priority', async () => {
+  it('chooses the highest-priority title when a session has several', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const summary = { type: 'summary', summary: 'Summed up', leafUuid: 'a1' }
     const agent = { type: 'agent-name', agentName: 'Named', sessionId: id }
@@ -167,7 +167,7 @@ describe('claude code', () => {
     expect(all.extra?.['titles']).toHaveLength(4)
   })
 
-  it('recognizes the later of two copies by its added lines, with or without timestamps', async () => {
+  it('treats the copy of a session with more lines as the newer one, even when the added lines have no timestamps', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const since = async (...all: Json[]) => (await readOne(...all)).conversation.asOf ?? 0
     const own = { type: 'custom-title', customTitle: 'My own', sessionId: id }
@@ -177,7 +177,7 @@ describe('claude code', () => {
     expect(await since(...lines, own, { ...own, customTitle: 'Another' })).toBeGreaterThan(await since(...lines, own))
   })
 
-  it('uses a summary from another session’s file', async () => {
+  it('takes a session’s title from a summary in another session’s file', async () => {
     const other = '11111111-5a7e-4a38-9d43-0d6a3b1f2c77'
     const read = await readAll(
       claudeCode,
@@ -198,7 +198,7 @@ describe('claude code', () => {
     expect(read.unreadable).toEqual([])
   })
 
-  it('attaches subagents below the calls that started them, collapsed and off the main path', async () => {
+  it('attaches subagent conversations below the tool calls that started them, collapsed and outside the main branch', async () => {
     const agentLine = (uuid: string, parent: string | null, type: 'user' | 'assistant', text: string, agentId: string) =>
       type === 'user'
         ? user(uuid, parent, text, { isSidechain: true, agentId })
@@ -247,7 +247,7 @@ describe('claude code', () => {
     ])
   })
 
-  it('imports a subagent’s file as a conversation when its session is missing, and keeps inline sidechains in their session', async () => {
+  it('imports a subagent’s file as its own conversation when its session is missing, and keeps inline subagent messages in their session', async () => {
     const orphan = await readAll(
       claudeCode,
       sourceOf({
@@ -290,7 +290,7 @@ describe('claude code', () => {
     expect(conversation.messages[1]?.parent).toBe('u1')
   })
 
-  it('records where session fields change, and derives the project name from a Windows folder', async () => {
+  it('records a changed Git branch on the message where it changed, and derives the project name from a Windows path', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'a', { cwd: 'C:\\work\\app', gitBranch: 'main' }),
       user('u2', 'u1', 'b', { cwd: 'C:\\work\\app', gitBranch: 'fix' }),
@@ -309,7 +309,7 @@ describe('claude code', () => {
     expect(conversation.messages.map(({ id }) => id)).toEqual(['u1', 'u1#2'])
   })
 
-  it('is detected when the first line is longer than the inspected prefix', async () => {
+  it('detects the format even when the first line is longer than the prefix that detection reads', async () => {
     const { uuid, ...first } = {
       parentUuid: null,
       sessionId: id,

@@ -34,7 +34,7 @@ const one = async (raw: Raw): Promise<Message> => {
 }
 
 describe('messages', () => {
-  it('prefers content blocks to the flat text', async () => {
+  it('uses the content blocks rather than the plain text field when a message has both', async () => {
     const found = await one(
       message('m', [
         {
@@ -99,10 +99,10 @@ describe('messages', () => {
       },
     })
   })
-  it('reads the flat text of old exports', async () => {
+  it('reads the plain text field of old exports', async () => {
     expect((await one({ ...message('m', []), text: 'plain', sender: 'human' })).parts).toEqual([{ type: 'text', text: 'plain' }])
   })
-  it('reads attachments with their text, and files without bytes', async () => {
+  it('reads attachments with their extracted text, and file references that have no content', async () => {
     const found = await one(
       message('m', [{ type: 'text', text: 'see' }], {
         sender: 'human',
@@ -164,7 +164,7 @@ describe('conversations', () => {
   const text = [{ type: 'text', text: 'x' }]
   const parents = async (raw: Raw) =>
     (await read(raw)).conversations[0]?.messages.map(({ id, parent }) => `${parent ?? ''}>${id}`)
-  it('keeps branches where parents are given', async () => {
+  it('keeps branches when messages have parent ids', async () => {
     expect(
       await parents(
         conversation([
@@ -221,7 +221,7 @@ describe('conversations', () => {
       },
     ])
   })
-  it('continues after broken conversations', async () => {
+  it('continues importing after a malformed conversation', async () => {
     const { conversations, unreadable } = await read(
       1,
       { uuid: 'x', name: 'No messages' },

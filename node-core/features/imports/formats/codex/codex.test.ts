@@ -28,7 +28,7 @@ async function readOne(files: Record<string, unknown>) {
 }
 
 describe('codex', () => {
-  it('puts reasoning, calls and results into the answer that they belong to', async () => {
+  it('attaches reasoning, tool calls and tool results to the answer that they belong to', async () => {
     const { conversation } = await readOne({
       [file]: jsonl(
         meta,

@@ -13,7 +13,7 @@ const newest = [
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
 describe('copilot', () => {
-  it('reverses the rows instead of sorting them, and regroups interleaved conversations', async () => {
+  it('reverses the rows of a newest-first CSV instead of sorting them, and separates interleaved conversations', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
     expect(trip).toMatchObject({
@@ -29,7 +29,7 @@ describe('copilot', () => {
     expect(conversations).toHaveLength(2)
   })
 
-  it('gives the same ids when newer rows are added and when the oldest are gone', async () => {
+  it('gives messages the same ids when a later export has newer rows or lacks the oldest ones', async () => {
     const repeated = ['Trip,2025-06-15T10:00:03,AI,Same', 'Trip,2025-06-15T10:00:03,AI,Same', ...newest.slice(2)]
     const ids = async (...rows: string[]) =>
       (await read(...rows)).conversations.find(({ title }) => title === 'Trip')?.messages.map(({ id }) => id) ?? []

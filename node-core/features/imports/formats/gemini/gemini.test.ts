@@ -27,8 +27,8 @@ const shown = ({ conversations }: Awaited<ReturnType<typeof read>>) =>
       .join(' '),
   )
 
-describe('threads', () => {
-  it('split after a half-hour gap, are labelled and stay in time order', async () => {
+describe('Gemini conversations grouped from activity records', () => {
+  it('are split after a half-hour gap, are labelled, and stay in time order', async () => {
     const found = await read(record(0, 'one'), record(29, 'two'), record(60, 'three'))
     expect(shown(found)).toEqual(['u:three a:answer to three', 'u:one a:answer to one u:two a:answer to two'])
     expect(found.conversations[1]).toMatchObject({
@@ -43,7 +43,7 @@ describe('threads', () => {
       ...(found.conversations[1]?.messages ?? []).slice(0, 3).map(({ id }) => id),
     ])
   })
-  it('keep their key and ids when a later export adds records', async () => {
+  it('keep their key and message ids when a later export adds records', async () => {
     const before = await read(record(0, 'one'), record(10, 'two'))
     const after = await read(record(0, 'one'), record(10, 'two'), record(20, 'three'), record(500, 'four'))
     const grown = after.conversations.find(({ key }) => key === before.conversations[0]?.key)
@@ -91,7 +91,7 @@ describe('threads', () => {
   })
 })
 
-describe('records', () => {
+describe('Gemini activity records', () => {
   it('that are not conversation turns are skipped', async () => {
     const other = [
       'Gave feedback: Good response',
@@ -152,7 +152,7 @@ describe('records', () => {
   })
 })
 
-describe('HTML', () => {
+describe('a Gemini export in HTML', () => {
   const cell = (body: string, header = 'Gemini-Apps') =>
     `<div class="outer-cell mdl-cell"><div class="mdl-grid"><div class="header-cell mdl-cell"><p class="mdl-typography--title">${header}<br></p></div><div class="content-cell mdl-cell mdl-cell--6-col">${body}</div><div class="content-cell mdl-cell mdl-typography--text-right"></div><div class="content-cell mdl-cell mdl-cell--12-col mdl-typography--caption"><b>Produkte:</b><br>&emsp;Gemini-Apps<br></div></div></div>`
   const page = (...cells: string[]) =>
@@ -160,7 +160,7 @@ describe('HTML', () => {
       'Takeout/Meine Aktivitäten/Gemini-Apps/MeineAktivitäten.html': `<html><head><style>${'p{} '.repeat(30_000)}</style></head><body>${cells.join('')}</body></html>`,
       'Takeout/Meine Aktivitäten/Gemini-Apps/foto.png': new Uint8Array(2),
     })
-  it('is read in the person’s language, with files and several lines', async () => {
+  it('is parsed in the user’s language, including files and multi-line prompts', async () => {
     const source = page(
       cell(
         'Eingegebener Prompt: Zweite &amp; letzte<br>Frage<br>1 Datei angehängt.<br>- <a href="foto.png">foto.png</a><br>15.03.2026, 18:05:00 MEZ<br><p>Ja<br>klar</p><div>Ende</div>',
@@ -186,7 +186,7 @@ describe('HTML', () => {
     expect(found.conversations).toHaveLength(1)
     expect(shown(found)[0]).toMatch(/^u:one.*u:two/s)
   })
-  it('gives the same ids as JSON', async () => {
+  it('produces the same ids as the JSON export', async () => {
     const html = await readAll(gemini, page(cell('Prompted\u00a0one  two<br>Jan 2, 2026, 10:00:00\u202fAM UTC<br><p>x</p>')))
     const json = await read(record(0, 'one two'))
     expect(html.conversations[0]?.key).toBe(json.conversations[0]?.key)

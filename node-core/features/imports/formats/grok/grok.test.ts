@@ -34,7 +34,7 @@ const backend = (responses: unknown[], head: object = {}) => ({
 })
 
 describe('grok', () => {
-  it('reads senders in any spelling, branches, thoughts, citations and files', async () => {
+  it('reads sender names in any spelling, and reads branches, reasoning, citations and files', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -80,7 +80,7 @@ describe('grok', () => {
     expect(attached).toEqual([`x/prod-mc-asset-server/${asset}/content`, `x/prod-mc-asset-server/${asset}/content`])
   })
 
-  it('links old exports without parents in sequence, and continues after an invalid entry', async () => {
+  it('links messages in sequence when an old export has no parent ids, and continues after an invalid entry', async () => {
     const whole = {
       conversations: [
         { conversation: { title: 'No id' } },

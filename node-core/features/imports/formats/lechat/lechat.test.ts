@@ -19,7 +19,7 @@ const message = (name: string, role: string, second: number, more: object = {}) 
 })
 
 describe('le chat', () => {
-  it('orders by time, and reads chunks, canvases, quotes and files', async () => {
+  it('orders messages by time, and reads content chunks, canvases, quotes and files', async () => {
     const {
       conversations: [chat],
       attached,

@@ -44,7 +44,7 @@ async function readOne(...chats: unknown[]) {
 }
 
 describe('open webui', () => {
-  it('keeps parallel models as siblings, several roots, tags, folders and flags', async () => {
+  it('imports answers from parallel models as sibling messages, and keeps multiple roots, tags, folders and flags', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -76,7 +76,7 @@ describe('open webui', () => {
     expect(countConversation(conversation).branches).toBe(2)
   })
 
-  it('repairs an invalid current message, missing parents, roles and children', async () => {
+  it('repairs an invalid current-message id, and missing parents, roles and child lists', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -163,7 +163,7 @@ describe('open webui', () => {
     expect(conversation.messages[0]?.parts[2]).not.toHaveProperty('blob')
   })
 
-  it('reads one chat alone, and old chats whose messages are a list', async () => {
+  it('reads an export of a single chat, and old chats whose messages are a list', async () => {
     const one = sourceOf({
       x: {
         title: 'Old',
@@ -185,7 +185,7 @@ describe('open webui', () => {
   })
 })
 
-describe('detailParts', () => {
+describe('parsing <details> blocks in message text', () => {
   it('extracts reasoning, calls and code from the text, in order', () => {
     const content = [
       '<details type="reasoning" done="true" duration="3">',

@@ -45,7 +45,7 @@ describe('a VIVIM export', () => {
     expect(await vivim.detect(sourceOf({ 'conversations/a.json': conversation }))).toBe(0)
   })
 
-  it('keeps source and key, attaches each file once, and emits annotations after their conversation', async () => {
+  it('keeps each conversation’s source and key, attaches each file once, and emits annotations after their conversation', async () => {
     const found = await foundIn({
       'e/vivim-export.json': manifest(),
       'e/conversations/a.json': conversation,
