@@ -215,7 +215,7 @@ it('shows the recovery phrase after the passphrase is entered, and hides it when
   expect(asked).toEqual(['phrase.touch', 'phrase.touch'])
 })
 
-it('uses the system prompt before showing the phrase, and sends no request to a stopped node', async () => {
+it('asks for system authentication before showing the recovery phrase, and sends no request to a stopped node', async () => {
   const asked: string[] = []
   let refuses = true
   const { last, ready, show, shown, answer } = await stage(async (why) => {

@@ -94,7 +94,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       }
     })
 
-    it('keeps accounts apart', async () => {
+    it('keeps each account’s files separate from other accounts’', async () => {
       const blobs = await open()
       const bytes = some(1000)
       const { id } = await blobs.put(alice, inPieces(bytes))
@@ -117,7 +117,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       await expect(readAll(blobs.read(alice, (await idOf(some(3))) as BlobId))).rejects.toMatchObject({ code: 'blob-not-found' })
     })
 
-    it('sweeps unreferenced files, unless they are recent or the sweep is stopped', async () => {
+    it('deletes unreferenced files during cleanup, unless they are recent or the cleanup is stopped', async () => {
       const blobs = await open()
       const used = (await blobs.put(alice, inPieces(some(1000)))).id
       const strays = [some(10), some(2_000_000)]
@@ -132,7 +132,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(await blobs.size(bob, others)).toBe(10)
     })
 
-    it('stores nothing of a stream that fails or is cancelled, early or late, and closes it', async () => {
+    it('stores nothing from a stream that fails or is cancelled, early or late, and closes the stream', async () => {
       const blobs = await open()
       for (const pieces of [0, 2, 40]) {
         const failure = new Error('the source failed')

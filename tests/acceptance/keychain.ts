@@ -29,7 +29,7 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       }
     })
 
-    it('keeps entries apart', async () => {
+    it('stores entries with different names independently', async () => {
       const { keychain } = await open()
       await keychain.set(entry, Uint8Array.of(1))
       await keychain.set(`${entry}x`, Uint8Array.of(2))
@@ -50,7 +50,7 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       expect(await keychain.get(entry)).toBeUndefined()
     })
 
-    it('refuses more than 2 KiB and keeps the previous value', async () => {
+    it('refuses a secret larger than 2 KiB, and keeps the previous value', async () => {
       const { keychain } = await open()
       await keychain.set(entry, Uint8Array.of(7))
       await expect(keychain.set(entry, new Uint8Array(2049))).rejects.toMatchObject({ code: 'too-large' })

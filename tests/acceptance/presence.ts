@@ -6,7 +6,7 @@ const LONG_MS = 60_000
 
 export function presenceSuite(name: string, open: () => Promise<PresenceStore>): void {
   describe(`presence store ${name}`, () => {
-    it('keeps scopes and keys apart, and returns values unchanged', async () => {
+    it('stores values separately per scope and key, and returns them unchanged', async () => {
       const store = await open()
       const entry = { counter: 0, value: { circles: [], name: 'é\n"', lastSeen: null } }
       await store.put('a', 'b/c', entry, LONG_MS)
@@ -17,7 +17,7 @@ export function presenceSuite(name: string, open: () => Promise<PresenceStore>):
       expect(await store.list('empty')).toEqual(new Map())
     })
 
-    it('accepts only a higher counter, up to the largest safe integer', async () => {
+    it('accepts an update only with a higher counter, up to the largest safe integer', async () => {
       const store = await open()
       const top = Number.MAX_SAFE_INTEGER
       const stored = []

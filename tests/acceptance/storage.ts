@@ -168,7 +168,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first', 'whole'])
       })
 
-      it('cannot be used after their end', async () => {
+      it('cannot be used after they have ended', async () => {
         const leaked = await storage.transaction(async (tx) => [tx] as const)
         await expect(leaked[0].run(insert, ['late', null])).rejects.toMatchObject({ code: 'internal' })
         await storage.transaction(async () => {
@@ -200,7 +200,7 @@ export function storageAcceptance(
         expect(seen).toEqual(['first', ...Array.from({ length: 20 }, (_, n) => `a${n}`)])
       })
 
-      it('inside a transaction continue while it writes', async () => {
+      it('can still be read inside a transaction while it writes', async () => {
         for (let n = 0; n < 5; n++) await add(`a${n}`)
         const seen = await storage.transaction(async (tx) => {
           const rows: string[] = []
@@ -237,7 +237,7 @@ export function storageAcceptance(
         expect(await storage.check()).toEqual([])
       })
 
-      it('shrinks after much was deleted', async () => {
+      it('shrinks the store after a large deletion', async () => {
         const empty = (await storage.facts()).bytes
         await fill(storage, 200)
         const full = (await storage.facts()).bytes
@@ -247,7 +247,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first'])
       })
 
-      it('copies itself to a new file while it is in use', async () => {
+      it('copies the store to a new file while it is in use', async () => {
         await fill(storage, 50)
         const path = join(directory, 'copy.db')
         const copying = storage.copyTo(path)

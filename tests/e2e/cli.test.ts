@@ -199,7 +199,7 @@ describe('a store without a running node', () => {
     })
   })
 
-  it('verifies, rebuilds and saves settings', async () => {
+  it('can be verified and rebuilt, and have its settings saved', async () => {
     expect((await run('doctor', '--verify', '--json')).json()).toMatchObject({ problems: 0 })
     expect(await run('doctor', '--rebuild')).toMatchObject({ code: 0, out: expect.stringMatching(/^Rebuilt from /) })
     expect((await run('doctor', '--redate', '--json')).json()).toEqual({ events: 0 })

@@ -72,7 +72,7 @@ it('opens a share file offline in Chromium, also without JavaScript, and makes n
   expect(await preview.getByRole('status').textContent()).toContain('Open it in a web browser')
 })
 
-it('shows a sub-agent’s steps and a whole file path on a phone, in a file and in the library', async (context) => {
+it('shows a subagent’s steps and an untruncated file path on a phone screen, both in a share file and in the library', async (context) => {
   await requires(context, 'chromium')
   await using other = await newMachine()
   await writeFile(path('session.jsonl'), agentSession)

@@ -193,7 +193,7 @@ describe('incoming activities', () => {
     expect(await itemWith(alice, 'The original')).toMatchObject({ author: { id: author.id }, resharedBy: { id: bob.id } })
   })
 
-  it('applies profile edits and files reports', async () => {
+  it('applies a remote profile edit, and records an incoming abuse report', async () => {
     await send(bob, 'Update', { ...bob.document, name: 'Renamed' })
     expect((await alice.call('people.list', {})).items).toContainEqual(expect.objectContaining({ id: bob.id, name: 'Renamed' }))
     await send(bob, 'Flag', [me], { content: 'Off topic' })

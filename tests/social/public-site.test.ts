@@ -110,7 +110,7 @@ describe('posts', () => {
     expect((await get('/feed', { accept: 'text/html' })).headers.get('content-type')).not.toContain(ACTIVITY_JSON)
   })
 
-  it('publishes a long conversation as an excerpt with its image and alt text, and whole on its page', async () => {
+  it('publishes a long conversation as an excerpt with its image and alt text, and in full on its web page', async () => {
     const picture = await readFile('resources/package/icons/32x32.png')
     const blob = blobIdOf(hash('sha256', picture, 'buffer'))
     const image = { type: 'attachment', kind: 'image', name: 'chart.png', mime: 'image/png', pointer: 'chart', blob }

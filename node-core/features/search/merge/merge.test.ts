@@ -87,7 +87,7 @@ describe('a merge of index segments', () => {
     expect(await count('search_segment')).toBe(1)
   })
 
-  it('changes nothing when interrupted, and the next merge removes its leftovers', async () => {
+  it('changes nothing when interrupted, and the next merge removes its partial output', async () => {
     await appendMany(20)
     let cuts = 0
     for (; ; cuts++) {
