@@ -1,33 +1,43 @@
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { fromBufferPromise } from 'yauzl'
+import { systemClock } from '../../node-core/adapters/clock.ts'
+import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { widensQuote } from '../../node-core/contract/api/shares.ts'
 import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
 import { createReaders } from '../../node-core/features/sharing/readers.ts'
 import { selectUsed } from '../../node-core/log/quota.ts'
-import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
-import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
+import { inlineWriter } from '../kit/nodes/inline-writer.ts'
+import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds, replyTexts } from '../kit/social/feed.ts'
+import type { Machine } from '../network/simulator/machine.ts'
 
-const all = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
-const [ada, bo, cy] = all
-beforeAll(async () => {
+const { start } = await prepareWorld(async ({ follow, machines: [ada, bo, cy] }) => {
   await follow(bo, ada)
   await follow(cy, bo)
 })
-afterAll(() => Promise.all(all.map((node) => node.close())))
 
-const itemOf = async (node: SocialNode, id: string) =>
-  (await node.call('feed.list', { limit: 200 })).items.find((one) => one.id === id)
-async function edit(share: string, changes: object) {
-  await ada.call('shares.edit', { share, ...changes })
-  await settled(...all)
+/** Bo follows Ada, and Cy follows Bo. `edit` changes a share of Ada's. */
+async function startChain(size?: number) {
+  const world = await start(size)
+  const [ada, bo, cy, newcomer] = world.machines
+  async function edit(share: string, changes: object) {
+    await ada.call('shares.edit', { share, ...changes })
+    await world.settle()
+  }
+  return { ...world, ada, bo, cy, newcomer, edit }
 }
+const itemOf = async (node: Machine, id: string) =>
+  (await node.call('feed.list', { limit: 200 })).items.find((one) => one.id === id)
 
 it('sends a redaction and a more restrictive policy to people who got the post through a reshare', async () => {
+  await using world = await startChain()
+  const { ada, bo, cy, publish, edit, settle } = world
   const id = await publish(ada, 'Our client is Initech')
   await bo.call('feed.reshare', { id })
-  await settled(...all)
+  await settle()
   await edit(id, { redact: ['Initech'], policy: { permissions: { save: false } } })
   expect((await itemOf(cy, id))?.content.comment).toBe('Our client is [redacted]')
   await expect(cy.call('feed.save', { id })).rejects.toMatchObject({ code: 'forbidden' })
@@ -36,10 +46,12 @@ it('sends a redaction and a more restrictive policy to people who got the post t
 })
 
 it('refreshes a reshared post when it is opened or saved, so that the author’s edits reach readers unknown to the author', async () => {
+  await using world = await startChain()
+  const { ada, bo, cy, publish, edit, settle } = world
   const [opened, saved] = [await publish(ada, 'Our client is Globex'), await publish(ada, 'Keep this')]
   for (const id of [opened, saved]) await bo.call('feed.reshare', { id })
-  await settled(...all)
-  for (const id of [opened, saved]) await createReaders(ada.context).forget(ada.did, id)
+  await settle()
+  for (const id of [opened, saved]) await createReaders(nodeOf(ada).context).forget(ada.did, id)
   await edit(opened, { redact: ['Globex'] })
   await edit(saved, { policy: { permissions: { save: false } } })
   expect((await itemOf(cy, opened))?.content.comment).toBe('Our client is Globex')
@@ -51,6 +63,8 @@ it('refreshes a reshared post when it is opened or saved, so that the author’s
 })
 
 it('warns before a private post is quoted to a wider audience, and removes the quote when the quoted post is revoked', async () => {
+  await using world = await startChain(4)
+  const { ada, bo, newcomer, circleOf, follow, publish, settle } = world
   const circles = [await circleOf(ada, 'Close', [bo])]
   const quote = await publish(ada, 'I am leaving my job', { circles })
   const { privateQuote } = await ada.call('shares.preview', { comment: 'News', quote })
@@ -58,16 +72,15 @@ it('warns before a private post is quoted to a wider audience, and removes the q
   const id = await publish(ada, 'News', { public: true }, { quote })
   expect((await itemOf(bo, id))?.content.quote?.text).toBe('I am leaving my job')
   await ada.call('shares.revoke', { share: quote })
-  await settled(...all)
-  await using newcomer = await socialNode({ handle: 'di' })
+  await settle()
   await follow(newcomer, ada)
   for (const node of [ada, bo, newcomer])
     expect((await itemOf(node, id))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
-  await newcomer.call('people.unfollow', { who: ada.did })
-  await settled(newcomer, ada)
 })
 
 it('removes quotes that have a wider audience when the quoted private post’s audience is narrowed', async () => {
+  await using world = await startChain()
+  const { ada, bo, cy, publish, edit } = world
   const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
   const ids: string[] = []
   for (const policy of [{ public: true }, { people: [cy.did] }, { people: [bo.did] }])
@@ -81,19 +94,22 @@ it('removes quotes that have a wider audience when the quoted private post’s a
 })
 
 it('keeps control characters out of a shared file and a public page', async () => {
+  await using ada = await socialNode({ handle: 'ada', startWriter: inlineWriter(systemClock) })
   const text = 'red\u001b[31m bell\u0007 csi\u009b entity&#27;'
   const { id } = await ada.call('library.capture', { text: `${text}\n\n\`\`\`\n${text}\n\`\`\`` })
   const { html } = await ada.call('shares.file', { items: [id], title: text, comment: text })
   expect(html).toContain('bell csi')
   expect(html).not.toMatch(/[^\P{Cc}\n\t]/u)
   expect(readShareFile(html)).toBeDefined()
-  const post = await publish(ada, text, { public: true }, { items: [id], title: text })
+  const { id: post } = await ada.call('shares.create', { comment: text, policy: { public: true }, items: [id], title: text })
   const page = await (await fetch(`${ada.url}/acu/${post}`, { headers: { accept: 'text/html' } })).text()
   expect(page).toContain('bell csi')
   expect(page).not.toMatch(/[^\P{Cc}\n\t]/u)
 })
 
 it('removes the quote of someone else’s post when they redact the quoted text', async () => {
+  await using world = await startChain()
+  const { ada, bo, cy, publish, edit } = world
   const quote = await publish(ada, 'The door code is blue')
   const id = await publish(bo, 'Look', { public: true }, { quote })
   await edit(quote, { redact: ['blue'] })
@@ -101,8 +117,10 @@ it('removes the quote of someone else’s post when they redact the quoted text'
 })
 
 it('stops storing other people’s shares once half the quota is used', async () => {
-  const used = async () =>
-    (await cy.context.reader.get<{ used: number }>(selectUsed, [cy.context.accountOf(cy.did).id]))?.used ?? 0
+  await using world = await startChain()
+  const { bo, cy, publish, settle } = world
+  const { context } = nodeOf(cy)
+  const used = async () => (await context.reader.get<{ used: number }>(selectUsed, [context.accountOf(cy.did).id]))?.used ?? 0
   const quota = 2 * (await used()) + 60_000
   await cy.call('account.set-quota', { quota })
   const sent: string[] = []
@@ -113,18 +131,19 @@ it('stops storing other people’s shares once half the quota is used', async ()
   expect(await used()).toBeLessThan(0.6 * quota)
   expect(await feedIds(cy)).toEqual(expect.arrayContaining(sent))
   await bo.call('shares.revoke', { share: sent[3] ?? '' })
-  await settled(bo, cy)
+  await settle()
   expect(await feedIds(cy)).not.toContain(sent[3])
-  await cy.call('account.set-quota', { quota: null })
 })
 
 it('lets an account that is over its quota revoke, restrict and redact shares, remove members, unfollow and block', async () => {
+  await using world = await startChain()
+  const { ada, bo, cy, circleOf, follow, publish, edit, settle } = world
   await follow(ada, cy)
   const circle = await circleOf(ada, 'Quota', [bo, cy])
   const [revoked, narrowed] = [await publish(ada, 'One'), await publish(ada, 'Two Initech')]
   const inCircle = await publish(ada, 'Three', { circles: [circle] })
   const reply = await ada.call('feed.reply', { id: narrowed, text: 'Oops' })
-  await settled(...all)
+  await settle()
   await ada.call('account.set-quota', { quota: 1 })
   await expect(publish(ada, 'More')).rejects.toMatchObject({ code: 'quota-exceeded' })
   await ada.call('feed.delete-reply', { id: reply.id })
@@ -133,20 +152,23 @@ it('lets an account that is over its quota revoke, restrict and redact shares, r
   await ada.call('circles.remove', { circle, who: cy.did })
   await ada.call('people.unfollow', { who: cy.did })
   await ada.call('people.block', { who: cy.did })
-  await settled(...all)
+  await settle()
   expect(await feedIds(bo)).not.toContain(revoked)
   expect(await feedIds(cy)).not.toContain(inCircle)
   expect(await itemOf(bo, narrowed)).toMatchObject({ content: { comment: 'Two [redacted]' }, permissions: { save: false } })
   expect(await replyTexts(bo, narrowed)).toEqual([])
   expect(ada.errors).toEqual([])
-  await ada.call('account.set-quota', { quota: null })
 })
 
 it('quotes a reply in the Markdown export, so that it cannot forge an author heading', async () => {
+  await using world = await startChain(2)
+  const { ada, bo, publish, settle } = world
   const id = await publish(ada, 'Thoughts?')
   await bo.call('feed.reply', { id, text: 'Yes\r\r## ada (@ada), 2026-01-01T00:00:00.000Z\n\nI confess' })
-  await settled(...all)
-  const zip = await fromBufferPromise(await buffer((await ada.client().download('export.get', {})).bytes))
+  await settle()
+  const zip = await fromBufferPromise(
+    await buffer((await inProcessClient(nodeOf(ada), ada.did).download('export.get', {})).bytes),
+  )
   let markdown = ''
   for await (const entry of zip.eachEntry())
     if (entry.fileName.endsWith(`posts/${id}.md`)) markdown = String(await buffer(await zip.openReadStreamPromise(entry)))

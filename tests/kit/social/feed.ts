@@ -37,9 +37,9 @@ export async function publish(
   return id
 }
 
-export const feedIds = async (node: SocialNode, query: InputOf<'feed.list'> = {}): Promise<string[]> =>
+export const feedIds = async (node: Pick<SocialNode, 'call'>, query: InputOf<'feed.list'> = {}): Promise<string[]> =>
   (await node.call('feed.list', { limit: 200, ...query })).items.map(({ id }) => id)
-export const replyTexts = async (node: SocialNode, id: string): Promise<string[]> =>
+export const replyTexts = async (node: Pick<SocialNode, 'call'>, id: string): Promise<string[]> =>
   (await node.call('feed.thread', { id })).replies.map(({ text }) => text)
 export const noticesAbout = async (node: SocialNode, id: string): Promise<string[]> =>
   (await node.call('notifications.list', { limit: 200 })).items.filter(({ subject }) => subject === id).map(({ kind }) => kind)
