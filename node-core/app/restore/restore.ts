@@ -38,6 +38,8 @@ export interface Restored {
   /** When the backup was made, in milliseconds since 1970. */
   created: number
   bytes: number
+  /** An account's backup does not say which node made it, so this node does not take over as the home node. */
+  isAccountBackup: boolean
 }
 
 const STAGE = 'restoring'
@@ -67,8 +69,8 @@ export async function restoreBackup(path: string, parts: RestoreDeps): Promise<R
       resetMachineState(storage, parts.random, backup.created),
     )
     await moveIntoPlace(stage, dataDirectory)
-    const { accounts, created } = backup
-    return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size }
+    const { accounts, created, isAccountBackup } = backup
+    return { account, others: accounts.filter((did) => did !== account), created, bytes: backup.size, isAccountBackup }
   } catch (error) {
     throw diskError(error)
   } finally {
@@ -82,6 +84,7 @@ interface Source extends AsyncDisposable {
   readonly created: number
   readonly size: number
   readonly spaceNeeded: number
+  readonly isAccountBackup: boolean
   unpack(stage: string): Promise<void>
 }
 
@@ -93,6 +96,7 @@ async function openSource(path: string, parts: RestoreDeps): Promise<Source> {
     return {
       ...single,
       accounts: [single.account],
+      isAccountBackup: true,
       spaceNeeded: single.size * 2,
       unpack: (stage) => unpackAccount(single, stage, parts),
     }
@@ -100,6 +104,7 @@ async function openSource(path: string, parts: RestoreDeps): Promise<Source> {
   return {
     ...chain,
     ...chain.newest.manifest,
+    isAccountBackup: false,
     spaceNeeded: Math.ceil(chain.size * 1.05),
     unpack: (stage) => unpackChain(chain, stage, parts.onProgress, parts.signal),
   }

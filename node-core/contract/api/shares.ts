@@ -135,6 +135,10 @@ const share = z
     url: z.string().nullable().describe('The page of a public share.'),
     views: count.describe('Counted only while there is a view limit.'),
     delivery: deliveryState.nullable().describe('Null unless the share is active and has recipients.'),
+    notTold: z
+      .object({ total: count, people: z.array(person).describe('The first 20.') })
+      .optional()
+      .describe('Present while recipients of a revoked share have not confirmed the revocation.'),
     rule: consentRule,
     stakeholders: z.array(z.object({ person, reason: stakeholderReason, answer: consentAnswer.nullable() })),
   })

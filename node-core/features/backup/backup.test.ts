@@ -140,7 +140,13 @@ describe('a backup', () => {
       ...partsFor(phrase, keychain),
       onProgress: (bytes) => progress.push(bytes),
     })
-    expect(restored).toEqual({ account: node.account.did, others: [], created: done.created, bytes: progress.at(-1) })
+    expect(restored).toEqual({
+      account: node.account.did,
+      others: [],
+      created: done.created,
+      bytes: progress.at(-1),
+      isAccountBackup: false,
+    })
     expect((await namesIn(at('restored'))).filter((name) => !name.startsWith('blobs'))).toEqual(['lock.db', 'store.db'])
 
     const other = await nodeIn(at('restored'), keychain)

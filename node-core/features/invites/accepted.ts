@@ -124,6 +124,7 @@ export function acceptInvites(
     if (delivery.mode() === 'off' && !delivery.publicUrl() && !(await delivery.isHome(inviter)))
       throw new VivimError('network-off')
 
+    await people.noteInviter(account, link)
     const entry = { created: clock.now(), link, circle: null, error: null }
     const before = await records(account).update(async (batch) => {
       const old = await batch.get(accepted, inviter)

@@ -57,7 +57,7 @@ export function issueInvites(
     // Another device knows only the home node's lasting addresses.
     const lasting = urls.length + relays.length > 0 ? 'internet' : 'none'
     const reach = (await delivery.isHome(account)) ? reachOf(host, delivery.publicUrl()) : lasting
-    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], once }, page)
+    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, once }, page)
     return { link, reach, reachable: reach === 'internet' }
   }
 
@@ -90,7 +90,7 @@ export function issueInvites(
 
   return {
     async 'delivery.invite'(_, { account }) {
-      const link = await delivery.longInvite(account)
+      const link = await delivery.longInvite(account, (await people.profileOf(account))?.handle)
       const { link: shortLink, ...rest } = await linkFor(account)
       return { link, shortLink, ...rest }
     },

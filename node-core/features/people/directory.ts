@@ -4,7 +4,7 @@ import { MAX_NAME_LENGTH } from '../../contract/api/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
-import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { type Delivery, inviterIn, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { createCache } from '../cache/index.ts'
@@ -80,6 +80,12 @@ export function createDirectory(
         await records(account).update((batch) => batch.put(keptProfiles, id, { profile }))
     })
 
+  async function noteInviter(account: Did, text: string): Promise<void> {
+    const { account: id, handle } = inviterIn(text) ?? {}
+    // Every real profile is newer, so it replaces this one and is never replaced by it.
+    if (id && handle && id !== account) await remember(account, id, { handle, name: '', bio: '', updated: 0 })
+  }
+
   /** `address` is a `name@host` that is already known to lead to `id`. */
   async function download(account: Did, id: string, address?: string): Promise<void> {
     if (!isDid(id)) return await remember(account, id, await fediverse.profile(account, id), { host: hostOf(id) })
@@ -147,6 +153,7 @@ export function createDirectory(
       return { id: known, handle: undefined }
     })
     if (id === account) return id
+    await noteInviter(account, who)
     const found = await stored(account, id)
     if (!refresh && found.checked > 0) return id
     // A VIVIM account may be asleep, but a URL without an actor document names nobody.
@@ -168,6 +175,7 @@ export function createDirectory(
   return {
     profile,
     remember,
+    noteInviter,
     resolve,
     person: async (account: Did, id: string) => personOf(id, await profile(account, id)),
     /** Like `person`, in two queries, for people other than the account. */

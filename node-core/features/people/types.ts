@@ -72,6 +72,8 @@ export interface People {
   /** Calls `listener` after a profile outside the log changes, with the account's local number. No `id` means several. */
   onProfile(listener: (account: number, id?: string) => void): void
   remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
+  /** Names the inviter by the handle in an invite link, until their profile is known. Ignores text without a link. */
+  noteInviter(account: Did, text: string): Promise<void>
   /** Accepted follows only, here and in the next four methods. */
   followers(account: Did): Promise<string[]>
   following(account: Did): Promise<string[]>

@@ -22,7 +22,7 @@ import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePa
 import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
-import { type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, type Snapshot, type StoredShare, shares } from './store.ts'
 import { wordsOf } from './words.ts'
 
 const MAX_DRAFTS = 200
@@ -281,14 +281,12 @@ export async function saveShare(
   return { id }
 }
 
-/** Erases the content and its key. The rest stays, so that the revocation wins over a concurrent edit. */
+/** The share's record stays, so that the revocation wins over a concurrent edit. */
 export const revokeShare = (deps: SharingDeps, account: Did, id: string): Promise<void> =>
   deps.context.records(account).update(async (batch) => {
     const share = await batch.get(shares, id)
     if (!share) throw new VivimError('not-found')
     if (share.draft) return batch.delete(shares, id)
-    const { title, comment } = share.snapshot?.content ?? {}
-    const revokedTitle = share.revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
-    batch.put(shares, id, { ...share, snapshot: undefined, revokedTitle })
+    batch.put(shares, id, asRevoked(share))
     markDue(deps, batch, id)
   })

@@ -1,5 +1,6 @@
 /** Compares who should have a share with who was sent it, and queues the difference. */
-import type { DeliveryState } from '../../contract/api/delivery.ts'
+import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/delivery.ts'
+import type { Share } from '../../contract/api/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { NONCE_BYTES, sealBox } from '../../contract/social/share-package.ts'
@@ -33,6 +34,7 @@ const INLINE_PACKAGE_BYTES = 128 * 1024
 /** Bounds what the copies of one package add to the log. */
 const INLINE_BYTES_PER_SHARE = 2 * 1024 * 1024
 const MAX_TRACKED_MESSAGES = 2000
+const MAX_TRACKED_DELETIONS = 100
 
 interface Recipient {
   id: string
@@ -99,6 +101,18 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Del
   const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
   for (const id of recipients) if (!isCurrent || !sent.get(id)) outstanding.set(id, { state: 'waiting', error: null })
   return deliveryStateOf(deps.people, account, recipients, outstanding)
+}
+
+/** Who has not confirmed a revocation. That includes everyone who still counts as sent to, until the home node has acted. */
+export async function notToldOf(deps: SharingDeps, access: Access): Promise<Share['notTold']> {
+  const { account, share, progress } = access
+  if (stateOf(access) !== 'revoked') return undefined
+  const sent = await sentTo(deps.context.records(account), share.id)
+  const outstanding = await deps.delivery.outstanding(account, progress.deletions ?? [])
+  const ids = [...new Set([...sent.keys(), ...outstanding.keys()])]
+  if (ids.length === 0) return undefined
+  const people = await Promise.all(ids.slice(0, MAX_OUTSTANDING_LISTED).map((id) => deps.people.person(account, id)))
+  return { total: ids.length, people }
 }
 
 async function sendPost(
@@ -225,7 +239,8 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   for (const [scopeList, to] of Map.groupBy(dropped, endedKey)) {
     const own = { scope: 'direct', epoch: 0, state, version: revision } as const
     const proofs = scopeList ? endedFor(to[0] ?? '') : before.isPublic ? [] : [await prove(own, to.filter(isDid))]
-    deps.delivery.send(batch, account, postDelete, { key, revision, proofs }, to)
+    const message = deps.delivery.send(batch, account, postDelete, { key, revision, proofs }, to)
+    progress.deletions = [...(progress.deletions ?? []), message].slice(-MAX_TRACKED_DELETIONS)
   }
   const next = { ...access, progress }
   const live = snapshot && { digest: digestOf(postOf(next, snapshot, policy.permissions)), permissions: policy.permissions }

@@ -15,7 +15,7 @@ import { clip } from './content/excerpt.ts'
 import type { AccountCall } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
-import { deliveryOf } from './fan-out.ts'
+import { deliveryOf, notToldOf } from './fan-out.ts'
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
@@ -62,6 +62,7 @@ export function shareHandlers(
       views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
       delivery: await deliveryOf(deps, access),
+      notTold: await notToldOf(deps, access),
       title: snapshot?.content.title ?? share.revokedTitle ?? null,
       summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
       updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,

@@ -47,6 +47,7 @@ export const postUpdate = defineMessage('post.update', wirePost.extend({ proofs 
 export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count, proofs }), {
   stream: byKey,
   urgent: true,
+  tracked: true,
 })
 
 /** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */

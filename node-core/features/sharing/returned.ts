@@ -12,7 +12,7 @@ import { type Claim, postIdOf, type wirePost } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, storePackage } from './packages.ts'
 import { markDue, type Publish, showInOwnFeed } from './publisher.ts'
 import { canonicalPolicy } from './rules.ts'
-import { type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 
 type WirePost = z.output<typeof wirePost>
 /** `claim` is verified as the account's own and, if live and direct, as addressed to `from`. `post` comes with a live one. */
@@ -100,7 +100,7 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     const scopes =
       claim.state === 'live' && claim.scope !== 'direct' ? { ...before?.scopes, [claim.scope]: claim.epoch } : before?.scopes
     const progress = { isPublic: false, circles: [], messages: [], asked: [], published: share.created, ...before }
-    batch.put(shares, share.id, { ...share, snapshot: undefined })
+    batch.put(shares, share.id, asRevoked(share))
     batch.put(progresses, share.id, { ...progress, revision, scopes, edition: before?.edition || 'returned' })
     if (claim.state === 'live') await saveSent(batch, share.id, (await sentTo(batch, share.id)).set(from, ''))
     markDue(deps, batch, share.id)

@@ -47,6 +47,13 @@ const storedShare = z.object({
 })
 export type StoredShare = z.output<typeof storedShare>
 
+/** Erases the content and its key, and keeps a title for the author's list. */
+export function asRevoked(share: StoredShare): StoredShare {
+  const { title, comment } = share.snapshot?.content ?? {}
+  const revokedTitle = share.revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
+  return { ...share, snapshot: undefined, revokedTitle }
+}
+
 function mergeShares(older: StoredShare, newer: StoredShare): StoredShare {
   // Content that was edited in a draft was never confirmed, so it must not replace what another device sent.
   const olderWins = older.draft === newer.draft ? (older.snapshot?.time ?? 0) > (newer.snapshot?.time ?? 0) : newer.draft
@@ -97,6 +104,8 @@ const progress = z.object({
   returned: z.boolean().optional(),
   /** Ids of messages with this edition that may still be queued. */
   messages: z.array(z.string()),
+  /** Ids of the latest messages that told recipients to delete the share. */
+  deletions: z.array(z.string()).optional(),
   asked: z.array(z.object({ id: did, terms: z.string(), message: z.string() })),
 })
 export type Progress = z.output<typeof progress>

@@ -30,6 +30,8 @@ const fieldsSchema = z.object({
   instance: did,
   key: bytesOf(32),
   prekey: z.object({ key: bytesOf(32), until: time }).optional(),
+  /** Only in the card of a long invite link. The cards that relays and the DHT get have none. */
+  handle: z.string().max(128).optional(),
   urls: z.array(origin).max(cardLimits.urls),
   peers: z.array(address).max(cardLimits.peers),
   relays: z.array(address).max(cardLimits.relays),
@@ -44,6 +46,7 @@ export type CardFields = z.infer<typeof fieldsSchema>
 
 export interface Card extends Contact {
   readonly term: number
+  readonly handle?: string | undefined
   readonly grants: readonly Grant[]
   readonly authority: Authority
   /** Proven revocations, each `<signer> <revoked device>`. */

@@ -174,11 +174,11 @@ export function createIdentities(
       const { device } = identity.home
       return { device, name: (await credentialsOf(account)).devices.get(device)?.name ?? null, here: identity.here }
     },
-    async invite(account: Did): Promise<string> {
+    async invite(account: Did, handle: string | undefined): Promise<string> {
       const { fields, key } = await signer(account)
       // Revocations would overflow a QR code. The full card replaces this one with the first message.
-      const card = signCard({ ...fields, revocations: [], sequence: Math.max(0, fields.sequence - 1) }, key)
-      return inviteLink(card)
+      const sequence = Math.max(0, fields.sequence - 1)
+      return inviteLink(signCard({ ...fields, ...(handle && { handle }), revocations: [], sequence }, key))
     },
   }
 }

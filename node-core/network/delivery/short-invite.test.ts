@@ -56,7 +56,17 @@ it('fits two relay addresses and a local address into an invite link', () => {
     '/ip4/192.168.1.2/tcp/20000',
   ]
   const once = { secret: new Uint8Array(12), expires: 0 }
-  expect(invite && read(shortLink({ ...invite, urls: [], peers, once }))?.peers).toEqual(peers)
+  expect(invite && read(shortLink({ ...invite, urls: [], peers, once, handle: 'adelaide' }))?.peers).toEqual(peers)
+})
+
+it('keeps the handle in a link that has no room for all addresses', () => {
+  const [invite] = fc.sample(invites, 1)
+  const peers = Array.from({ length: 16 }, (_, n) => `/ip4/192.168.1.${n}/tcp/20000`)
+  const once = { secret: new Uint8Array(12), expires: 0 }
+  expect(invite && read(shortLink({ ...invite, urls: [], peers, once, handle: 'adelaide' }))).toMatchObject({
+    handle: 'adelaide',
+    urls: [],
+  })
 })
 
 it('reports different errors for a truncated link and an altered one', () =>

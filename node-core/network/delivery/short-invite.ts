@@ -5,8 +5,9 @@
 import { base58 } from '@scure/base'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { findInvite } from '../../contract/social/invite-text.ts'
 import { didOf, publicKeyOf } from '../../crypto/ed25519.ts'
-import { INVITE_PREFIX } from './card.ts'
+import { cardInInvite, INVITE_PREFIX } from './card.ts'
 import { fromText, MINUTE, sha256, toText } from './encoding.ts'
 
 export const MAX_LINK_LENGTH = 250
@@ -18,6 +19,8 @@ const ONCE = 7
 
 /** An address starts with the sum of its form and, for a relay, 4 × the position of its id's prefix counted from 1. */
 const [IPV4_TCP, MULTIADDR, ORIGIN] = [0, 1, 2]
+/** The handle takes no room from this many addresses: enough for two relays and a local one. */
+const ADDRESSES_BEFORE_HANDLE = 3
 const RELAY_ID_PREFIXES = ['002408011220', '1220'].map((hex) => Buffer.from(hex, 'hex'))
 
 export interface ShortInvite {
@@ -26,6 +29,8 @@ export interface ShortInvite {
   /** Multiaddrs, the most useful first. Those that do not fit are left out. */
   readonly peers: readonly string[]
   readonly urls: readonly string[]
+  /** Written as an origin that starts with @, which readers without this field ignore. Left out if it does not fit. */
+  readonly handle?: string | undefined
   /** `expires` is a whole minute. */
   readonly once?: { readonly secret: Uint8Array; readonly expires: number } | undefined
 }
@@ -44,7 +49,7 @@ function packAddress(address: string): Buffer | undefined {
 }
 
 /** `page` is the URL of the inviter's invite page. It is used if the link still fits. */
-export function shortLink({ account, instance, peers, urls, once }: ShortInvite, page?: string): string {
+export function shortLink({ account, instance, peers, urls, handle, once }: ShortInvite, page?: string): string {
   const expiry = Buffer.alloc(once ? 4 : 0)
   if (once) expiry.writeUInt32BE(once.expires / MINUTE)
   const head = [
@@ -58,7 +63,9 @@ export function shortLink({ account, instance, peers, urls, once }: ShortInvite,
   const fits = (prefix: string, more = 0): boolean =>
     prefix.length + Math.ceil(((bytes.length + more + CHECKSUM_BYTES) * 4) / 3) <= MAX_LINK_LENGTH
   const prefix = page && fits(`${page}#`) ? `${page}#` : INVITE_PREFIX
-  for (const address of [...urls.filter((url) => !prefix.startsWith(`${url}/`)), ...peers]) {
+  const addresses = [...urls.filter((url) => !prefix.startsWith(`${url}/`)), ...peers]
+  if (handle) addresses.splice(ADDRESSES_BEFORE_HANDLE, 0, `@${handle}`)
+  for (const address of addresses) {
     const packed = packAddress(address)
     if (packed && fits(prefix, packed.length)) bytes = Buffer.concat([bytes, packed])
   }
@@ -95,5 +102,12 @@ export function readShortInvite({ payload, origin }: { payload: string; origin: 
     if (form === ORIGIN) urls.push(socket)
     else peers.push(prefix ? `${socket}/p2p/${base58.encode(Buffer.concat([prefix, take(32)]))}/p2p-circuit` : socket)
   }
-  return { account, instance, peers, once, urls: urls.filter((url) => /^https?:/.test(url) && URL.parse(url)?.origin === url) }
+  const origins = urls.filter((url) => /^https?:/.test(url) && URL.parse(url)?.origin === url)
+  return { account, instance, peers, once, urls: origins, handle: urls.find((text) => text.startsWith('@'))?.slice(1) }
+}
+
+/** Whom the short or long link in `text` names. Anyone can write a link, so the handle is only a hint. */
+export function inviterIn(text: string): Pick<ShortInvite, 'account' | 'handle'> | undefined {
+  const found = findInvite(text)
+  return found && (readShortInvite(found) ?? cardInInvite(found.link))
 }

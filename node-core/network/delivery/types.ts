@@ -177,7 +177,7 @@ export interface Network {
   /** The SSRF-guarded client. It enforces the domain lists and the opt-in: errors `domain-blocked`, `network-off`. */
   readonly http: HttpClient
   /** The invite link that holds a whole card. Error: `profile-needed`. */
-  longInvite(account: Did): Promise<string>
+  longInvite(account: Did, handle: string | undefined): Promise<string>
   /** The node's public origin. */
   publicUrl(): string | undefined
   /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */

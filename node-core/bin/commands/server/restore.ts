@@ -29,7 +29,7 @@ export const restoreCommand = command({
     const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
     const progress = terminal.progress()
     try {
-      const restored = await restoreBackup(resolve(file), {
+      const { isAccountBackup, ...restored } = await restoreBackup(resolve(file), {
         dataDirectory: config.dataDirectory,
         phrase,
         keychain,
@@ -46,6 +46,10 @@ export const restoreCommand = command({
         terminal.say(
           `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
         )
+        if (isAccountBackup)
+          terminal.say(
+            'This node sends nothing and serves no share links until it is the home node. If your earlier home node is gone, run: vivim home set',
+          )
         terminal.say(
           'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
         )

@@ -3,6 +3,7 @@ import type { NotShownReason } from '../../../contract/api/delivery.ts'
 import { errorOf } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, number, oneLine } from '../../cli/format.ts'
+import { describeMessageType } from '../../cli/message-types.ts'
 import { deliveryWarnings, reconcileCommands } from './reconcile.ts'
 
 const home = command({
@@ -53,7 +54,7 @@ const status = command({
       const recipient = [names.get(to), host].filter(Boolean).join(' at ') || to
       const reason = error ? errorOf({ code: error, text: '' }).message : ''
       terminal.print(
-        `${state.padEnd(7)}  ${formatDateTime(created)}  ${oneLine(type)}  ${oneLine(recipient)}  ${reason}`.trimEnd(),
+        `${state.padEnd(7)}  ${formatDateTime(created)}  ${describeMessageType(type)}  ${oneLine(recipient)}  ${reason}`.trimEnd(),
       )
     }
     if (result.pending === 0) return 0

@@ -89,7 +89,7 @@ const invite = command({
     ['invite --once --circle Family', 'a friend then runs “vivim follow LINK”'],
     ['invite', 'a link for anyone, which grants no access'],
   ],
-  more: 'The link holds your DID and addresses. The long link also holds your public key and this device’s name.',
+  more: 'The link holds your DID, handle and addresses. The long link also holds your public key and this device’s name.',
   async run({ values: { once, circle, long }, context: { terminal, signal, connect } }) {
     if ((circle && !once) || (long && once)) {
       terminal.say(long && once ? 'A one-time invite has no long form.' : '--circle needs --once.')

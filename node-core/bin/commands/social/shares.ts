@@ -1,12 +1,13 @@
 /** `vivim share` and `vivim consent`. */
+import { setTimeout } from 'node:timers/promises'
 import type { Share, SharePreview, ShareSource } from '../../../contract/api/shares.ts'
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { oneLine, truncate } from '../../cli/format.ts'
+import { formatDateTime, number, oneLine, truncate } from '../../cli/format.ts'
 import { parseTarget } from '../../cli/ids.ts'
 import { importLastSession } from '../../cli/last-session.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/share-file.ts'
@@ -15,11 +16,31 @@ import { previewLines } from '../../cli/share-preview.ts'
 import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import type { NodeClient } from '../../client/client.ts'
 
-const shareLines = ({ id, state, title, summary, link, url, stakeholders }: Share): string[] => [
-  `${id}  ${state}  ${truncate(oneLine(title || summary), 80)}`,
+const CONFIRMATION_POLLS = 10
+const CONFIRMATION_POLL_MS = 150
+
+const shareLines = ({ id, state, title, summary, created, link, url, stakeholders }: Share): string[] => [
+  `${id}  ${state}  ${truncate(oneLine(title || summary || `Untitled share, ${formatDateTime(created)}`), 80)}`,
   ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
   ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
 ]
+
+function describeNotTold({ total, people }: NonNullable<Share['notTold']>): string {
+  const more = total > people.length ? ` and ${number(total - people.length)} more` : ''
+  return `Not told yet: ${oneLine(people.map(({ name }) => name).join(', '))}${more}`
+}
+
+/** Gives recipients who are online a moment to confirm a revocation, and returns those who have not. */
+async function waitUntilTold(node: NodeClient, share: string, signal: AbortSignal): Promise<Share['notTold']> {
+  for (let polls = node.remote ? CONFIRMATION_POLLS : 0; ; polls--) {
+    const found = await node.call('shares.get', { share }, signal).catch((error: unknown) => {
+      // A revoked draft is gone.
+      if (!isVivimError(error, 'not-found')) throw error
+    })
+    if (!found?.notTold || polls === 0) return found?.notTold
+    await setTimeout(CONFIRMATION_POLL_MS, undefined, { signal })
+  }
+}
 
 /** Previews, confirms and sends. With `share`, it edits that share, and sends it if it is a draft. */
 function send(context: Context, values: ShareValues, source: ShareSource, share?: string): Promise<0> {
@@ -119,6 +140,7 @@ export const shareCommands: readonly Command[] = [
         pageLines('Nothing shared yet.', (share: Share) => [
           ...shareLines(share),
           ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),
+          ...(share.notTold ? [`  ${describeNotTold(share.notTold)}`] : []),
         ]),
       ),
   }),
@@ -153,12 +175,20 @@ export const shareCommands: readonly Command[] = [
     least: 1,
     options: {},
     examples: [['share revoke ID', 'readers can keep what they have seen']],
-    run: ({ words: [share = ''], context }) =>
-      printResult(
-        context,
-        (node, signal) => node.call('shares.revoke', { share }, signal),
-        () => 'Revoked.',
-      ),
+    async run({ words: [share = ''], context: { terminal, signal, connect } }) {
+      await using node = await connect()
+      const result = await node.call('shares.revoke', { share }, signal)
+      if (terminal.json) {
+        terminal.printJson(result)
+        return 0
+      }
+      terminal.print('Revoked.')
+      const notTold = await waitUntilTold(node, share, signal)
+      if (!notTold) return 0
+      terminal.say(`${describeNotTold(notTold)}. They can read their copy until their node hears of it.`)
+      terminal.say('Your home node keeps trying while it runs. “vivim share list” shows who is left.')
+      return 0
+    },
   }),
   command({
     name: 'share words',
