@@ -13,7 +13,7 @@ import {
 
 const folder = resolve('/home/person')
 
-it('picks the node’s options out of the command line', () => {
+it('parses --data, --port and --passphrase-file from the command line, and ignores other flags', () => {
   expect(optionsOf([], folder)).toEqual({})
   expect(
     optionsOf(['--data', 'notes', '--port=0', '--passphrase-file', resolve('/keys/p'), '--no-sandbox', '--lang=de'], folder),
@@ -24,7 +24,7 @@ it('picks the node’s options out of the command line', () => {
   })
 })
 
-it('converts the options back to arguments', () => {
+it('converts options to command-line arguments that parse back to the same options', () => {
   const options = { data: resolve('/a b/=c'), port: 0, passphraseFile: resolve('/keys/p') }
   expect(optionsOf(argumentsOf(options), folder)).toEqual(options)
   expect(argumentsOf({})).toEqual([])
@@ -37,7 +37,7 @@ it('rejects command-line options with invalid values', () => {
   expect(() => optionsOf(['--data'], folder)).toThrow(RangeError)
 })
 
-it('resolves file arguments to their paths, and keeps links unchanged', () => {
+it('resolves file arguments to absolute paths, and keeps vivim:// links unchanged', () => {
   const args = ['--data', 'notes', '--lang=de', 'export.zip', 'vivim://open/x', resolve('/tmp/b.json'), '--hidden']
   expect(parseLaunchRequest(args, folder)).toEqual({
     data: resolve('/home/person/notes'),
@@ -60,7 +60,7 @@ it('accepts a file that a launcher passes as a URL', () => {
   expect(parseLaunchRequest([pathToFileURL(path).href], folder).files).toEqual([path])
 })
 
-it('does not treat options, other URLs or overlong lists as files', () => {
+it('does not treat flags, web URLs or overlong arguments as files to open, and takes at most 200 files', () => {
   const odd = [
     '--',
     '--data=/etc',
@@ -81,7 +81,7 @@ it('does not treat options, other URLs or overlong lists as files', () => {
   ).toHaveLength(200)
 })
 
-it('reads the launch data from a second app instance, and ignores an instance that sends none', () => {
+it('parses the command line sent by a second app instance, and opens no files when that data is malformed', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
   expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
   for (const data of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { separateProfile } from './profile.ts'
 
-it('moves the desktop app’s own files out of the library folder once, and leaves the library’s files in place', () => {
+it('moves the desktop profile files out of the data folder once on macOS and Windows, and leaves the database there', () => {
   const parent = mkdtempSync(join(tmpdir(), 'vivim-profile-'))
   onTestFinished(() => rmSync(parent, { recursive: true }))
   const library = join(parent, 'VIVIM')

@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 /** Nothing can be written here, not even by who may write everywhere. */
 const nowhere = join(folder, 'missing', 'state.json')
 
-it('writes a file atomically and owner-only, and reports a failed write', () => {
+it('writes a file with owner-only permissions and no leftover temporary file, and returns false when the write fails', () => {
   const path = join(folder, 'state.json')
   expect(writeSmallFile(path, 'one')).toBe(true)
   expect(writeSmallFile(path, 'two')).toBe(true)

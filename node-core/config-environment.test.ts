@@ -7,7 +7,7 @@ import { readConfig, settings, variableOf } from './config.ts'
 const data = mkdtempSync(join(tmpdir(), 'vivim-variables-'))
 afterAll(() => rmSync(data, { recursive: true }))
 
-it('reads each type of setting from a variable', () => {
+it('parses number, list, boolean and string settings from VIVIM_* environment variables', () => {
   const env = { VIVIM_PORT: '80', VIVIM_NAMES: 'a.example, b.example', VIVIM_LOG_REQUESTS: 'true', VIVIM_DEVICE_NAME: '42' }
   expect(readConfig({ data }, env)).toMatchObject({
     port: 80,
@@ -27,7 +27,7 @@ it('prefers command-line options to environment variables, and variables to the 
   expect(() => readConfig({ data }, { VIVIM_PORT: 'high' })).toThrow('In VIVIM_PORT')
 })
 
-it('accepts secret settings only as file paths, not as values in variables', () => {
+it('accepts a secret setting from the environment only as a file path, not as the secret itself', () => {
   const token = 'a-token-of-enough-length'
   writeFileSync(join(data, 'token'), `${token}\n`)
   expect(readConfig({ data }, { VIVIM_METRICS_TOKEN_FILE: join(data, 'token') }).metricsToken).toBe(token)

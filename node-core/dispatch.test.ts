@@ -42,7 +42,7 @@ const codeOf = async (work: Promise<unknown>): Promise<string> =>
     (error: unknown) => (isVivimError(error) ? error.code : String(error)),
   )
 
-describe('dispatch', () => {
+describe('API call dispatch', () => {
   it('passes only authorized calls with valid input to the handler', async () => {
     const dispatch = dispatchTo({ n: 1 }, false)
     const session = (capability: 'read' | 'write'): Caller => ({
@@ -64,7 +64,7 @@ describe('dispatch', () => {
     expect(await code('a.get', { wrong: 1 }, { kind: 'open' })).toBe('unauthenticated')
   })
 
-  it('validates handler responses against the contract when enabled', async () => {
+  it('throws “internal” for a handler response that violates its schema, only when response checking is on', async () => {
     const first = async (answer: unknown, check: boolean) => {
       const events = (await dispatchTo(answer, check).call('a.stream', { n: 1 }, local, requestContext)) as AsyncIterable<unknown>
       for await (const event of events) return event

@@ -38,7 +38,7 @@ const access = (tokens: string[]): TokenProvider => ({
 })
 
 describe('an API request', () => {
-  it('takes its URL from the method’s contract, and is never cached by the browser', async () => {
+  it('takes its URL from the API method’s definition, and is never cached by the browser', async () => {
     const { fetch, requests } = server([200, { name: 'x', more: 1 }])
     expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
@@ -89,7 +89,7 @@ describe('an API request', () => {
 it.each([
   ['four-random-test-words.trycloudflare.com', 'POST'],
   ['vivim.example.org', 'GET'],
-])('opens the live stream at %s with %s', async (hostname, verb) => {
+])('opens the event stream on the host %s with an HTTP %s request', async (hostname, verb) => {
   vi.stubGlobal('location', { hostname })
   onTestFinished(() => void vi.unstubAllGlobals())
   const fetch: Fetch = async (_, init) => new Response(`event: ready\ndata: {"stream":"${init?.method}"}\n\n`)

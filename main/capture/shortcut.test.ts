@@ -26,7 +26,7 @@ function system(...others: string[]) {
   }
 }
 
-describe('the global shortcut', () => {
+describe('the global keyboard shortcut', () => {
   const make = (given: ReturnType<typeof system>, wayland = false) => {
     let count = 0
     const shortcut = createShortcut({
@@ -38,7 +38,7 @@ describe('the global shortcut', () => {
     return { shortcut, pressed: () => count }
   }
 
-  it('is off by default, works once chosen, and persists across a restart', () => {
+  it('is off by default, runs its action once keys are chosen, and is registered again after an app restart', () => {
     const first = system()
     const { shortcut, pressed } = make(first)
     expect(shortcut.state()).toEqual({ keys: null, is: 'off' })
@@ -51,7 +51,7 @@ describe('the global shortcut', () => {
     expect([...second.held.keys()]).toEqual(['Alt+Shift+V'])
   })
 
-  it('releases the old shortcut when it is changed or cleared', () => {
+  it('unregisters the old key combination when the user changes or clears it', () => {
     const given = system()
     const { shortcut } = make(given)
     shortcut.choose('Alt+Shift+V')
@@ -61,7 +61,7 @@ describe('the global shortcut', () => {
     expect(given.held.size).toBe(0)
   })
 
-  it('reports a shortcut that is taken, unsupported by the desktop, or invalid', () => {
+  it('has the status “taken” when its keys cannot be registered, and “wayland” on an unsupported Wayland desktop', () => {
     expect(make(system('Alt+Shift+V')).shortcut.choose('Alt+Shift+V').is).toBe('taken')
     expect(make(system(), true).shortcut.choose('Alt+Shift+V').is).toBe('wayland')
     expect(make(system()).shortcut.choose('Alt+F24').is).toBe('taken')

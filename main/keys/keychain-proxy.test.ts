@@ -13,7 +13,7 @@ let count = 0
 const newFile = () => join(folder, `${count++}.json`)
 const secret = Uint8Array.of(1, 2, 3)
 
-it('remembers which secrets are in the keychain, and loads them for the node at the next start', async () => {
+it('records the names of secrets stored in the keychain, and preloads those secrets at the next app start', async () => {
   const keychain = new MemoryKeychain()
   const file = newFile()
   const first = createKeychainProxy(async () => keychain, openEntryNames(file, '/data'))
@@ -38,7 +38,7 @@ it('remembers which secrets are in the keychain, and loads them for the node at 
   expect(await createKeychainProxy(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
 })
 
-it('gives the node no secrets when the keychain fails to open, and reports why when asked', async () => {
+it('preloads no secrets when the keychain fails to open, and answers later requests with the keychain’s error', async () => {
   const file = newFile()
   openEntryNames(file, '').add('device:a')
   let locked = true

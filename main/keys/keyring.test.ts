@@ -95,7 +95,7 @@ async function stage(touch?: (why: string) => Promise<void>) {
   return { keyring, nodes, timers, last, ready, typed, unlock, handlers, shown, show, answer }
 }
 
-it('requires the passphrase to unlock even while the node restarts, and checks it against the one in memory', async () => {
+it('unlocks the app’s windows only with the right passphrase, even while the node process is restarting', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -110,7 +110,7 @@ it('requires the passphrase to unlock even while the node restarts, and checks i
   expect(keyring.locks.state.is).toBe('open')
 })
 
-it('also asks for the passphrase when the node has failed to start', async () => {
+it('refuses to unlock the app’s windows without the passphrase when the node process has failed to start', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -122,7 +122,7 @@ it('also asks for the passphrase when the node has failed to start', async () =>
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('settles pending key requests when the node exits, and restarts a permanently failed node when the user unlocks', async () => {
+it('rejects a pending unlock when the node process exits, and restarts a crash-looping node on the right passphrase', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -141,7 +141,7 @@ it('settles pending key requests when the node exits, and restarts a permanently
   expect(nodes.length).toBe(started + 1)
 })
 
-it('verifies the user’s identity before it unlocks a fully locked app and starts the node', async () => {
+it('unlocks a fully locked app and starts the node process only after system authentication succeeds', async () => {
   const answers: (Error | undefined)[] = []
   let asked = 0
   const { keyring, nodes, last, ready, unlock, handlers } = await stage(async () => {
@@ -165,7 +165,7 @@ it('verifies the user’s identity before it unlocks a fully locked app and star
   expect([asked, keyring.locks.state.is, nodes.length]).toEqual([2, 'open', 2])
 })
 
-it('keeps the app locked when it is locked again during an unlock', async () => {
+it('rejects an unlock with “conflict” when the app is locked again while system authentication is pending', async () => {
   let answer = () => {}
   const { keyring, last, ready, unlock } = await stage(() => new Promise((resolve) => (answer = resolve)))
   await ready('os')
@@ -215,7 +215,7 @@ it('shows the recovery phrase after the passphrase is entered, and hides it when
   expect(asked).toEqual(['phrase.touch', 'phrase.touch'])
 })
 
-it('asks for system authentication before showing the recovery phrase, and sends no request to a stopped node', async () => {
+it('refuses to show the recovery phrase when system authentication fails or the node process has exited', async () => {
   const asked: string[] = []
   let refuses = true
   const { last, ready, show, shown, answer } = await stage(async (why) => {
@@ -235,7 +235,7 @@ it('asks for system authentication before showing the recovery phrase, and sends
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('keeps the node unavailable during a restore, and asks for confirmation before locking the app interrupts the restore', async () => {
+it('keeps callers of the node waiting during an account restore, and does not lock the app without confirmation', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

@@ -42,7 +42,7 @@ it('zeroes the secrets after passing them to a starting node, and passes the rec
   expect(keys.recovering).toBe(false)
 })
 
-it('discards a wrong passphrase, and erases every secret from memory on request', async () => {
+it('forgets a passphrase that the node rejected, and forgets an accepted one when forget() is called', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
@@ -84,7 +84,7 @@ it('remembers a new passphrase only when the passphrase change succeeded', async
   expect((await keys.gather()).keys).toEqual({ held: [] })
 })
 
-it('stops waiting for a reply when the node has exited', async () => {
+it('rejects a passphrase check with “unavailable” when the node process is not ready or restarts before replying', async () => {
   const { keys, answer } = stage()
   await keys.gather()
   await expect(keys.task({ do: 'check', passphrase: Buffer.from('x') })).rejects.toMatchObject({ code: 'unavailable' })
@@ -94,7 +94,7 @@ it('stops waiting for a reply when the node has exited', async () => {
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('starts no session while the windows are locked', () => {
+it('sends the node a lock message when it starts a session while the app’s windows are locked', () => {
   const { keys, output, answer, lock } = stage()
   keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
   expect(output).toEqual([])

@@ -26,7 +26,7 @@ function stage(mayStop: () => Promise<boolean> | undefined = () => undefined) {
   return { locks, done, end: () => ended?.() }
 }
 
-it('ignores a second request to lock the windows, and unlocks them again', () => {
+it('notifies listeners only once when the windows are locked twice or unlocked twice', () => {
   const { locks, done } = stage()
   const seen: string[] = []
   const off = locks.on(({ is }) => void seen.push(is))
@@ -47,7 +47,7 @@ it('does not lock the app when the user declines to interrupt the node’s runni
   expect([locks.state.is, done]).toEqual(['open', []])
 })
 
-it('stops the node and forgets its keys on a full lock, before it allows a restart', async () => {
+it('stops the node process and erases its keys on a full lock, and only then starts it again for an early unlock', async () => {
   const { locks, done, end } = stage()
   locks.lockWindows()
   const locked = locks.lockEverything()
@@ -61,7 +61,7 @@ it('stops the node and forgets its keys on a full lock, before it allows a resta
   expect(done.slice(4)).toEqual(['forget', 'start'])
 })
 
-it('locks and unlocks with the screen, and locks after the idle timeout', () => {
+it('locks and unlocks the app’s windows with the system’s screen lock, and locks them after the idle timeout', () => {
   const { locks } = stage()
   let settings: LockSettings = { idleMinutes: 5, withSystem: true }
   const received = new Map<string, () => void>()
@@ -111,7 +111,7 @@ it('locks and unlocks with the screen, and locks after the idle timeout', () => 
   expect(locks.state.is).toBe('open')
 })
 
-it('stays locked after a restart, except for a screen lock or when a passphrase is needed anyway', async () => {
+it('keeps the app locked across a restart, unless the screen lock caused it or startup asks for a passphrase anyway', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'vivim-lock-'))
   const begin = (asked = false) => {
     const { locks } = stage()

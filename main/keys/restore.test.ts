@@ -76,7 +76,7 @@ const half = { type: 'restoring', done: 1, total: 2 } as const
 const opening = { type: 'restoring', done: 0, total: 0 } as const
 const damaged = { is: 'failed', code: 'storage-corrupt', text: '' } as const
 
-it('checks the recovery phrase, asks for a backup, and stops the node before restoring', async () => {
+it('checks the recovery phrase, asks for a backup file, then restarts the node process to restore that backup', async () => {
   const { restore, did, begin, started, say, become } = stage()
   await started()
   expect(did).toEqual(['check-phrase', 'choose file', `next: ${words} /media/usb/a.backup`, 'restart'])
@@ -94,7 +94,7 @@ it('checks the recovery phrase, asks for a backup, and stops the node before res
   await first
 })
 
-it('never moves a library aside or starts a restore without the user’s confirmation', async () => {
+it('cancels an account restore when the user declines to replace their data or picks no backup, and refuses it if locked', async () => {
   const refused = stage({ holds: true, agrees: false })
   await expect(refused.begin('words')).rejects.toMatchObject({ code: 'cancelled' })
   expect(refused.did).toEqual(['check-phrase', 'ask'])
@@ -112,7 +112,7 @@ it('never moves a library aside or starts a restore without the user’s confirm
   expect(locked.did).toEqual([])
 })
 
-it('reports invalid input to the calling page, and later failures to every window', async () => {
+it('rejects a backup restore when the recovery phrase is wrong, and sets the “not-restored” state for a damaged backup', async () => {
   const { restore, did, begin, started, say, become } = stage()
   const wrong = begin('file')
   await expect.poll(() => did.at(-1)).toBe('restart')
@@ -127,7 +127,7 @@ it('reports invalid input to the calling page, and later failures to every windo
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
 
-it('offers a restore when the library is damaged, and stays on the error screen when the recovery phrase is wrong', async () => {
+it('allows restoring a backup over a corrupt database, and stays on the error screen when the recovery phrase is wrong', async () => {
   const { restore, did, begin, show, say, become } = stage()
   show(damaged)
   const wrong = begin('file')
@@ -140,7 +140,7 @@ it('offers a restore when the library is damaged, and stays on the error screen 
   expect(restore.state).toBeUndefined()
 })
 
-it('shows no message after a restore is cancelled', async () => {
+it('shows no error after the user cancels a backup restore', async () => {
   const { restore, did, started, say } = stage()
   await started()
   void restore.handlers['restore.cancel'](undefined, asker)
@@ -149,7 +149,7 @@ it('shows no message after a restore is cancelled', async () => {
   expect(restore.state).toBeUndefined()
 })
 
-it('reports a node that exited during the restore', async () => {
+it('fails a backup restore with “unavailable” when the node process restarts before finishing it', async () => {
   const { restore, did, begin, started, become } = stage()
   await started()
   become({ state: 'starting' })
@@ -163,7 +163,7 @@ it('reports a node that exited during the restore', async () => {
   await expect(early).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('asks once before stopping the node during a restore, and not when nothing would be lost', async () => {
+it('asks the user once before stopping the node during a backup restore, and does not ask when none is running', async () => {
   const { restore, did, started, say } = stage({ givesUp: false })
   expect(restore.mayStop()).toBeUndefined()
   await started()

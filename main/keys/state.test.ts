@@ -13,12 +13,12 @@ const facts: KeysFacts = {
 }
 const failed = (code: ErrorCode): KeysFacts['node'] => ({ state: 'failed', error: new VivimError(code), again: false })
 
-it('shows the library when the app is unlocked, no restore is running and the node has no error', () => {
+it('returns the app state “open” when the node process is ready, and “opening” while it starts', () => {
   expect(stateOf(facts)).toEqual({ is: 'open' })
   expect(stateOf({ ...facts, node: { state: 'starting' } })).toEqual({ is: 'opening' })
 })
 
-it('shows which lock is active', () => {
+it('returns the app state “locked” when only the windows are locked, and “closed” after a full lock', () => {
   expect(stateOf({ ...facts, lock: { is: 'windows', by: 'idle' }, how: 'touch' })).toEqual({
     is: 'locked',
     by: 'idle',
@@ -27,7 +27,7 @@ it('shows which lock is active', () => {
   expect(stateOf({ ...facts, lock: { is: 'closed' }, node: { state: 'stopped' } })).toEqual({ is: 'closed' })
 })
 
-it('shows a restore in progress when the app is unlocked and the node has no error', () => {
+it('returns the app state “restoring” during a backup restore, unless the app is locked or the node has failed', () => {
   const restore = { is: 'restoring', done: 1, total: 2 } as const
   expect(stateOf({ ...facts, restore })).toEqual(restore)
   expect(stateOf({ ...facts, restore, node: { state: 'starting' } })).toEqual(restore)
@@ -35,7 +35,7 @@ it('shows a restore in progress when the app is unlocked and the node has no err
   expect(stateOf({ ...facts, restore, node: failed('store-too-new') })).toMatchObject({ is: 'failed' })
 })
 
-it('distinguishes a new store without a keychain, a locked keychain and lost keys', () => {
+it('maps each node start error (no keychain, locked keychain, lost keys, wrong passphrase) to its own app state', () => {
   expect(stateOf({ ...facts, node: failed('keychain-absent') })).toEqual({ is: 'choose', trouble: 'none' })
   expect(stateOf({ ...facts, trouble: 'locked', node: failed('keychain-unavailable') })).toEqual({
     is: 'keychain',
@@ -48,7 +48,7 @@ it('distinguishes a new store without a keychain, a locked keychain and lost key
   expect(stateOf({ ...facts, node: failed('store-too-new') })).toMatchObject({ is: 'failed', code: 'store-too-new' })
 })
 
-it('identifies the cause of a keychain failure', () => {
+it('classifies a keychain error by its message as no keychain, locked, no response or a KWallet problem', () => {
   const because = (message: string) =>
     classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
   expect(because('Platform failure: DBus error: The name org.freedesktop.secrets was not provided by any .service files')).toBe(

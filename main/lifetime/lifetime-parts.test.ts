@@ -15,13 +15,13 @@ const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('after the last window closes', () => {
-  it('keeps the app running when it stays visible, and asks the user otherwise', () => {
+  it('keeps the app running by default if it has a tray icon or runs on macOS, and otherwise asks whether to quit', () => {
     const linux = { platform: 'linux', ordinary: true, whenClosed: 'auto' } as const
     expect(afterLastWindow({ ...linux, tray: true })).toBe('stay')
     expect(afterLastWindow({ ...linux, tray: false })).toBe('ask')
     expect(afterLastWindow({ ...linux, platform: 'darwin', tray: false })).toBe('stay')
   })
-  it('keeps the app running or quits, as the user chose', () => {
+  it('keeps the app running or quits according to the user’s saved setting, on every platform', () => {
     for (const whenClosed of ['stay', 'quit'] as const)
       for (const tray of [true, false])
         for (const platform of ['linux', 'win32', 'darwin'] as const)
@@ -34,7 +34,7 @@ it('keeps the app running when a quick capture window closes, whatever the setti
     expect(afterLastWindow({ platform: 'linux', tray: false, ordinary: false, whenClosed })).toBe('stay')
 })
 
-it('the app asks before quitting would lose work, and asks again the next time', async () => {
+it('asks for confirmation on every quit that would lose work, and quits only when the user agrees', async () => {
   const did: string[] = []
   let quitting = (_: { preventDefault(): void }): void => undefined
   const quit = () => {
@@ -87,7 +87,7 @@ describe('starting at system login', () => {
 })
 
 describe('the user’s startup and close settings', () => {
-  it('are saved independently of each other', () => {
+  it('persist across a restart, and an invalid saved value falls back to its default without resetting the others', () => {
     const path = join(folder, 'computer.json')
     const choices = createComputerSettings(path)
     expect(choices.now).toEqual({
@@ -133,7 +133,7 @@ function argumentsOf(entry: string): string[] {
   return read
 }
 
-describe('the autostart entry', () => {
+describe('the Linux autostart .desktop file', () => {
   it('quotes any program and arguments so that they parse back unchanged', () => {
     const sign = fc.constantFrom('\\', '"', '`', '$', '%', ' ', '\n', '\r', '\t', 'n', 's', 'é', '=', ';', '#', '💾')
     fc.assert(
@@ -145,7 +145,7 @@ describe('the autostart entry', () => {
     expect(argumentsOf(desktopEntry(odd))).toEqual(odd)
   })
 
-  it('is written and removed, and counts as off when the desktop disabled it', () => {
+  it('is written when autostart is enabled, deleted when disabled, and read as off if the desktop disabled it', () => {
     const path = join(folder, 'autostart', 'vivim.desktop')
     const login = entryLogin(path, ['/opt/VIVIM/vivim'])
     expect(login.on).toBe(false)

@@ -20,9 +20,12 @@ describe('the node’s background work level', () => {
     [{ ...awake, battery: true, metered: true }, { ...usual, anyNetwork: true }, 'normal', true],
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
-  ] as const)('is derived from the system state %o and the user’s settings %o', (facts, wishes, level, sync) => {
-    expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
-  })
+  ] as const)(
+    'is normal, saving or paused as expected for the power and network state %o and the user’s settings %o',
+    (facts, wishes, level, sync) => {
+      expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
+    },
+  )
 })
 
 function stage() {
@@ -85,7 +88,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('of battery power, metered networks, network changes and the user’s choice', async () => {
+  it('to reduce background work on battery or a metered network, unless the user’s settings allow full speed', async () => {
     const { change, output, tick, machine, choices, pacing } = stage()
     await settled()
     output()

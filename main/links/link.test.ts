@@ -16,7 +16,7 @@ it('opens links to the browser extension’s confirmation screen and the share p
   }
 })
 
-describe('links with the app’s URL scheme', () => {
+describe('vivim:// deep links', () => {
   it('are parsed into the screen to show', () => {
     expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
     expect(parseDeepLink(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
@@ -62,7 +62,7 @@ describe('links with the app’s URL scheme', () => {
     `vivim://search?q=a&x=${'-'.repeat(2000)}`,
     'vivim://__proto__',
     'vivim://search?__proto__=x&q=a',
-  ])('refuses %s', (text) => {
+  ])('rejects the invalid link %s', (text) => {
     expect(parseDeepLink(text)).toBeUndefined()
   })
 

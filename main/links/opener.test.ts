@@ -68,7 +68,7 @@ it('stops waiting for a file to be opened when the node exits', async () => {
   await expect(opened).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('holds opened files in a queue until the user unlocks the node, even if the node is stopped again meanwhile', async () => {
+it('delays importing opened files until the node is unlocked and ready, even if it starts and stops meanwhile', async () => {
   const listeners = new Set<(state: NodeState) => void>()
   const become = (state: NodeState) => {
     for (const listener of [...listeners]) listener(state)

@@ -35,7 +35,7 @@ function open(under: Partial<ClickTarget>) {
 }
 
 describe('the context menu', () => {
-  it('is empty when nothing applies', () => {
+  it('is empty when the click is on no link, image, text field or selected text', () => {
     expect(open({}).items).toEqual([])
     expect(open({ selectionText: ' \n ' }).items).toEqual([])
   })

@@ -24,7 +24,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
     expect(new Set(keys).size).toBe(keys.length)
   })
 
-  it('enables the available commands, and reports the chosen one', () => {
+  it('enables only the available commands, and passes the id of a clicked item to the callback', () => {
     const chosen: string[] = []
     const items = all(template(mac, ['import', 'settings-backup'], (id) => chosen.push(id)))
     expect(items.filter(({ enabled, id }) => enabled && id).map(({ id }) => id)).toEqual(['import', 'settings-backup'])

@@ -14,7 +14,7 @@ describe('the desktop app’s messages', () => {
     for (const [id, text] of Object.entries(en)) expect(places(Object(catalogue)[id])).toEqual(places(text))
   })
 
-  it('use the first supported language', () => {
+  it('use the first of the user’s preferred languages that has a translation, or else English', () => {
     expect(wordsFor(['fr-FR', 'de-AT', 'es'])('start.failed')).toBe(de['start.failed'])
     expect(wordsFor(['fr', '__proto__'])('start.failed')).toBe(en['start.failed'])
     expect(wordsFor([])('start.failed')).toBe(en['start.failed'])

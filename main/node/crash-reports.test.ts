@@ -34,7 +34,7 @@ it('keeps the twenty most recent crash reports, newest first', () => {
   expect(readdirSync(folder)).toEqual([])
 })
 
-it('tolerates unrelated files in the crash report folder, and a folder that cannot be created', () => {
+it('ignores unrelated files in the crash report folder, and lists no reports when the folder cannot be created', () => {
   const folder = join(root, 'odd')
   const reports = createCrashReports(folder, about)
   reports.write(crash)

@@ -22,7 +22,7 @@ afterAll(() => new Promise((resolve) => server.close(resolve)))
 
 const node = { address: async () => ({ origin, token: 'secret' }), refused: () => {} }
 
-describe('forwarding to the node', () => {
+describe('proxying the page’s API requests to the node', () => {
   it('adds the session token and drops headers that the page may not set', async () => {
     const headers = { 'content-type': 'application/json', 'range': 'bytes=0-1', 'x-other': '1', 'authorization': 'Bearer page' }
     const request = new Request('http://page/', { method: 'POST', body: '{"a":1}', headers })
@@ -42,7 +42,7 @@ describe('forwarding to the node', () => {
     expect(Object.fromEntries(answer.headers)).toEqual({ 'content-type': 'text/plain', 'content-range': 'bytes 0-1/9' })
   })
 
-  it('returns a problem document without the token when the node is unreachable', async () => {
+  it('returns a 503 error that does not contain the session token when the node is unreachable', async () => {
     const gone = async () => ({ origin: 'http://127.0.0.1:1', token: 'secret' })
     const answer = await forward(new Request('http://page/'), '/api/v1/status', { ...node, address: gone }, fetch)
     expect(answer.status).toBe(503)
@@ -51,7 +51,7 @@ describe('forwarding to the node', () => {
     expect(text).not.toContain('secret')
   })
 
-  it('passes on the reason that the node cannot start', async () => {
+  it('returns a 503 error with the node’s own error code when the node cannot start', async () => {
     const failed = async () => {
       throw new VivimError('store-locked')
     }

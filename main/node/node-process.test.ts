@@ -78,8 +78,8 @@ function stage(options: () => Promise<{ data: string }> = () => Promise.resolve(
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 const never = new AbortController().signal
 
-describe('the node’s process', () => {
-  it('waits for the user when only they can unlock the keychain', async () => {
+describe('the node’s child process', () => {
+  it('is not restarted automatically when the keychain is unavailable, but starts again on request', async () => {
     const { node, child, ready, timers, states } = stage()
     child(0).say({ type: 'failed', code: 'keychain-unavailable', text: 'Unlock it.' })
     child(0).exit()
@@ -91,7 +91,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('restarts on request while the failed process is still exiting', async () => {
+  it('restarts only after the failed process has exited, when a start is requested before that', async () => {
     const { node, child, children, ready } = stage()
     child(0).say({ type: 'failed', code: 'keychain-wrong-passphrase', text: '' })
     node.start()
@@ -102,7 +102,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('withholds the session token while the windows are locked, and forwards the node’s messages to listeners', async () => {
+  it('hands out no session token until the node has confirmed a lock, and forwards the node’s messages to listeners', async () => {
     const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
@@ -115,7 +115,7 @@ describe('the node’s process', () => {
     expect(received).toEqual(['ready', 'session', 'session', 'locked', 'session'])
   })
 
-  it('requests a new session when one is rejected, and waits for it', async () => {
+  it('is asked once for a new session token when the current one is rejected, and callers wait for the new token', async () => {
     const { node, child, ready } = stage()
     ready(0, 'one')
     node.refused('an older one')
@@ -139,7 +139,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('two')
   })
 
-  it('ignores malformed messages', async () => {
+  it('ignores malformed IPC messages', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'ready', origin: 'http://example.org:80' })
@@ -149,7 +149,7 @@ describe('the node’s process', () => {
     expect((await asked).token).toBe('good')
   })
 
-  it('restarts with increasing delays, and waiting callers get the new address', async () => {
+  it('restarts with increasing delays after crashes, and waiting callers get the new address', async () => {
     const { node, child, ready, timers, clock } = stage()
     ready(0, 'one')
     child(0).exit()
@@ -168,7 +168,7 @@ describe('the node’s process', () => {
     expect(timers[3]?.milliseconds).toBe(500)
   })
 
-  it('is not restarted after a permanent failure such as a store that is too new, and reports why', async () => {
+  it('is not restarted when the database is from a newer app version, and callers get that error', async () => {
     const { node, child, timers } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'failed', code: 'store-too-new', text: 'Update the app.' })
@@ -178,7 +178,7 @@ describe('the node’s process', () => {
     expect(timers).toEqual([])
   })
 
-  it('is restarted when another process had the store open', async () => {
+  it('is restarted when it failed because another process had the database open', async () => {
     const { node, child, ready, timers } = stage()
     child(0).say({ type: 'failed', code: 'store-locked', text: '' })
     child(0).exit()
@@ -188,7 +188,7 @@ describe('the node’s process', () => {
     expect((await node.address(never)).token).toBe('late')
   })
 
-  it('stops when asked, and is killed when it does not', async () => {
+  it('exits on a stop request, and is killed when it ignores the request', async () => {
     const calm = stage()
     const calmStop = calm.node.stop()
     expect(calm.child(0).received.at(-1)).toEqual({ type: 'stop' })
@@ -205,7 +205,7 @@ describe('the node’s process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
-  it('stops callers from waiting for the node when the app closes or the caller aborts', async () => {
+  it('rejects a caller waiting for its address with “cancelled” on abort, and with “unavailable” when it is stopped', async () => {
     const { node, child } = stage()
     const gone = new AbortController()
     const cancelled = node.address(gone.signal)
@@ -218,7 +218,7 @@ describe('the node’s process', () => {
     await expect(closing).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('reports each unexpected exit with its last output, and gives up after five', async () => {
+  it('produces a crash report with its last output when it crashes, and is not restarted after the fifth crash', async () => {
     const { node, child, ready, timers, crashes, clock, states } = stage()
     ready(0, 'one')
     clock.now += 1000
@@ -244,7 +244,7 @@ describe('the node’s process', () => {
     expect(node.state.state).toBe('starting')
   })
 
-  it('is restarted after every crash when the crashes are far apart in time', () => {
+  it('is restarted after each of 20 crashes when they are a minute apart', () => {
     const { node, child, ready, timers, clock } = stage()
     for (let n = 0; n < 20; n++) {
       ready(n, 'x')
@@ -255,7 +255,7 @@ describe('the node’s process', () => {
     }
   })
 
-  it('reports the error when its start options cannot be read, and reads them again on the next try', async () => {
+  it('enters the “failed” state when its start options cannot be read, and starts once a retry can read them', async () => {
     let locked = true
     const { node, child, ready, timers, crashes } = stage(async () => {
       if (locked) throw new VivimError('storage-full')
@@ -302,7 +302,7 @@ describe('the node’s process', () => {
     expect(node.state).toEqual({ state: 'stopped' })
   })
 
-  it('can be started again after a stop, once it has exited', async () => {
+  it('starts again only after the old process has exited, when a start is requested during a stop', async () => {
     const { node, child, ready, children, states } = stage()
     ready(0, 'one')
     const stopped = node.stop()

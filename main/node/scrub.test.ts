@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { scrub } from './scrub.ts'
 
-it('keeps the app’s own stack frames in a stack trace, and removes personal data', () => {
+it('keeps error names and stack frames in a crash report, and removes error messages and personal file paths', () => {
   const words = [
     'VivimError [ERR_X]: cannot read “Grandmother’s recipe” at /home/ada/Letters',
     '    at openStore (file:///home/ada/apps/VIVIM/resources/app.asar/out/node/chunks/store-A1.js:12:34)',
@@ -41,7 +41,7 @@ it('keeps only the node’s own log messages, and an error’s name, code and lo
   ])
 })
 
-it('keeps the runtime’s exit reason, and only the last lines of output, in a crash report', () => {
+it('keeps V8’s out-of-memory message and only the last 40 lines of output in a crash report', () => {
   const heap = '<--- Last few GCs --->\nFATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory\n'
   expect(scrub(heap)).toEqual(['FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory'])
   const many = Array.from({ length: 100 }, (_, n) => `    at f (/x/out/node/a.js:${n}:1)`).join('\n')

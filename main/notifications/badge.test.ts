@@ -23,7 +23,7 @@ function stage(platform: NodeJS.Platform) {
   return { app, badge, counts, windows }
 }
 
-it('shows the badge as a number on macOS and Linux', () => {
+it('shows the app icon’s badge as a number on macOS and Linux', () => {
   const { badge, counts, windows } = stage('linux')
   badge(3)
   badge(0)

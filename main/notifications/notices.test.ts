@@ -4,7 +4,7 @@ import { badgeCount, isBusy, type NodeSnapshot, noticesOf } from './notices.ts'
 const nothing: NodeSnapshot = { imports: [], waiting: [], pairing: false, nodes: [], backupFailed: null }
 const run = (id: string, state: string, conversations = 2) => ({ id, name: `${id}.zip`, state, conversations, format: 'chatgpt' })
 
-it('notifies once when an import ends, and combines several into one notification', () => {
+it('notifies once when an import finishes or fails, and combines imports that finish together into one notification', () => {
   const before: NodeSnapshot = { ...nothing, imports: [run('a', 'importing'), run('b', 'waiting'), run('old', 'done')] }
   expect(noticesOf(undefined, { ...nothing, imports: [run('old', 'done')] })).toEqual([])
   expect(noticesOf(before, before)).toEqual([])
@@ -19,7 +19,7 @@ it('notifies once when an import ends, and combines several into one notificatio
   expect(noticesOf(nothing, quick)).toMatchObject([{ kind: 'import-done', count: 2, conversations: 4, path: '/import' }])
 })
 
-it('shows no notification when a watched agent session is imported again with new messages', () => {
+it('shows no notification when a watched Claude Code session is imported automatically, unless the import fails', () => {
   const session = { ...run('a', 'done'), format: 'claude-code' }
   const kindsOf = (one: NodeSnapshot['imports'][number]) =>
     noticesOf(nothing, { ...nothing, imports: [one] }).map(({ kind }) => kind)
@@ -29,13 +29,13 @@ it('shows no notification when a watched agent session is imported again with ne
   expect(kindsOf({ ...run('download', 'done'), watched: true })).toEqual(['import-done'])
 })
 
-it('notifies immediately when a device awaits authorization, even on the first check', () => {
+it('notifies once when a new device is waiting to be paired, even on the first status check after startup', () => {
   const now: NodeSnapshot = { ...nothing, waiting: [{ pairing: 'p', name: 'phone' }], pairing: true }
   expect(noticesOf(undefined, now)).toMatchObject([{ kind: 'pairing', names: ['phone'], path: '/settings/devices' }])
   expect(noticesOf(now, now)).toEqual([])
 })
 
-it('notifies when a healthy node starts failing, and on each new backup failure', () => {
+it('notifies once when syncing with another node starts failing, and once for each new backup failure', () => {
   const fine: NodeSnapshot = { ...nothing, nodes: [{ id: 'n', url: 'https://n', trouble: false }] }
   const bad: NodeSnapshot = { ...fine, nodes: [{ id: 'n', url: 'https://n', trouble: true }], backupFailed: 5 }
   expect(noticesOf(fine, bad).map(({ kind }) => kind)).toEqual(['sync', 'backup'])

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const page = { senderFrame: null }
 
-it('keeps preferences in one file', () => {
+it('writes saved preferences to preferences.json, and loads them back unchanged', () => {
   const preferences = createPreferences(path, () => undefined).handlers
   expect(preferences['preferences.load'](undefined, page)).toBe(null)
   preferences['preferences.save']('{"theme":"dark","welcomed":true}', page)
@@ -23,7 +23,7 @@ it('keeps preferences in one file', () => {
   expect(readFileSync(path, 'utf8')).toBe('{"theme":"dark","welcomed":true}')
 })
 
-it('saves changes from several windows in order, and notifies the windows', () => {
+it('merges successive preference changes, notifies the windows, and throws when the total grows too large', () => {
   const reported: string[] = []
   const save = createPreferences(path, (kept) => reported.push(kept)).handlers['preferences.save']
   for (const some of ['{"language":"de","theme":"light"}', '{"theme":"dark"}']) save(some, page)
@@ -41,7 +41,7 @@ it('rejects malformed preference values', () => {
     expect(input.safeParse(other).success).toBe(false)
 })
 
-it('returns no preferences when the file is damaged', () => {
+it('returns no preferences when the preferences file is damaged', () => {
   writeFileSync(path, '{"theme":')
   expect(createPreferences(path, () => undefined).handlers['preferences.load'](undefined, page)).toBe(null)
 })

@@ -32,7 +32,7 @@ describe('the tray summary', () => {
     [{ node: failed }, 'failed', 'trouble'],
     [{ node: { state: 'given-up', ends: 5 } }, 'given-up', 'trouble'],
     [{ node: { state: 'stopped' } }, 'stopped', 'on'],
-  ] as const)('shows the status line and icon for %o: %s', (more, line, picture) => {
+  ] as const)('given the app state %o, shows the status “%s” and its icon', (more, line, picture) => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 
@@ -55,7 +55,7 @@ describe('the tray’s menu', () => {
     trayMenu(say, trayState({ ...facts, ...more }), parts)
   const ids = (items: ReturnType<typeof menu>) => items.map((item) => item.id ?? '—')
 
-  it('has an item for every action', () => {
+  it('lists only the actions that apply to the app’s state, such as no search or settings while locked', () => {
     expect(ids(menu())).toEqual([
       ...[
         'status',
@@ -83,7 +83,7 @@ describe('the tray’s menu', () => {
     expect(ids(menu({}, { paused: false, syncs: false, lockable: true }))).not.toContain('pause')
   })
 
-  it('shows each title literally, on one short line', () => {
+  it('escapes & in a conversation title, shortens it to one line, and shows “Untitled” when there is none', () => {
     const title = `Cats &\u202e dogs\n\t${'long '.repeat(40)}`
     const recent = [
       { id, title },
@@ -194,7 +194,7 @@ describe('the node’s status in the tray', () => {
   })
 })
 
-it('shows the unread count, except while locked', () => {
+it('shows the unread count in the tray, except while the app is locked', () => {
   const view = { ...calm, unread: 3 }
   expect([false, true].map((locked) => trayState({ ...facts, view, locked }).unread)).toEqual([3, 0])
 })

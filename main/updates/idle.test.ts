@@ -36,6 +36,9 @@ it.each([
   [{ lock: { is: 'closed' } }, false],
   [{ paused: true }, false],
   [{ typed: true }, false],
-] as const)('allows a restart for an update only when it would lose no state (%o: %s)', (change, expected) => {
-  expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
-})
+] as const)(
+  'allows a restart for an update unless it would lose a manual lock, paused sync or typed passphrase (%o: %s)',
+  (change, expected) => {
+    expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
+  },
+)

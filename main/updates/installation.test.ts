@@ -9,7 +9,7 @@ const image: InstallationFacts = {
   keyed: true,
 }
 
-it('self-updates only when it can replace itself and has a trusted signing key', () => {
+it('enables self-update only for a packaged AppImage, macOS or installed Windows build that has an update signing key', () => {
   expect(updatedByOf(image)).toBe('app')
   expect(updatedByOf({ ...image, platform: 'darwin', environment: {} })).toBe('app')
   expect(updatedByOf({ ...image, platform: 'win32', environment: {} })).toBe('app')
@@ -23,7 +23,7 @@ it('self-updates only when it can replace itself and has a trusted signing key',
   expect(updatedByOf({ ...image, platform: 'win32', environment: { PORTABLE_EXECUTABLE_DIR: 'D:\\' } })).toBe('portable')
 })
 
-it('reads the update URL from the packaged manifest, and requires TLS', () => {
+it('reads the update URL and key from the app’s package manifest, and ignores them if the URL is not HTTPS', () => {
   const updates = { url: 'https://updates.example/', key: 'k' }
   expect(parseUpdateFeed(JSON.stringify({ name: 'x', updates }))).toEqual(updates)
   for (const text of [

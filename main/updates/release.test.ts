@@ -20,18 +20,18 @@ const of = (change: object, with_: Partial<Installation> = {}) =>
   offerOf(signed(JSON.stringify({ ...release, ...change })), key, { ...installation, ...with_ })
 
 describe('an update’s release manifest', () => {
-  it('is offered when it is signed, newer, and for this installation', () => {
+  it('yields an update offer when it is signed, has a newer version and lists a file for this CPU architecture', () => {
     expect(of({})).toEqual({ version: '1.3.0', notes: '**New**', file: release.files[0] })
     expect(of({ files: [{ ...release.files[0], arch: 'universal' }] })?.version).toBe('1.3.0')
     expect(of({ files: [{ ...release.files[0], arch: 'arm64' }] })).toBeUndefined()
   })
 
-  it('is refused unless it is newer, which prevents downgrade attacks', () => {
+  it('is refused unless its version is newer than the installed one, which prevents downgrades', () => {
     for (const version of ['1.2.0', '1.1.9', '0.9.0']) expect(of({ version })).toBeUndefined()
     expect(of({ version: '1.2.0-beta.9', channel: 'beta' }, { channel: 'beta' })).toBeUndefined()
   })
 
-  it('is read only up to the size limit, whether or not the server declares a length', async () => {
+  it('fails to download with “too long” when the response body never ends', async () => {
     expect(await releaseText(new Response('äb'))).toBe('äb')
     let pulled = 0
     const endless = new ReadableStream<Uint8Array>({
@@ -78,7 +78,7 @@ describe('an update’s release manifest', () => {
     expect(() => of({ html: '<b>' })).toThrow(refused)
   })
 
-  it('made of arbitrary bytes is refused without any other error', () => {
+  it('is refused as “untrusted” when it is random text or JSON', () => {
     fc.assert(
       fc.property(
         fc.oneof(

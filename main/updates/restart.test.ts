@@ -11,14 +11,14 @@ const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
   takeRestartArguments(path, { platform, args: own, now })
 
-it('passes the saved arguments only to the first start after an update', () => {
+it('returns the command-line arguments saved before an update on the first start only', () => {
   expect(take(1)).toEqual([])
   saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)
   expect(take(61_000)).toEqual([])
 })
 
-it('ignores the saved arguments on a manual start, so that the app does not start hidden', () => {
+it('ignores the arguments saved before an update when the user starts the app by hand on Linux or Windows', () => {
   for (const platform of ['linux', 'win32'] as const) {
     saveRestartArguments(path, args, 1000)
     expect(take(61_000, ['--lang=de'], platform)).toEqual([])
@@ -28,7 +28,7 @@ it('ignores the saved arguments on a manual start, so that the app does not star
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
-it('ignores the saved arguments when the app starts much later or their file is damaged', () => {
+it('ignores the arguments saved before an update when the app starts much later or their file is damaged', () => {
   saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])

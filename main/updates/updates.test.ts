@@ -91,7 +91,7 @@ it('downloads an update, reports progress, and installs it when the app quits', 
   expect(done).toEqual(['find stable', 'load', 'install'])
 })
 
-it('shows the release notes once the installed version runs', async () => {
+it('shows an update’s release notes once the app is running the new version', async () => {
   const { updates, pass, file } = stage()
   await pass(day / 4)
   updates.ending()
@@ -100,7 +100,7 @@ it('shows the release notes once the installed version runs', async () => {
   expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
-it('reports a failed update installation, and does not restart the app every day to retry it', async () => {
+it('shows an update as failed when the old version still runs after installing, and does not restart to retry it', async () => {
   const kept = { installed: { version: '2.0.0', notes: 'new' } }
   for (const version of ['2.0.0', '2.1.0']) expect(stage({}, { kept, version }).updates.state().phase).toEqual({ is: 'idle' })
   expect(stage({}, { kept: { installed: { version: 'damaged', notes: '' } } }).updates.state().phase).toEqual({ is: 'idle' })
@@ -156,7 +156,7 @@ it('does not ask the operating system to relaunch the app after the user quits',
   expect(done.slice(-2)).toEqual(['load', 'quit'])
 })
 
-it('does not restart automatically when a passphrase would be needed', async () => {
+it('does not restart automatically for an update when the user would have to type a passphrase afterwards', async () => {
   const { done, pass, world } = stage()
   world.unattended = false
   world.idle = true
@@ -167,7 +167,7 @@ it('does not restart automatically when a passphrase would be needed', async () 
   expect(done).toContain('quit')
 })
 
-it('does not relaunch on a later quit when the user cancelled the restart', async () => {
+it('does not relaunch the app on a later quit after the user cancelled an update’s restart', async () => {
   const { updates, done, pass } = stage()
   await pass(day / 4)
   updates.handlers['updates.restart'](undefined, from)
@@ -186,7 +186,7 @@ it('restarts to install an update when the user asks', async () => {
   expect(done.slice(-3)).toEqual(['quit', 'next: library', 'install and start'])
 })
 
-it('does not install a rejected update, and reports why', async () => {
+it('installs nothing and shows the reason when an update is untrusted, damaged, refused or unreachable', async () => {
   for (const why of ['untrusted', 'damaged', 'refused', 'unreachable'] as const) {
     const load = why === 'untrusted' ? {} : { load: () => Promise.reject(new UpdateRefused(why, '')) }
     const find = why === 'untrusted' ? { find: () => Promise.reject(new UpdateRefused(why, '')) } : {}
@@ -198,7 +198,7 @@ it('does not install a rejected update, and reports why', async () => {
   }
 })
 
-it('discards the update when the user disables updates or changes channel, even during a check', async () => {
+it('discards a pending update when the user disables updates or changes the release channel, even during a check', async () => {
   let answer: (offer: Offer) => void = () => undefined
   const slow = stage({ find: () => new Promise((resolve) => (answer = resolve)) })
   await slow.pass(day / 4)
@@ -218,7 +218,7 @@ it('discards the update when the user disables updates or changes channel, even 
   expect(ready.done).not.toContain('install')
 })
 
-it('reports that an update will still be installed when the operating system has already queued it', async () => {
+it('still shows an update as ready after the user disables updates, if the operating system has already queued it', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)
@@ -236,7 +236,7 @@ it('reports that an update will still be installed when the operating system has
   expect(late.updates.state().phase).toMatchObject({ is: 'ready' })
 })
 
-it('does nothing when updates are managed externally', async () => {
+it('never checks for, downloads or installs updates in a build without a self-updater', async () => {
   const { updates, done, pass } = stage({}, { engine: false })
   await pass(3 * day)
   updates.handlers['updates.look'](undefined, from)

@@ -3,7 +3,7 @@ import { createDrafts } from './drafts.ts'
 
 const [window, other] = [{ sender: {} }, { sender: {} }]
 
-it('returns each window’s own drafts, and none while the windows are locked', () => {
+it('returns only a window’s own unsaved text drafts, and throws “locked” while the app is locked', () => {
   let open = true
   const { handlers: drafts, withheld } = createDrafts(() => open)
   drafts['drafts.keep']({ place: 'note', text: 'half a tho' }, window)
@@ -19,7 +19,7 @@ it('returns each window’s own drafts, and none while the windows are locked', 
   expect(drafts['drafts.load'](undefined, other)).toEqual({})
 })
 
-it('limits the number of stored drafts', () => {
+it('keeps only the 50 most recent text drafts of a window', () => {
   const drafts = createDrafts(() => true).handlers
   for (let n = 0; n < 60; n++) drafts['drafts.keep']({ place: `note ${n}`, text: 'x' }, window)
   expect(Object.keys(drafts['drafts.load'](undefined, window))).toEqual(Array.from({ length: 50 }, (_, n) => `note ${n + 10}`))

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { pageHeadersOf } from '../../node-core/contract/http/page-policy.ts'
 import { headersOf, isPermissionAllowed, mayNavigate, mayOpenOutside, mediaTypeOf, routeOf } from './policy.ts'
 
-describe('the window’s policy', () => {
-  it('lets the window show the app’s own page only', () => {
+describe('the app window’s security policy', () => {
+  it('allows navigation to the app’s own screens, but not to its API, its assets or any other URL', () => {
     expect(mayNavigate('app://vivim/')).toBe(true)
     expect(mayNavigate('app://vivim/conversations/1')).toBe(true)
     for (const url of [
@@ -102,7 +102,7 @@ describe('the window’s policy', () => {
     }
   })
 
-  it('serves AI-generated artifacts isolated and without network access, as the node’s HTTP server does', () => {
+  it('serves the frames for AI-generated HTML with a sandbox policy that blocks network access', () => {
     for (const path of ['artifact-still.html', 'artifact-live.html']) {
       const headers = headersOf(path)
       expect(headers['content-security-policy']).toMatch(/^sandbox allow-scripts; default-src 'none'/)
@@ -113,7 +113,7 @@ describe('the window’s policy', () => {
     expect(headersOf('artifact-still.html')['content-security-policy']).not.toMatch(/script-src[^;]*unsafe/)
   })
 
-  it('returns a media type only for the file extensions that the page uses', () => {
+  it('returns a media type for .html, and none for .map or a file without an extension', () => {
     expect(mediaTypeOf('index.html')).toMatch(/^text\/html/)
     expect(mediaTypeOf('assets/a.map')).toBeUndefined()
     expect(mediaTypeOf('noextension')).toBeUndefined()

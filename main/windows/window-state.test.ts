@@ -45,7 +45,7 @@ it('opens the library when a window’s saved URL points outside the app', () =>
   }
 })
 
-it('saves only the path and query of a URL, and falls back to the root for an invalid one', () => {
+it('saves only the path and query of a window’s URL, and saves “/” for an invalid URL', () => {
   expect(pathOf('app://vivim/c/abc?unit=abc-0#x')).toBe('/c/abc?unit=abc-0')
   for (const url of ['app://vivim//evil', 'app://vivim/c/%2f', 'nonsense', '']) expect(pathOf(url)).toBe('/')
 })

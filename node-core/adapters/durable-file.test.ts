@@ -12,8 +12,8 @@ afterAll(async () => {
   await rm(root, { recursive: true })
 })
 
-describe('durable files', () => {
-  it('are replaced atomically and leave no temporary file', async () => {
+describe('durable file writes', () => {
+  it('replace a file atomically and leave no temporary file', async () => {
     const folder = join(root, 'a', 'b')
     await makeFolder(folder)
     await makeFolder(folder)
@@ -23,7 +23,7 @@ describe('durable files', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('keep the old content when the replacement fails', async () => {
+  it('keep the file’s old content when replacing it fails', async () => {
     const folder = join(root, 'c')
     await makeFolder(join(folder, 'f', 'not empty'))
     await expect(replaceFile(join(folder, 'f'), Buffer.from('x'))).rejects.toThrow()
@@ -31,7 +31,7 @@ describe('durable files', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('report a full disk only for disk-full errors', () => {
+  it('map ENOSPC and EDQUOT to “storage-full”, and leave other errors unchanged', () => {
     for (const code of ['ENOSPC', 'EDQUOT'])
       expect(diskError(Object.assign(new Error(code), { code }))).toMatchObject({ code: 'storage-full' })
     const other = Object.assign(new Error('EIO'), { code: 'EIO' })

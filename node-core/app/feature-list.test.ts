@@ -7,7 +7,7 @@ import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'
 import { migrations } from './migrations.ts'
 
-it('passes each feature the features created before it, collects their handlers, and stops them in reverse order', async () => {
+it('gives each feature module the ones created before it, merges their handlers, and stops them in reverse order', async () => {
   const stopped: string[] = []
   const named = (name: string) => ({ stop: () => void stopped.push(name) })
   const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
@@ -21,7 +21,7 @@ it('passes each feature the features created before it, collects their handlers,
   expect(stopped).toEqual(['second', 'task', 'first'])
 })
 
-it('allows hosted users only API resources and methods that exist', () => {
+it('names only existing API resources and methods in the allow-list for users hosted on a shared node', () => {
   const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })

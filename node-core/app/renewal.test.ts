@@ -64,7 +64,7 @@ beforeEach(async () => {
 const own = (): Did => keyring.get(store.account.did).device
 
 describe('a node that is told that its device key signed two conflicting events (a fork)', () => {
-  it('replaces its key only once per node that reports the fork without proof', async () => {
+  it('replaces its key once for each peer that reports the fork without proof, and ignores that peer’s repeated reports', async () => {
     const before = own()
     await reported(one)
     const first = own()
@@ -88,7 +88,7 @@ describe('a node that is told that its device key signed two conflicting events 
     expect(rows.find(({ did }) => did === second)?.seq).toBe(2)
   })
 
-  it('replaces its key every time both branches of the fork are shown as proof', async () => {
+  it('replaces its key again on a peer’s repeated report when it has stored both conflicting events as proof', async () => {
     await reported(one)
     const key = keyring.get(store.account.did)
     const forger = await otherDevice(store, 1)
@@ -120,7 +120,7 @@ describe('a node whose device key may not authorize other devices', () => {
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('switches to a key that may do so once the root key is available', async () => {
+  it('revokes that key and switches to one with this permission once the account’s root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

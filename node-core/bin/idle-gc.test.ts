@@ -4,7 +4,7 @@ import { createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 
-it('collects garbage only when idle, and again only after the heap has grown', () => {
+it('triggers garbage collection only when the process is idle, and again only after the heap has grown', () => {
   const resting = createIdleGcPolicy()
   expect(resting.next({ busy: 0.2, held: mebibytes(60) })).toBe(false)
   expect(resting.next({ busy: 0.001, held: mebibytes(60) })).toBe(true)
@@ -21,7 +21,7 @@ it('shrinks the heap when it collects garbage', () => {
   expect(before - collect()).toBeGreaterThan(mebibytes(20))
 })
 
-it('decides whether the process is idle from its CPU time', () => {
+it('measures the process’s load from the CPU time used since the previous measurement', () => {
   let user = 1e6
   const load = createLoadMeter(() => ({ user, system: 0 }))
   user += 2.5e6

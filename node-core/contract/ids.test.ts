@@ -17,8 +17,8 @@ import {
 const entity = fc.uint8Array({ minLength: 16, maxLength: 16 })
 const inside = fc.uint8Array({ minLength: 8, maxLength: 8 })
 
-describe('ids', () => {
-  it('match their pattern and decode to the original bytes', () => {
+describe('conversation, message and content block ids', () => {
+  it('match their regular expression, and decode to the bytes they were made from', () => {
     fc.assert(
       fc.property(entity, inside, fc.nat(9_999_999), (conversation, message, index) => {
         const id = toBase32(conversation) as ConversationId
@@ -34,7 +34,7 @@ describe('ids', () => {
     )
   })
 
-  it('have one canonical form, so every match of the pattern can be decoded', () => {
+  it('have one canonical spelling, so every string that matches their regular expression can be decoded', () => {
     const letters = fc.string({ unit: fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz234567'), minLength: 26, maxLength: 26 })
     fc.assert(
       fc.property(letters, (text) => {

@@ -25,7 +25,7 @@ describe('Ed25519', () => {
     )
   })
 
-  it('refuses a changed bit anywhere in message or signature', () => {
+  it('fails verification when any bit of the message or signature is flipped', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = sign(message, key)
     for (let bit = 0; bit < 512; bit += 7) {
@@ -67,7 +67,7 @@ describe('Ed25519', () => {
     expect(() => privateKeyOf(new Uint8Array(31))).toThrow(RangeError)
   })
 
-  it('rejects a signature that was made for another purpose', () => {
+  it('rejects a signature that was made for another purpose (domain separation)', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = signFor('event', message, key)
     expect(verifyFor('event', message, signature, didOf(key))).toBe(true)

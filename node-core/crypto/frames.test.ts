@@ -30,8 +30,8 @@ const openAll = async (sealed: Uint8Array, place = 'p'): Promise<Uint8Array> => 
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 const broken = { code: 'seal-broken' }
 
-describe('encrypted frames', () => {
-  it('round-trip for every size near a frame boundary', async () => {
+describe('a file encrypted in fixed-size frames', () => {
+  it('decrypts to the original bytes for every size near a frame boundary', async () => {
     for (const size of [0, 1, FRAME - 1, FRAME, FRAME + 1, 2 * FRAME, 5 * FRAME + 77]) {
       const bytes = Uint8Array.from(randomBytes(size))
       const sealed = await seal(bytes)
@@ -41,7 +41,7 @@ describe('encrypted frames', () => {
     }
   })
 
-  it('are read from any position, however they were written', async () => {
+  it('returns the right bytes for any offset and length, whatever chunk size it was written in', async () => {
     const bytes = Uint8Array.from(randomBytes(3 * FRAME + 1000))
     for (const size of [1013, FRAME, bytes.length]) {
       const reader = await FrameReader.open(inMemory(await seal(bytes, 'p', size)), keys, 'p')
@@ -54,7 +54,7 @@ describe('encrypted frames', () => {
     }
   })
 
-  it('refuse a changed bit in header, length, any frame or tag', async () => {
+  it('fails to decrypt when a bit is flipped in the header, the length, any frame or a tag', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(2 * FRAME + 100)))
     const places = [
       0,
@@ -79,7 +79,7 @@ describe('encrypted frames', () => {
     }
   })
 
-  it('reject a file truncated at any position on opening', async () => {
+  it('fails to open when it is truncated at any position', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(2 * FRAME + 100)))
     const lengths = [
       0,
@@ -98,7 +98,7 @@ describe('encrypted frames', () => {
     for (const bytes of longer) await expect(FrameReader.open(inMemory(bytes), keys, 'p')).rejects.toMatchObject(broken)
   })
 
-  it('reject reordered frames, frames from another file, and a moved file', async () => {
+  it('fails to decrypt when frames are reordered, missing or from another file, or under another storage location', async () => {
     const bytes = Uint8Array.from(randomBytes(3 * FRAME))
     const [one, two] = [await seal(bytes), await seal(bytes)]
     const frame = (file: Uint8Array, number: number) => file.subarray(HEADER + number * SEALED, HEADER + (number + 1) * SEALED)
@@ -109,7 +109,7 @@ describe('encrypted frames', () => {
     await expect(FrameReader.open(inMemory(one), keys, 'q')).rejects.toMatchObject(broken)
   })
 
-  it('never return bytes from a frame that fails authentication', async () => {
+  it('never returns bytes from a frame that fails authentication', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(6 * FRAME)))
     sealed[HEADER + 2 * SEALED] = (sealed[HEADER + 2 * SEALED] ?? 0) ^ 1
     const reader = await FrameReader.open(inMemory(sealed), keys, 'p')
@@ -117,7 +117,7 @@ describe('encrypted frames', () => {
     expect(await reader.read(0, FRAME)).toHaveLength(FRAME)
   })
 
-  it('require their key, and respect the byte range and the abort signal', async () => {
+  it('fails to read with a wrong or missing key, an out-of-bounds byte range or an aborted signal', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(100)))
     const foreign: SealerKeys = { current: 3, keys: new Map([[3, createSecretKey(randomBytes(32))]]) }
     await expect(FrameReader.open(inMemory(sealed), foreign, 'p')).rejects.toMatchObject(broken)

@@ -16,7 +16,7 @@ const plain = new TextEncoder().encode('secret')
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 describe('Argon2id', () => {
-  it('gives the same result in both implementations', async () => {
+  it('derives the same key in the default and the portable implementation', async () => {
     for (const cost of [cheap, { memory: 256, passes: 3, lanes: 4 }]) {
       const salt = randomBytes(16)
       expect(hex(await argon2id(plain, salt, cost))).toBe(hex(await portableArgon2id(plain, salt, cost)))
@@ -34,7 +34,7 @@ describe('a file encrypted with a passphrase', async () => {
     expect(passphraseBytes('cafe\u0301\n')).toEqual(passphraseBytes('caf\u00e9'))
   })
 
-  it('distinguishes a wrong passphrase from a damaged file', async () => {
+  it('throws “keychain-wrong-passphrase” for a wrong passphrase, and “keychain-corrupt” when the file is damaged', async () => {
     const file = parseSealedFile(text)
     const other = await passphraseKey(passphraseBytes('open barley'), file.kdf)
     expect(() => openFile(file, other)).toThrow(expect.objectContaining({ code: 'keychain-wrong-passphrase' }))

@@ -15,7 +15,7 @@ const refused = (text: string) => {
 const phrase = newPhrase(randomBytes)
 
 describe('a recovery phrase', () => {
-  it('has 24 words and is read back however it is typed', () => {
+  it('has 24 words, and is parsed regardless of letter case, whitespace and word numbering', () => {
     expect(phrase.split(' ')).toHaveLength(24)
     expect(parsePhrase(`  ${phrase.toUpperCase().replaceAll(' ', '\n\t')} `)).toBe(phrase)
     expect(

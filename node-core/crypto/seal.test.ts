@@ -18,7 +18,7 @@ const rotated: SealerKeys = {
 const broken = expect.objectContaining({ code: 'seal-broken' })
 
 describe('AesSealer', () => {
-  it('decrypts its own output only in the same context', () => {
+  it('decrypts its own ciphertext only with the associated data that it was encrypted with', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     fc.assert(
       fc.property(fc.string(), fc.string(), fc.uint8Array({ maxLength: 3000 }), (place, other, plain) => {
@@ -31,7 +31,7 @@ describe('AesSealer', () => {
     )
   })
 
-  it('rejects every bit flip and every truncation', () => {
+  it('refuses to decrypt a ciphertext with any bit flipped or truncated at any length', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     const sealed = sealer.seal('t/1/c', Uint8Array.of(1, 2, 3))
     for (let bit = 0; bit < sealed.length * 8; bit++) {
@@ -53,14 +53,14 @@ describe('AesSealer', () => {
     expect(sealer.used).toBe(1)
   })
 
-  it('never reuses a nonce across many refills of its pool', () => {
+  it('uses a different nonce for each of 2,000 encryptions', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     const seen = new Set<string>()
     for (let i = 0; i < 2000; i++) seen.add(Buffer.from(sealer.seal('p', new Uint8Array(0)).subarray(4, 16)).toString('hex'))
     expect(seen.size).toBe(2000)
   })
 
-  it('works with keys that were posted to another thread', () => {
+  it('decrypts with keys that were copied through a MessageChannel', () => {
     const { port1, port2 } = new MessageChannel()
     port1.postMessage(rotated)
     const received: SealerKeys = receiveMessageOnPort(port2)?.message
@@ -69,7 +69,7 @@ describe('AesSealer', () => {
     expect(AesSealer.from(received, randomBytes).open('p', sealed)).toEqual(Uint8Array.of(5))
   })
 
-  it('refuses to start without its current key', () => {
+  it('throws “keys-missing” on creation when the current key is not among its keys', () => {
     expect(() => AesSealer.from({ current: 2, keys: keys.keys }, randomBytes)).toThrow(
       expect.objectContaining({ code: 'keys-missing' }),
     )
@@ -77,7 +77,7 @@ describe('AesSealer', () => {
 })
 
 describe('keyedHash', () => {
-  it('gives 16 bytes that depend on key, kind and text', () => {
+  it('returns a 16-byte hash that changes with the key, the kind label and the text', () => {
     const hash = keyedHash(first)
     expect(hash('tag', 'garden')).toHaveLength(16)
     expect(hash('tag', 'garden')).toEqual(hash('tag', new TextEncoder().encode('garden')))

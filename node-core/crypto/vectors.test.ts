@@ -21,7 +21,7 @@ const seed = seedOf(account.phrase)
 const root = privateKeyOf(deriveSeed(seed, 'root'))
 
 describe('the test vectors in keys.json', () => {
-  it('match the account’s phrase, seeds and identifiers', () => {
+  it('match the recovery phrase, seeds and DIDs that the code derives from the given entropy', () => {
     expect(newPhrase(() => bytes(account.entropy))).toBe(account.phrase)
     expect(parsePhrase(account.phrase)).toBe(account.phrase)
     expect(hex(seed)).toBe(account.seed)
@@ -39,7 +39,7 @@ describe('the test vectors in keys.json', () => {
     expect(publicKeyOf(didOf(root))).toEqual(publicBytesOf(root))
   })
 
-  it('match the signatures for every purpose', () => {
+  it('match the signatures that the code produces for every signing purpose', () => {
     expect(vectors.signatures.map(({ purpose }) => purpose)).toEqual([...signingPurposes])
     for (const { purpose, message, signature } of vectors.signatures) {
       expect(hex(signFor(purpose as SigningPurpose, utf8(message), root))).toBe(signature)
@@ -47,7 +47,7 @@ describe('the test vectors in keys.json', () => {
     }
   })
 
-  it('match the encrypted, wrapped and hashed values', async () => {
+  it('decrypt, unwrap and hash to their recorded values', async () => {
     const { sealed, keyedHash: name, wrapped, hpke, keychainFile } = vectors
     const random = () => {
       throw new Error('opening draws no random bytes')
@@ -65,7 +65,7 @@ describe('the test vectors in keys.json', () => {
     )
   })
 
-  it('match the encrypted file and the content id', async () => {
+  it('match the encrypted file and the blob id that the code produces from the given content', async () => {
     const { frames, blobId } = vectors
     const keys = { current: frames.number, keys: new Map([[frames.number, createSecretKey(bytes(frames.key))]]) }
     const source = async function* () {

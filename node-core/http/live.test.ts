@@ -84,7 +84,7 @@ describe('a WebSocket connection', () => {
     expect(await refusal({ token, headers: { host: 'evil.example' } })).toBe('421 foreign-host')
   })
 
-  it('replies to a failure with its error code, and stays open', async () => {
+  it('replies with an error code when handling a message fails, and stays open', async () => {
     const { token } = await open()
     using live = await connect({ token })
     live.send('echo', { fail: 'named' }, 1)
@@ -99,7 +99,7 @@ describe('a WebSocket connection', () => {
     expect(await live.next()).toMatchObject({ type: 'echo' })
   })
 
-  it('requires the channel’s capability', async () => {
+  it('replies “forbidden” to a message that needs write permission when the session is read-only', async () => {
     const { token } = await open({ live: [echo('write').channel] }, ['read'])
     using live = await connect({ token })
     live.send('echo', {})
@@ -204,7 +204,7 @@ describe('a WebSocket connection', () => {
     expect(await live.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
 
-  it('counts toward a per-session connection limit', async () => {
+  it('is refused with 429 when the session already has 24 open, and accepted again after one closes', async () => {
     const { token } = await open()
     const opened = []
     for (let n = 0; n < 24; n++) opened.push(await connect({ token }))

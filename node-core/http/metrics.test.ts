@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { createMetrics } from './metrics.ts'
 
-it('reports the process’s metrics from every node in the process, and each node’s requests only from that node', async () => {
+it('includes process memory in each of two metrics registries, and a request only in the registry that recorded it', async () => {
   const [first, second] = [createMetrics(), createMetrics()]
   first.meter('feed.list', true)(200, 0.01)
   const [one, other] = [await first.registry.metrics(), await second.registry.metrics()]
@@ -13,7 +13,7 @@ it('reports the process’s metrics from every node in the process, and each nod
   expect(other).not.toContain('feed.list')
 })
 
-it('lets the garbage collector free a registry that is no longer used', async () => {
+it('lets the garbage collector free a metrics registry that is no longer referenced', async () => {
   setFlagsFromString('--expose-gc')
   const collectGarbage = runInNewContext('gc')
   const registry = new WeakRef(createMetrics().registry)

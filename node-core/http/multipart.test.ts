@@ -50,7 +50,7 @@ describe('multipart file uploads', () => {
     )
   })
 
-  it('read thousands of small files without buffering the body', async () => {
+  it('with thousands of small files are read without buffering the whole body', async () => {
     let sent = 0
     async function* body() {
       for (; sent < 3000; sent++) yield Buffer.from(part(`f${sent}`, 'x'.repeat(1000)))
@@ -65,7 +65,7 @@ describe('multipart file uploads', () => {
     expect(received).toBe(3000)
   })
 
-  it('skip parts that are not read', async () => {
+  it('continue with the next file when the consumer skips a file or reads only part of it', async () => {
     const body = `${part('a/1', 'one')}${part('a/2', 'two\r\n--c')}${part('a/3', '')}--b--\r\n`
     let turn = 0
     expect(await read(body, { wanted: () => turn++ % 2 === 1 })).toEqual([['a/2', 'two\r\n--c']])
@@ -87,7 +87,7 @@ describe('multipart file uploads', () => {
     ['a part without a header', '--b\r\n\r\nx\r\n--b--'],
     ['a boundary with extra characters', '--bb\r\n'],
     ['an oversized part header', `--b\r\nContent-Disposition: form-data; filename="${'x'.repeat(17_000)}"\r\n\r\n`],
-  ])('refuse %s', async (_what, body) => {
+  ])('are rejected with “bad-request” for %s', async (_what, body) => {
     for (const pieces of [[1], [40_000]])
       await expect(read(body, { pieces })).rejects.toSatisfy((error) => isVivimError(error, 'bad-request'))
   })
@@ -100,7 +100,7 @@ describe('multipart file uploads', () => {
     ['multipart/form-data', undefined],
     [`multipart/form-data; boundary=${'a'.repeat(71)}`, undefined],
     ['application/zip', undefined],
-  ])('read the boundary, if valid, from %s', (type, boundary) => {
+  ])('take their boundary from the Content-Type %s, or get none if it is not valid for form data', (type, boundary) => {
     expect(boundaryOf(type)).toBe(boundary)
   })
 })

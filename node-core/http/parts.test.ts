@@ -24,7 +24,7 @@ const codeOf = (work: () => unknown): string => {
   return 'none'
 }
 
-describe('byte ranges', () => {
+describe('HTTP byte ranges', () => {
   it.each<[string | undefined, unknown]>([
     [undefined, undefined],
     ['bytes=0-0', { start: 0, end: 1 }],
@@ -39,15 +39,15 @@ describe('byte ranges', () => {
     ['bytes=5-2', undefined],
     ['bytes=-', undefined],
     ['bytes=a-b', undefined],
-  ])('are parsed from %s', (range, expected) => {
+  ])('are parsed from the Range header %s', (range, expected) => {
     expect(rangeOf(10, 'e', range, undefined)).toEqual(expected)
   })
-  it('that are empty cannot be satisfied', () => {
+  it('that select no byte of the file throw “range-not-satisfiable”', () => {
     for (const range of ['bytes=10-', 'bytes=10-12', 'bytes=-0'])
       expect(codeOf(() => rangeOf(10, 'e', range, undefined))).toBe('range-not-satisfiable')
     expect(codeOf(() => rangeOf(0, 'e', 'bytes=0-', undefined))).toBe('range-not-satisfiable')
   })
-  it('are honoured only while the file is unchanged', () => {
+  it('are ignored when If-Range does not match the file’s ETag', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
     expect(rangeOf(10, 'e', 'bytes=1-2', '"f"')).toBeUndefined()
   })
@@ -69,7 +69,7 @@ describe('byte ranges', () => {
   })
 })
 
-describe('host and origin checks', () => {
+describe('Host and Origin header checks', () => {
   const hosts = createHosts(4747, { names: ['Node.example.org', 'other.example:8443'] })
   it.each<[string | undefined, string | undefined, string]>([
     ['127.0.0.1:4747', undefined, 'none'],
@@ -89,7 +89,7 @@ describe('host and origin checks', () => {
     ['localhost:4747', 'null', 'foreign-origin'],
     ['localhost:4747', '', 'foreign-origin'],
     ['node.example.org', 'https://other.example:8443', 'foreign-origin'],
-  ])('decide whether the host %s with the origin %s is allowed: %s', (host, origin, expected) => {
+  ])('given Host %s and Origin %s, raise the error: %s', (host, origin, expected) => {
     expect(codeOf(() => hosts.check(host, origin))).toBe(expected)
   })
   const wide = createHosts(4747, {
@@ -121,16 +121,16 @@ describe('host and origin checks', () => {
     ['vivim.example.org:4747', undefined, true, 'foreign-host'],
     ['proxy.example', 'https://proxy.example', true, 'none'],
     ['evil.example', 'https://evil.example', true, 'foreign-host'],
-  ])('decide whether the host %s with the origin %s is allowed (TLS: %s): %s', (host, origin, secure, expected) => {
+  ])('given Host %s and Origin %s (TLS: %s), raise the error: %s', (host, origin, secure, expected) => {
     expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
   })
-  it('match with and without the scheme’s default port', () => {
+  it('accept a Host with or without :443 on an HTTPS server at port 443, and reject another port', () => {
     const usual = createHosts(443, { names: [], host: '10.0.0.5' })
     expect(codeOf(() => usual.check('10.0.0.5', 'https://10.0.0.5', true))).toBe('none')
     expect(codeOf(() => usual.check('10.0.0.5:443', undefined, true))).toBe('none')
     expect(codeOf(() => usual.check('10.0.0.5:80', undefined, true))).toBe('foreign-host')
   })
-  it('use forwarded headers only from trusted proxies', () => {
+  it('use X-Forwarded-Host and X-Forwarded-Proto only from trusted proxies', () => {
     const trusted = addressList(['10.0.0.0/8', '192.0.2.7', 'fd00::/8'])
     const headers = { 'host': '127.0.0.1:4747', 'x-forwarded-host': 'lie.example, node.example', 'x-forwarded-proto': 'https' }
     const plain = { host: '127.0.0.1:4747', secure: false }
@@ -154,7 +154,7 @@ describe('host and origin checks', () => {
     expect(codeOf(() => localHosts.check('localhost', 'http://localhost'))).toBe('foreign-origin')
     expect(codeOf(() => localHosts.check('evil.example', undefined))).toBe('foreign-host')
   })
-  it('recognize this machine’s addresses', () => {
+  it('treat 127.x.x.x, ::1 and IPv4-mapped 127.0.0.1 as loopback, and other addresses as remote', () => {
     for (const address of ['127.0.0.1', '127.9.9.9', '::1', '::ffff:127.0.0.1']) expect(isLoopbackAddress(address)).toBe(true)
     for (const address of ['10.0.0.1', '::ffff:10.0.0.1', '1127.0.0.1', undefined]) expect(isLoopbackAddress(address)).toBe(false)
   })
@@ -199,7 +199,7 @@ describe('request inputs', () => {
     expect(codeOf(() => read(parts({ id: 'a' }, {}, [1])))).toBe('bad-request')
     expect(codeOf(() => read(parts({ id: 'a' }, { n: '1' }, {})))).toBe('bad-request')
   })
-  it('round-trip from client to server', () => {
+  it('that the client encodes in a GET or POST request are parsed back to the same values', () => {
     const value = fc.record(
       {
         id: fc.string({ minLength: 1 }),
@@ -228,8 +228,8 @@ describe('request inputs', () => {
   })
 })
 
-describe('event streams', () => {
-  it('are parsed at any chunk boundaries', async () => {
+describe('server-sent event streams', () => {
+  it('are parsed into the same events wherever the bytes are split into chunks', async () => {
     const text = ': \n\nid: 7\nevent: changed\ndata: {"a":\ndata: "ä"}\n\ndata: x\n\nevent: none\n\n'
     const bytes = new TextEncoder().encode(text)
     await fc.assert(
@@ -249,8 +249,8 @@ describe('event streams', () => {
   })
 })
 
-describe('file names', () => {
-  it('are sent in full, and cannot break the header', () => {
+describe('download file names', () => {
+  it('are escaped in Content-Disposition, so that non-ASCII names survive and no header can be injected', () => {
     expect(attachment('report.pdf')).toBe('attachment; filename="report.pdf"')
     expect(attachment('a"b\r\nset-cookie: x')).toBe(
       'attachment; filename="a_b__set-cookie: x"; filename*=UTF-8\'\'a%22b__set-cookie%3A%20x',
@@ -267,7 +267,7 @@ describe('file names', () => {
   })
 })
 
-describe('problem documents', () => {
+describe('HTTP error responses', () => {
   it('never reveal details of internal errors', () => {
     const foreign = new TypeError('Unexpected token in “my secret diary”', { cause: new Error('tuppence') })
     const error = toVivimError(foreign)
@@ -277,7 +277,7 @@ describe('problem documents', () => {
     expect(logged).toContain('parts.test.ts')
     expect(logged).not.toMatch(/secret|tuppence/)
   })
-  it('preserve errors from the error catalogue', () => {
+  it('keep the code of an app error, and use “bad-request” for a malformed URL and “internal” for unknown errors', () => {
     expect(toVivimError(new VivimError('conflict')).code).toBe('conflict')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400 })).code).toBe('internal')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400, code: 'FST_ERR_BAD_URL' })).code).toBe('bad-request')
@@ -285,13 +285,13 @@ describe('problem documents', () => {
 })
 
 describe.skipIf(process.platform === 'win32')('the local socket’s path', () => {
-  it('is the same for every spelling of a directory, and never too long', () => {
+  it('is the same for equivalent data directory paths, and moves to a short directory when it would be too long', () => {
     const at = (dataDirectory: string) => localAddress({ dataDirectory, shortDirectory: '/run/user/1', platform: 'linux' })
     expect(at('/home/a/data')).toBe('/home/a/data/run/node.sock')
     expect(at('/home/a/data/../data/')).toBe('/home/a/data/run/node.sock')
     expect(at(`/${'x'.repeat(200)}`)).toMatch(/^\/run\/user\/1\/vivim-[0-9a-f]{16}\/node\.sock$/)
   })
-  it('is accessible only to its user', async () => {
+  it('is in an owner-only directory, and is refused when that directory is a symlink or open to other users', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-local-'))
     try {
       const address = join(directory, 'run', 'node.sock')

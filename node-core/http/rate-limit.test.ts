@@ -11,7 +11,7 @@ it.each([
   ['2001:db8::', '2001:db8:0:0::'],
   ['fe80::1%eth0', 'fe80:0:0:0::'],
   ['::1', '0:0:0:0::'],
-])('rate-limits the address %s as the client %s', (address, key) => {
+])('counts requests from the IP address %s under the rate-limit key %s', (address, key) => {
   expect(clientKey(address)).toBe(key)
 })
 

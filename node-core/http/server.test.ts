@@ -20,8 +20,8 @@ afterEach(() => server[Symbol.asyncDispose]())
 
 const conversation = `/api/v1/conversations/${'a'.repeat(26)}`
 
-describe('the public routes', () => {
-  it('report the node’s health', async () => {
+describe('the public HTTP routes', () => {
+  it('return 200 from /healthz and /readyz, and an “unavailable” error from /readyz when the node is not ready', async () => {
     await open()
     expect((await server.ask('/healthz')).status).toBe(200)
     expect((await server.ask('/readyz')).status).toBe(200)
@@ -30,7 +30,7 @@ describe('the public routes', () => {
     expect((await server.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
     expect((await server.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
   })
-  it('publish the node’s keys as the did:web of the requested host', async () => {
+  it('serve did:web documents with the node’s and the account’s public keys, named after the Host header', async () => {
     const { account } = await open()
     const headers = { host: 'Node.example.org' }
     const own = (await server.ask('/.well-known/did.json', { headers })).json()
@@ -46,7 +46,7 @@ describe('the public routes', () => {
     for (const nobody of [server.nodeKey.did, 'did:web:node.example.org', 'x'])
       expect((await server.ask(`/actor/${nobody}/did.json`)).status, nobody).toBe(404)
   })
-  it('serve metrics to local requests, but not through a local proxy', async () => {
+  it('serve /metrics to local requests, and return 403 to proxied requests without the metrics token', async () => {
     await open({ config: { metricsToken: 'figures' } })
     await server.ask('/healthz')
     expect((await server.ask('/metrics')).text).toContain('vivim_http_requests_total{method="healthz",status="200"} 1')
@@ -58,8 +58,8 @@ describe('the public routes', () => {
   })
 })
 
-describe('routes that match no method', () => {
-  it('are not revealed to callers without a session', async () => {
+describe('unknown API paths', () => {
+  it('return 401 without a session token, and 404 only with one', async () => {
     const { token } = await open()
     for (const path of ['/api', '/api/v1/nothing', '/api/v2/status', '/api/v1/../status']) {
       expect((await server.ask(path)).status, path).toBe(401)
@@ -73,7 +73,7 @@ describe('routes that match no method', () => {
 })
 
 describe('the web UI', () => {
-  it('is served only from regular files', async () => {
+  it('is served from its folder, but not through symlinks, dotfiles or paths that leave the folder', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'vivim-page-'))
     try {
       await mkdir(join(directory, 'page', 'assets'), { recursive: true })
@@ -117,8 +117,8 @@ describe('the web UI', () => {
   })
 })
 
-describe('JSON methods', () => {
-  it('send pre-encoded responses as they are, and no body when the ETag matches', async () => {
+describe('JSON API methods', () => {
+  it('send an already serialized response unchanged, and return 304 when the ETag matches', async () => {
     const { token } = await open({ handlers: { 'facets.get': async () => new Encoded('{"made": "ä"}', 'v1') } })
     const first = await server.ask('/api/v1/facets', { token })
     expect(first).toMatchObject({ status: 200, text: '{"made": "ä"}' })
@@ -137,7 +137,7 @@ describe('JSON methods', () => {
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('14')
   })
-  it('name invalid fields without quoting their values', async () => {
+  it('name the invalid fields in a validation error, without quoting their values', async () => {
     const { token } = await open()
     const answer = await server.ask('/api/v1/search?q=tuppence&limit=1000&order=tuppence&tuppence=1', { token })
     expect(answer.status).toBe(400)
@@ -145,7 +145,7 @@ describe('JSON methods', () => {
     expect(answer.json().detail).toMatch(/order: .*limit: must be at most 200.*1 unknown field/)
     expect(answer.text).not.toContain('tuppence')
   })
-  it('return a problem document for any error that a handler throws', async () => {
+  it('return a structured JSON error for anything that a handler throws', async () => {
     const { token } = await open({
       handlers: {
         'facets.get': () => {
@@ -171,7 +171,7 @@ describe('JSON methods', () => {
     expect(logged).toContain('"method":"search.find","status":200')
     expect(logged).not.toMatch(/tuppence|aaaa|Bearer|did:key/)
   })
-  it('are aborted when the client disconnects', async () => {
+  it('abort the handler’s signal when the client disconnects', async () => {
     const reached = Promise.withResolvers<AbortSignal>()
     const { token } = await open({
       handlers: {
@@ -206,7 +206,7 @@ describe.skipIf(process.platform === 'win32')('the local socket', () => {
     expect((await server.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
   })
-  it('serves node-level methods without an account, and reports when a method needs an account and none exists', async () => {
+  it('lists accounts on a node that has none, and returns “bad-request” for a method that needs an account', async () => {
     await open()
     server.accounts.length = 0
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)

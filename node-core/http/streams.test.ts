@@ -20,7 +20,7 @@ const _conversation = `/api/v1/conversations/${'a'.repeat(26)}`
 
 describe('uploads', () => {
   const path = '/api/v1/imports?name=export.zip'
-  it('stream any media type up to the limit', async () => {
+  it('are accepted up to the configured size limit, and refused when one byte larger', async () => {
     const { token } = await open({ config: { uploadLimit: 300_000 } })
     const answer = await server.ask(path, {
       method: 'POST',
@@ -129,7 +129,7 @@ describe('downloads', () => {
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('10')
   })
-  it('that fail immediately return a problem document', async () => {
+  it('that fail before the first byte return a JSON error', async () => {
     const { token } = await open({ handlers: handlers(0) })
     const { status, headers, text } = await server.ask(blob, { token })
     expect({ status, code: JSON.parse(text).code }).toEqual({ status: 500, code: 'seal-broken' })
@@ -143,7 +143,7 @@ describe('downloads', () => {
   })
 })
 
-describe('event streams', () => {
+describe('server-sent event streams', () => {
   /** Time that passes only when the test says so. */
   function timers() {
     const due: { milliseconds: number; run: () => void }[] = []
@@ -183,7 +183,7 @@ describe('event streams', () => {
     await new Promise((resolve) => signal.addEventListener('abort', resolve))
   }
 
-  it('send events and heartbeats, and end with their session', async () => {
+  it('send events and heartbeats, and close with a “session-expired” error when the session ends', async () => {
     const time = timers()
     const { account, token, session } = await open({
       after: time.after,
@@ -222,12 +222,12 @@ describe('event streams', () => {
       })(),
     ).rejects.toMatchObject({ code: 'ECONNRESET' })
   })
-  it('resume after Last-Event-ID', async () => {
+  it('resume after the event named in the Last-Event-ID header', async () => {
     const { token } = await open()
     const { end } = await stream('/api/v1/events/stream', token, { 'last-event-id': '17' })
     expect(await end).toContain('"input":{"lastEventId":"17"}')
   })
-  it('report an immediate failure as a problem document, and a later one as an event', async () => {
+  it('report a failure at the start as a JSON error response, and a later failure as an error event', async () => {
     const { token } = await open({
       handlers: {
         'imports.events': () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new VivimError('not-found')) }) }),
@@ -242,7 +242,7 @@ describe('event streams', () => {
     expect(text).toContain('event: error\ndata: {"type":"urn:vivim:error:internal"')
     expect(text).not.toContain('tuppence')
   })
-  it('are limited per session, and free their slot when they end', async () => {
+  it('are refused with “too-many-requests” beyond 24 per session, and end with “unavailable” when the server closes', async () => {
     const { token } = await open({ handlers: { 'events.stream': (_, { signal }) => quiet(signal) } })
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))

@@ -70,7 +70,7 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
 }
 
 describe('the HTTP server with a TLS certificate', () => {
-  it('serves TLS, and also plain HTTP to this machine', async () => {
+  it('answers both HTTPS and loopback plain HTTP on the same port', async () => {
     expect((await get('https', {})).status).toBe(200)
     expect((await get('http', {})).status).toBe(200)
     const local = { servername: 'shelf.local', headers: { host: `shelf.local:${http.port}` } }
@@ -91,7 +91,7 @@ describe('the HTTP server with a TLS certificate', () => {
     }
   })
 
-  it('accepts its own origin only with the connection’s scheme', async () => {
+  it('returns 403 when the Origin header’s scheme or host differs from the connection’s', async () => {
     const path = '/api/v1/account'
     const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
@@ -106,7 +106,7 @@ describe('the HTTP server with a TLS certificate', () => {
     expect(await from('https', `https://localhost:${http.port}`)).toBe(403)
   })
 
-  it('accepts WebSocket connections over TLS too', async () => {
+  it('accepts WebSocket connections over TLS', async () => {
     const [account] = http.accounts
     if (!account) throw new Error('an account is needed')
     const { accessToken } = await http.signIn(account)
@@ -124,7 +124,7 @@ describe('the HTTP server with a TLS certificate', () => {
     socket.terminate()
   })
 
-  it('serves a new certificate immediately, and keeps open connections', async () => {
+  it('serves a replacement certificate without a restart, and keeps serving when a replacement is invalid', async () => {
     const before = (await get('https', {})).peer
     const next = pairFor('127.0.0.1')
     changed(next)
@@ -134,7 +134,7 @@ describe('the HTTP server with a TLS certificate', () => {
     expect((await get('https', {})).status).toBe(200)
   })
 
-  it('drops connections that are neither HTTP nor TLS, and closes with connections open', async () => {
+  it('closes connections that send neither HTTP nor TLS, and keeps serving while another connection stays silent', async () => {
     const say = async (bytes: string) => {
       const socket = connect(http.port, '127.0.0.1')
       let text = ''
@@ -223,7 +223,7 @@ describe('the HTTP server behind a proxy', () => {
     await using behind = await startHttpServer({ config: { publicUrl: origin, names: [], ...config } })
     return (await behind.ask('/.well-known/did.json', { headers })).status
   }
-  it('accepts forwarded headers from a trusted proxy, for the public address', async () => {
+  it('accepts X-Forwarded-Host only from a trusted proxy, and only when it names the configured public host', async () => {
     const trustedProxies = ['127.0.0.1']
     expect(await statusOf({ trustedProxies }, { ...forwarded, origin })).toBe(200)
     expect(await statusOf({ trustedProxies }, { ...forwarded, 'origin': 'https://evil.example' })).toBe(403)
@@ -231,7 +231,7 @@ describe('the HTTP server behind a proxy', () => {
     expect(await statusOf({ trustedProxies: ['10.0.0.0/8'] }, forwarded)).toBe(421)
     expect(await statusOf({}, forwarded)).toBe(421)
   })
-  it('needs no forwarded headers when the proxy preserves the Host header', async () => {
+  it('accepts a request without X-Forwarded headers when its Host header is the configured public host', async () => {
     expect(await statusOf({}, { host: 'vivim.example.org', origin })).toBe(200)
     expect(
       await statusOf({}, { 'host': 'vivim.example.org', 'x-forwarded-host': '127.0.0.1', 'origin': 'http://127.0.0.1' }),

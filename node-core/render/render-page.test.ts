@@ -54,7 +54,7 @@ it('escapes HTML markup in every kind of content', () => {
   ).toEqual([])
 })
 
-it('shows a page as plain text when rendering it takes too long', async () => {
+it('renders a conversation as plain text when rendering its Markdown exceeds the time limit', async () => {
   const text = '**bold** [a] '.repeat(50_000)
   expect(await createPageThread(1)(jobOf([unit('prose', text)]))).toContain(`class="v-plain" dir="auto">${text}`)
 })

@@ -25,7 +25,7 @@ describe('htmlToMarkdown', () => {
     ['a<hr>b', 'a\n\n---\n\nb'],
     ['line one\nline two', 'line one\nline two'],
     ['', ''],
-  ])('converts %j', (html, markdown) => {
+  ])('converts the HTML %j to the equivalent Markdown', (html, markdown) => {
     expect(htmlToMarkdown(html)).toBe(markdown)
   })
 
@@ -43,7 +43,7 @@ describe('htmlToMarkdown', () => {
     expect(htmlToMarkdown(html)).toBe('ok')
   })
 
-  it('handles any tags in any order, and never outputs a tag', () => {
+  it('outputs no unescaped script, svg, div or table tag for any random sequence of tags', () => {
     const tag = fc.constantFrom(
       'p',
       'b',

@@ -11,7 +11,7 @@ it.each([
     '<task-notification>\n<status>done</status>\n</task-notification>\nRead the output file to retrieve the result: /tmp/a',
     'output',
   ],
-])('finds no user text in the agent-injected message %j', (text, kind) => {
+])('leaves no user text in %j, which a coding agent inserted into the conversation', (text, kind) => {
   expect(withoutInjected(text)).toBe('')
   expect(findInjected(text)[0]?.kind).toBe(kind)
 })
@@ -22,11 +22,13 @@ it.each([
   ['<USER_REQUEST>Fix it</USER_REQUEST><ADDITIONAL_METADATA>11:00</ADDITIONAL_METADATA>', 'Fix it'],
   ['<command-message>go</command-message>\n<command-name>/go</command-name>\n<command-args></command-args>', '/go'],
   ['# Context from my IDE setup:\n\n## Open tabs:\n- pay.csv\n\n## My request for Codex:\nFix it', 'Fix it'],
-])('strips agent-injected text from %j, leaving the prompt', (text, own) => expect(withoutInjected(text)).toBe(own))
+])('removes the text that a coding agent inserted from %j, leaving the user’s prompt', (text, own) =>
+  expect(withoutInjected(text)).toBe(own),
+)
 
 it.each([
   'What does <system-reminder>x</system-reminder> mean?',
   '<system-reminder> tags appear in my log. Why?',
   'Parse this:\n```xml\n<session_context>a</session_context>\n```',
   '<timestamp>12</timestamp>\n<rules>none</rules>',
-])('leaves the ordinary text %j unchanged', (text) => expect(withoutInjected(text)).toBe(text))
+])('leaves the user-written text %j unchanged', (text) => expect(withoutInjected(text)).toBe(text))

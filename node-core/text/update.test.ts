@@ -48,7 +48,7 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('Yjs updates of a text', () => {
-  it('are accepted as Yjs encodes them, merged or one by one', () => {
+  it('pass validation when Yjs produced them, and parse to the same state vector as in Yjs when merged', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const updates = updatesOf(all)
@@ -62,7 +62,7 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('give the same text regardless of order and repetition', () => {
+  it('give the same text in whatever order they are applied, and when some are applied twice', () => {
     fc.assert(
       fc.property(steps, fc.infiniteStream(fc.nat()), (all, chance) => {
         const updates = updatesOf(all)
@@ -76,7 +76,7 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('never stall the parser, and those accepted never break Yjs', () => {
+  it('with a corrupted byte are either rejected by validation or applied by Yjs without an error', () => {
     fc.assert(
       fc.property(steps, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }), (all, changes) => {
         const updates = updatesOf(all)
@@ -94,7 +94,7 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('are rejected when they contain anything but text', () => {
+  it('fail validation when they contain maps, arrays, formatting or embeds, or are truncated or oversized', () => {
     const update = (write: (doc: Y.Doc) => void): Uint8Array => {
       const doc = new Y.Doc()
       write(doc)
@@ -118,7 +118,7 @@ describe('Yjs updates of a text', () => {
     expect(isTextUpdate(new Uint8Array(updateLimits.bytes + 1))).toBe(false)
   })
 
-  it('of any size are split into valid updates with the same combined effect', () => {
+  it('that exceed the size limit are split into valid updates that produce the same text', () => {
     fc.assert(
       fc.property(steps, fc.constantFrom('語', 'abc', '\ud83d\udd25'), fc.nat(2), (all, letter, shift) => {
         const doc = new Y.Doc({ gc: false })
@@ -135,7 +135,7 @@ describe('Yjs updates of a text', () => {
     )
   })
 
-  it('are also split when they contain changes from too many writers', () => {
+  it('with more client ids than one update may hold are split into valid updates that produce the same text', () => {
     const doc = new Y.Doc()
     for (let client = 1; client <= updateLimits.clients + 20; client++) {
       doc.clientID = client

@@ -6,7 +6,7 @@ function cacheOf(bytes = 100_000) {
   return { time, cache: createAccountCache<string>({ clock: { now: () => time.now }, bytes, sizeOf: ({ length }) => length }) }
 }
 
-it('loads only the missing keys, once for concurrent readers', async () => {
+it('loads only uncached keys, and loads each key once when concurrent readers request it', async () => {
   const { cache } = cacheOf()
   const load = vi.fn(async (keys: string[]) => keys.map((key) => key.toUpperCase()))
   const found = await Promise.all([cache.getMany(1, ['a', 'b', 'a'], load), cache.getMany(1, ['b', 'c'], load)])
@@ -46,7 +46,7 @@ it('evicts the oldest values when the cache is full, and caches no value that is
   expect(lengths.map(({ length }) => length)).toEqual([0, 2000, 0])
 })
 
-it('loads a value again after a minute, or when the clock goes back', async () => {
+it('reloads a cached value after a minute, or when the clock is set back', async () => {
   const { cache, time } = cacheOf()
   const seen: string[] = []
   for (time.now of [1000, 60_999, 61_000, 60_000]) seen.push(await cache.get(1, 'a', async () => `${time.now}`))

@@ -10,13 +10,13 @@ async function overflowed(overflow: 'end' | 'drop-oldest' | 'fail') {
   return values
 }
 
-it('ends, drops the oldest value or fails when the queue overflows, as configured', async () => {
+it('handles overflow by its policy: “end” closes the queue, “drop-oldest” drops the oldest value, “fail” throws', async () => {
   expect(await overflowed('end')).toEqual([0, 1, 2])
   expect(await overflowed('drop-oldest')).toEqual([2, 3])
   await expect(overflowed('fail')).rejects.toMatchObject({ code: 'connection-behind' })
 })
 
-it('wakes a waiting reader when a value arrives or its signal aborts', async () => {
+it('resolves a pending read with the next queued value, and ends the read when its signal aborts', async () => {
   const queue = createAsyncQueue<number>(2, 'end')
   const stop = new AbortController()
   const reader = queue.read(stop.signal)
@@ -28,7 +28,7 @@ it('wakes a waiting reader when a value arrives or its signal aborts', async () 
   expect((await second).done).toBe(true)
 })
 
-it('delivers waiting and later values to a callback until the queue ends', () => {
+it('passes already queued and later values to a callback, and none after the queue ends', () => {
   const queue = createAsyncQueue<string>(2, 'end')
   const seen: string[] = []
   queue.put('waiting')

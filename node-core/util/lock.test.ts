@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it } from 'vitest'
 import { createLock, createLocks } from './lock.ts'
 
-it('runs locked work in order, continues after a failure and then becomes idle', async () => {
+it('runs tasks under a lock in order, and runs the next task after one throws', async () => {
   const lock = createLock()
   const steps: string[] = []
   const failing = lock(async () => {
@@ -18,7 +18,7 @@ it('runs locked work in order, continues after a failure and then becomes idle',
   expect(await failing).toBe('Error: failed')
 })
 
-it('runs waiting work in the async context of its caller', async () => {
+it('runs a task that waited for the lock in its own caller’s AsyncLocalStorage context', async () => {
   const lock = createLock()
   const storage = new AsyncLocalStorage()
   const seen = ['a', 'b'].map((name) => storage.run(name, () => lock(() => storage.getStore())))

@@ -3,15 +3,18 @@ import { createRateLimiter } from './rate-limiter.ts'
 
 const stopped = { now: () => 0 }
 
-it.each([1000, -1000])('limits each key until the time window (%i ms) has passed', (moved) => {
-  let now = 0
-  const allow = createRateLimiter({ now: () => now }, 2, 1000)
-  expect([allow('a', 'x'), allow('a', 'x'), allow('a', 'x'), allow('a', 'y')]).toEqual([true, true, false, true])
-  now = 999
-  expect(allow('a', 'x')).toBe(false)
-  now = moved
-  expect(allow('a', 'x')).toBe(true)
-})
+it.each([1000, -1000])(
+  'refuses a key that is over its rate limit, and allows it again once the clock has moved by %i ms',
+  (moved) => {
+    let now = 0
+    const allow = createRateLimiter({ now: () => now }, 2, 1000)
+    expect([allow('a', 'x'), allow('a', 'x'), allow('a', 'x'), allow('a', 'y')]).toEqual([true, true, false, true])
+    now = 999
+    expect(allow('a', 'x')).toBe(false)
+    now = moved
+    expect(allow('a', 'x')).toBe(true)
+  },
+)
 
 it('refuses new rate-limit keys for an account that already has 10,000, without affecting other accounts', () => {
   const allow = createRateLimiter(stopped, 5)

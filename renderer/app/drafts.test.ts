@@ -34,7 +34,7 @@ it('asks before leaving the page with an unsaved draft', () => {
   expect(goes()).toBe(true)
 })
 
-it('keeps text typed while the earlier text was being sent to the node', () => {
+it('removes only the saved text from a draft, and keeps what was typed while it was being saved', () => {
   const drafts = createDrafts(browser, new EventTarget())
   drafts.write('note', 'Buy limes\nand call')
   drafts.markSaved('note', 'Buy limes')

@@ -65,7 +65,7 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
 }
 
 describe('the tabs of one browser', () => {
-  it('share one live connection, which another tab takes over at the same stream position', async () => {
+  it('share one event stream, and another tab resumes it from the last event id when the owning tab closes', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -99,7 +99,7 @@ describe('the tabs of one browser', () => {
     for (const page of [first, second, third]) page.close()
   })
 
-  it('reconnect when the session ends mid-stream, since it may be renewed', async () => {
+  it('reopen the event stream when it ends with “session-expired”', async () => {
     const { open, client } = fakeNode()
     const page = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -111,7 +111,7 @@ describe('the tabs of one browser', () => {
     page.close()
   })
 
-  it('relay a subscription to the tab that made it, and end it when that tab closes', async () => {
+  it('receive their subscriptions’ events through the shared stream, and unsubscribe when they close', async () => {
     const { open, client, calls } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -127,7 +127,7 @@ describe('the tabs of one browser', () => {
     first.close()
   })
 
-  it('each use their own connection when the browser has no Web Locks', async () => {
+  it('each open their own event stream when the browser has no Web Locks', async () => {
     const { open, client } = fakeNode()
     const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone', 'tab')))
     await vi.waitFor(() => expect(open).toHaveLength(2))

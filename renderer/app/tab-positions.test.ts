@@ -26,8 +26,8 @@ beforeEach(() => {
 })
 const load = (most = 3) => tabPositions('reader', most, () => storage)
 
-describe('a tab’s saved positions', () => {
-  it('are restored after a reload, keeping the newest', () => {
+describe('a browser tab’s saved scroll positions', () => {
+  it('are restored after a reload, except the oldest ones beyond the capacity', () => {
     const first = load()
     for (const [at, key] of ['a', 'b', 'a', 'c', 'd'].entries()) first.set(key, [at, 0.5])
     const again = load()
@@ -38,7 +38,7 @@ describe('a tab’s saved positions', () => {
     expect(load(1).get('d')).toEqual([4, 0.5])
   })
 
-  it('are cleared from storage and memory with the session, also for components that are not loaded', () => {
+  it('are all removed from storage and memory when cleared, without touching unrelated storage keys', () => {
     const map = load()
     map.set('a', [1])
     storage.setItem('numbers elsewhere', '{}')
@@ -53,7 +53,7 @@ describe('a tab’s saved positions', () => {
     expect(load().get('b')).toEqual([2])
   })
 
-  it('can be cleared for one history entry', () => {
+  it('can be cleared for one browser history entry while those of other entries remain', () => {
     const map = load()
     map.set('here talk', [1])
     map.set('there talk', [2])

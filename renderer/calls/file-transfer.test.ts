@@ -15,7 +15,7 @@ function receive(size: number, ...messages: (string | number)[]) {
   return [...outcomes, ...replies]
 }
 
-it('accepts a transferred file only at exactly the announced size', () => {
+it('completes a file transfer only when the bytes received equal the announced size, and fails it otherwise', () => {
   expect(receive(5, 2, 3, 'eof')).toEqual([5, 'done'])
   expect(receive(0, 'eof')).toEqual([0, 'done'])
   expect(receive(5, 2, 'eof')).toEqual(['failed'])

@@ -94,7 +94,7 @@ describe('the offline cache', () => {
     }
   })
 
-  it('rejects entries that were moved or modified', async () => {
+  it('returns nothing for an entry whose ciphertext was replaced with another entry’s', async () => {
     await held.put(wholeOf(1), 1)
     await held.put(wholeOf(2), 2)
     const one = await database.pieces.get(`c/${idOf(1)}/path`)
@@ -104,14 +104,14 @@ describe('the offline cache', () => {
     expect(await held.part(idOf(2), 'path')).toBeUndefined()
   })
 
-  it('keeps both of two concurrent changes', async () => {
+  it('keeps every tag when several cache instances add tags to one conversation concurrently', async () => {
     await held.put(wholeOf(1), 1)
     const tags = ['one', 'two', 'three'].map((tag) => ({ target: idOf(1), tag, time: 1 }))
     await Promise.all(tags.map((tag) => createOfflineCache(database).change(idOf(1), 'tags', (all) => [...all, tag])))
     expect((await held.part(idOf(1), 'tags'))?.map(({ tag }) => tag).sort()).toEqual(['one', 'three', 'two'])
   })
 
-  it('evicts least recently used entries, starred ones last, and never those with pending changes', async () => {
+  it('evicts least recently used conversations first, starred ones last, and never those with unsynced changes', async () => {
     for (const n of [1, 2, 3, 4]) await held.put(wholeOf(n, { starred: n === 1 }), n)
     const [row] = await held.rows()
     const one = row?.size ?? 0
@@ -139,7 +139,7 @@ describe('queries on the offline cache', () => {
     expect(odd).toMatchObject({ items: [{ title: 'Title 5' }, { title: 'Title 3' }, { title: 'Title 1' }] })
   })
 
-  it('return message content only for the cached branch', async () => {
+  it('return a cached conversation’s messages, and throw “unavailable” for an uncached conversation or branch', async () => {
     await held.put(wholeOf(1), 1)
     const units = await answer(conversations['conversations.units'], { conversation: idOf(1), at: 0, limit: 40 })
     expect(units).toMatchObject({ total: 1, offset: 0, next: null, items: [{ text: 'secret words of 1' }] })
@@ -152,7 +152,7 @@ describe('queries on the offline cache', () => {
     })
   })
 
-  it('search titles and messages, in the contract’s response format', async () => {
+  it('search titles and messages, and return results in the same format as the node’s API', async () => {
     for (const n of [1, 2]) await held.put(wholeOf(n, {}, n === 1 ? 'the needle' : 'hay'), n)
     const hits = search['search.find'].output.parse(await answer(search['search.find'], { q: 'need' }))
     expect(hits).toMatchObject({
@@ -163,7 +163,7 @@ describe('queries on the offline cache', () => {
     expect(titles.total).toBe(2)
   })
 
-  it('include standalone notes, unless the query is limited to some conversations', async () => {
+  it('include notes that belong to no conversation, unless the query is limited to certain conversations', async () => {
     await held.put(wholeOf(1), 1)
     const note = { id: 'a'.repeat(26) as NoteId, target: null, text: 'a needle', revision: 'r', created: 1, updated: 1 }
     await held.putAlone({ notes: [note], documents: {} })

@@ -34,8 +34,8 @@ const intentOf = ({ chunk, type }: Vector): Intent => ({
 })
 const randomOf = (vector: Vector) => () => bytes(vector.chunk).slice(2, 18)
 
-describe('events signed in the browser', () => {
-  it('have the same bytes as a node’s events', async () => {
+describe('sync events signed in the browser', () => {
+  it('are byte-for-byte identical to the same events signed by a node', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -57,13 +57,13 @@ describe('events signed in the browser', () => {
     expect(hex(next.event.envelope)).toBe(contribution.envelope)
   })
 
-  it('are dated after every known event, whatever the clock shows', async () => {
+  it('get a timestamp after the latest known event, even when the browser’s clock is behind', async () => {
     const seen: SyncState = { ...initialSyncState, time: [9_000_000, 4] }
     const { currentState } = await signNext(await signer(), seen, intentOf(contribution), 5, randomOf(contribution))
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('omit a dependency that the previous event already listed', async () => {
+  it('omit a dependency on another device’s event that this device’s previous event already listed', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -75,7 +75,7 @@ describe('events signed in the browser', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('depend on the latest event of only one branch when a device’s event chain has forked', async () => {
+  it('list only one dependency on a device that has signed two conflicting event histories', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))
@@ -93,7 +93,7 @@ describe('events signed in the browser', () => {
     expect(currentState.named).toEqual({ [did]: 1, [`${did}#one`]: 2, [`${did}#other`]: 3 })
   })
 
-  it('are refused when a part is too large for any event', async () => {
+  it('are refused with “event-too-large” when a payload is 256 KiB', async () => {
     const large: Intent = { ...intentOf(contribution), parts: [toBase64url(encode('x'.repeat(256 * 1024)))] }
     await expect(signNext(await signer(), initialSyncState, large, 1, randomOf(contribution))).rejects.toMatchObject({
       code: 'event-too-large',

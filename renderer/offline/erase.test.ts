@@ -94,7 +94,7 @@ const talk = {
   messages: [{ id: 'a', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: 'Hi' }] }],
 }
 
-describe('a device’s copy of its own events', () => {
+describe('the content of a change kept in the browser’s sync outbox', () => {
   it('is erased when the related note, conversation or tag is deleted, and is otherwise kept', async () => {
     await store.import([talk])
     const conversation = store.idOf(talk)
@@ -116,7 +116,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual([null, 'library.note-written', null, null, null])
   })
 
-  it('is erased even if the device was offline and missed the deletion, but kept when another event has the same content', async () => {
+  it('is erased when its note was deleted while the browser was long offline, but not when the note was only compacted', async () => {
     const [one, other] = [await writeNote(null), await writeNote(null, 'begin')]
     await meet()
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })
@@ -132,7 +132,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual([null, null])
   })
 
-  it('is kept until it has been sent, even if its content was deleted', async () => {
+  it('is kept until the change has been sent, even if its note was already deleted', async () => {
     const note = await writeNote(null)
     await meet()
     await store.call('notes.delete', { note })
@@ -148,7 +148,7 @@ describe('a device’s copy of its own events', () => {
     expect(await kept()).toEqual([null, null, null])
   })
 
-  it('is resent to a node that lost it, without the erased text but with everything else', async () => {
+  it('is resent to a node that lost it, except for the text of deleted notes', async () => {
     const old = await secondNode(store, 'old', store.clock)
     const [gone, stays] = [await writeNote(null), await writeNote(null, 'still here')]
     await meet()

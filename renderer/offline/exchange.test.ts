@@ -50,7 +50,7 @@ async function waits({ outbox }: Opened, signer: Signer, from: SyncState, intent
   return await outbox.waiting()
 }
 
-describe('a browser that got a new key', () => {
+describe('a browser whose device key was replaced', () => {
   it('re-signs pending changes that the node lacks with the new key, and no tab uses the old key again', async () => {
     const [old, fresh] = [await newSigner(), await newSigner()]
     const page = await opened()
@@ -92,7 +92,7 @@ describe('a browser that got a new key', () => {
   })
 })
 
-describe('changes dated ahead of the node’s time', () => {
+describe('offline changes that the node rejects as dated in the future', () => {
   const hour = 3_600_000
   /** A node for which every first change is ahead of its time. */
   const call = (async (_: unknown, input: object) =>
@@ -107,7 +107,7 @@ describe('changes dated ahead of the node’s time', () => {
         }
       : { heads: [], merkleRoot: new Uint8Array(32) }) as Call
 
-  it('are signed again, and none is lost at whatever moment the page closes', async () => {
+  it('are signed again, and none is lost wherever closing the page interrupts the signing', async () => {
     const signer = await newSigner()
     const cursor = { epoch: encoded(1), seq: 1 }
     const words = ['one', 'two', 'three', 'four']

@@ -33,7 +33,7 @@ function browser(controlled: boolean) {
 }
 
 describe('an update to the web app', () => {
-  it('is offered once downloaded, and activates when the user accepts', async () => {
+  it('is offered to the user once downloaded, and activates when the user accepts', async () => {
     const { registration, workers, container } = browser(true)
     const reload = vi.fn()
     const install = createWorkerInstaller(container, reload)
@@ -53,7 +53,7 @@ describe('an update to the web app', () => {
     expect(reload).toHaveBeenCalledTimes(1)
   })
 
-  it('downloaded during an earlier visit is offered too, even when the page starts listening late', async () => {
+  it('that was downloaded during an earlier visit is offered, even to a listener that registers late', async () => {
     const { registration, container } = browser(true)
     registration.waiting = new Worker()
     const install = createWorkerInstaller(container, () => {})
@@ -75,7 +75,7 @@ describe('an update to the web app', () => {
     expect(ready).not.toHaveBeenCalled()
   })
 
-  it('is skipped when the browser lacks or forbids service workers', async () => {
+  it('is skipped without an error when the browser lacks or forbids service workers', async () => {
     await createWorkerInstaller(undefined, () => {}).begin()
     const { workers, container } = browser(true)
     workers.register.mockRejectedValue(new DOMException('no', 'SecurityError'))

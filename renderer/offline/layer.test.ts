@@ -113,7 +113,7 @@ const write = (text: string) => layer.client.call(notes['notes.create'], { text 
 const written = async () => (await store.call('notes.list', { limit: 50 })).items.map(({ text }) => text)
 const allSent = () => figures?.away === false && figures.waiting === 0
 
-it('sends offline changes that were made during a cache refresh', async () => {
+it('sends a note to the node after a running cache refresh ends, when it was saved offline during that refresh', async () => {
   const continues = Promise.withResolvers<void>()
   meanwhile = (name) => (name === 'conversations.list' ? continues.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
@@ -128,7 +128,7 @@ it('sends offline changes that were made during a cache refresh', async () => {
   expect(await written()).toEqual(['Meanwhile'])
 })
 
-it('sends changes at once when they are signed just after a reconnection', async () => {
+it('sends both the queued offline note and a note written during the first sync after reconnecting', async () => {
   meanwhile = gone
   await write('Before')
   const continues = Promise.withResolvers<void>()
@@ -143,7 +143,7 @@ it('sends changes at once when they are signed just after a reconnection', async
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
 })
 
-it('resumes syncing from its saved position after local and remote changes, without starting over', async () => {
+it('syncs from its saved cursor after local and remote changes, without requesting the node’s log heads again', async () => {
   expect(asked).toContain('sync.heads')
   meanwhile = gone
   await write('Mine')
@@ -159,7 +159,7 @@ it('resumes syncing from its saved position after local and remote changes, with
   expect((await written()).sort()).toEqual(['Another’s', 'Mine'])
 })
 
-it('saves a change locally without waiting for an unresponsive node', async () => {
+it('queues a new note locally while a reconnection attempt hangs, and sends it once the node responds', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (_, signal) => new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
@@ -175,7 +175,7 @@ it('saves a change locally without waiting for an unresponsive node', async () =
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('saves a change locally without delay when the node stops responding during a sync', async () => {
+it('queues a new note locally within six seconds when a running sync hangs, and sends it once the node responds', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (name, signal) =>
@@ -198,7 +198,7 @@ it('saves a change locally without delay when the node stops responding during a
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('fetches the notes again after an interrupted sync or another tab’s sync', async () => {
+it('refetches the note list after an interrupted sync or another tab’s sync, but not after a sync without changes', async () => {
   const brought = async () => {
     asked = []
     layer.retry()

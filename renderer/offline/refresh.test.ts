@@ -87,7 +87,7 @@ async function reopen() {
   await open()
 }
 
-it('treats the node as offline when it stops responding while a note is fetched', async () => {
+it('fails a cache refresh with “unavailable” when the node sends nothing for 30 seconds', async () => {
   await store.call('notes.create', { target: store.idOf(one), text: 'new' })
   await meet()
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
@@ -106,8 +106,8 @@ it('treats the node as offline when it stops responding while a note is fetched'
   }
 })
 
-describe('a stale cache entry', () => {
-  it('is refreshed at the next start when the page closed right after syncing', async () => {
+describe('a conversation in the offline cache', () => {
+  it('is refetched at the next start when the page closed between syncing a change to it and refetching it', async () => {
     const note = await store.call('notes.create', { target: store.idOf(one), text: 'new' })
     await meet()
     await reopen()
@@ -117,7 +117,7 @@ describe('a stale cache entry', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is also refreshed when the page closed right after the node accepted its change', async () => {
+  it('stays marked as stale when the page closed right after the node accepted a local change to it', async () => {
     const target = { conversation: fromBase32(store.idOf(one)) }
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }
@@ -131,7 +131,7 @@ describe('a stale cache entry', () => {
     expect((await held.rows()).filter(({ stale }) => stale).map(({ id }) => id)).toEqual([store.idOf(one)])
   })
 
-  it('is fetched again when another tab learns of a newer change during the fetch', async () => {
+  it('is fetched a second time when another tab marks it as stale during the first fetch', async () => {
     await held.outdate([store.idOf(one)])
     const meanwhile = async function* (...input: Parameters<Client['listen']>) {
       await held.outdate([store.idOf(one)])
@@ -143,7 +143,7 @@ describe('a stale cache entry', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('results from deleting a note, only for a conversation whose cached copy contained that note', async () => {
+  it('is refetched after a note is deleted only if its cached copy contained that note', async () => {
     const { id } = await store.call('notes.create', { target: store.idOf(other), text: 'old' })
     await meet()
     await fetch()

@@ -26,7 +26,7 @@ function tried(fail = false) {
   return { attempts, inProgress, asked, pass, ends }
 }
 
-it('backs off after each failed sync, until there is a sign that the node is reachable', async () => {
+it('doubles the retry delay up to 30 seconds after each failed sync, and resets it when an immediate sync is requested', async () => {
   const { attempts, inProgress, pass } = tried(true)
   attempts.soon()
   await pass(100)
@@ -37,7 +37,7 @@ it('backs off after each failed sync, until there is a sign that the node is rea
   attempts.close()
 })
 
-it('starts a sync at the earliest requested time, regardless of later requests', async () => {
+it('starts a scheduled sync on time, even when further sync requests keep arriving', async () => {
   const { attempts, inProgress, pass, ends } = tried()
   attempts.now()
   await pass(0)
@@ -53,7 +53,7 @@ it('starts a sync at the earliest requested time, regardless of later requests',
   expect(inProgress).toEqual([0, 3])
 })
 
-it('syncs again when requested during a sync, whether that one succeeds or fails', async () => {
+it('aborts the running sync when an immediate sync is requested, and starts one more after it ends', async () => {
   for (const done of [true, false]) {
     const { attempts, inProgress, asked, pass, ends } = tried()
     attempts.now()
@@ -71,7 +71,7 @@ it('syncs again when requested during a sync, whether that one succeeds or fails
   }
 })
 
-it('delays a sync until writing pauses, and does not abort the running sync', async () => {
+it('delays a sync until local writes pause for a second, and does not abort a running sync for a new write', async () => {
   const { attempts, inProgress, asked, pass, ends } = tried()
   for (let n = 0; n < 5; n++) {
     attempts.whenQuiet()

@@ -30,8 +30,8 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 }
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
-describe('a paged listing', () => {
-  it('matches the node’s list after items change, up to the last reloaded page', () => {
+describe('a paginated conversation list', () => {
+  it('matches the node’s order after conversations are updated or deleted and its pages are reloaded', () => {
     fc.assert(
       fc.property(
         // Distinct times, so that the order is unambiguous.
@@ -77,7 +77,7 @@ describe('a paged listing', () => {
     expect(merged(old, fresh, 0, 'updated')).toMatchObject({ items: fresh.items, next: 'y' })
   })
 
-  it('returns the page that an item was loaded with', () => {
+  it('returns the cursor and start index of the page that contains a given item', () => {
     const first = newListing({ items: [summary(1, 10), summary(2, 9)], next: '9' as Cursor })
     const both = appended(first, { items: [summary(3, 8)], next: null })
     expect(pageAround(both, 1)).toBeUndefined()

@@ -49,7 +49,7 @@ const corrupt = { code: 'storage-corrupt' }
 
 blobsAcceptance('FsBlobs', () => openIn(fresh()))
 
-describe.for(['delete', 'sweep'] as const)('FsBlobs in a cluster: %s', (method) => {
+describe.for(['delete', 'sweep'] as const)('deleting an account’s blob files in a multi-process cluster: %s', (method) => {
   /** Stores a blob, then removes it through a process whose lease check is `lease`. */
   async function removeWith(lease: (next: Blobs) => Promise<unknown>) {
     const options = { directory: fresh(), keys, random: randomBytes }
@@ -62,21 +62,21 @@ describe.for(['delete', 'sweep'] as const)('FsBlobs in a cluster: %s', (method) 
   }
   const kept = { error: 'unavailable', size: 1, files: 1 }
 
-  it('deletes a blob’s file while the account’s lease is held, even if another account’s lease is taken over', async () => {
+  it('deletes the file while this process holds the account’s lease, even if it loses another account’s lease', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
   })
 
-  it('does not delete a blob’s file when the process does not hold the account’s lease', async () => {
+  it('keeps the file when this process does not hold the account’s lease', async () => {
     expect(await removeWith(() => Promise.reject(new VivimError('unavailable')))).toEqual(kept)
   })
 
-  it('does not delete a blob’s file when another process takes over the account after the lease check', async () => {
+  it('keeps the file when another process takes the account’s lease between the lease check and the deletion', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(alice))).toEqual(kept)
   })
 })
 
 describe('FsBlobs', () => {
-  it('resets a file’s age when it is stored again, so that the cleanup of unused files keeps it', async () => {
+  it('resets a file’s modification time when the same blob is stored again, so that garbage collection keeps it', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const bytes = Buffer.from('asked for again')
@@ -113,7 +113,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, id))).toEqual(Uint8Array.of(1, 2, 3))
   })
 
-  it('leaves no file in the incoming folder after a stream succeeds or fails', async () => {
+  it('leaves no temporary file after storing a stream succeeds or fails', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     await blobs.put(alice, inPieces(randomBytes(1_500_000)))
@@ -146,7 +146,7 @@ describe('FsBlobs', () => {
     }
   })
 
-  it('detects a file that was swapped with another', async () => {
+  it('detects that a blob’s file was replaced on disk by another blob’s file', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const one = await blobs.put(alice, inPieces(Uint8Array.of(1)))
@@ -158,7 +158,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, one.id))).toEqual(Uint8Array.of(1))
   })
 
-  it('reads files encrypted with an earlier key, and refuses an account without keys', async () => {
+  it('reads a blob stored before a key rotation, and throws “keys-missing” when storing for an account without keys', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1)))
     const before = keys(alice)

@@ -56,7 +56,7 @@ describe('FileKeychain', () => {
     await expect(openIn(fresh(), '')).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('reports a damaged file and does not modify it', async () => {
+  it('throws “keychain-corrupt” for a damaged file, and leaves the file unchanged', async () => {
     const directory = fresh()
     const path = join(directory, 'keychain.json')
     await (await openIn(directory)).set('a', secret)
@@ -68,7 +68,7 @@ describe('FileKeychain', () => {
     }
   })
 
-  it('survives an interrupted write', async () => {
+  it('keeps its entries when an interrupted write left a partial temporary file, and removes that file on the next write', async () => {
     const directory = fresh()
     await (await openIn(directory)).set('a', secret)
     await writeFile(join(directory, 'keychain.json.new'), '{"version":1,')
@@ -93,7 +93,7 @@ describe('FileKeychain', () => {
     expect([await later.get('a'), await later.get('b')]).toEqual([secret, secret])
   })
 
-  it('does not overwrite what another process wrote', async () => {
+  it('rejects a write with “conflict” when another instance has changed the file since it was opened', async () => {
     const directory = fresh()
     const [one, two] = [await openIn(directory), await openIn(directory)]
     await one.set('a', secret)

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { socketOf } from './session-bus.ts'
 
-describe('the address of the session bus', () => {
-  it('is the first Unix socket of the list', () => {
+describe('the D-Bus session bus address', () => {
+  it('is the first Unix socket when several addresses are listed', () => {
     expect(socketOf('unix:path=/run/user/1000/bus')).toBe('/run/user/1000/bus')
     expect(socketOf('unix:path=/tmp/dbus-a%20b,guid=0123')).toBe('/tmp/dbus-a b')
     expect(socketOf('unix:guid=0123,path=/tmp/x')).toBe('/tmp/x')

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { createAddressPolicy } from './address-policy.ts'
 import { BoundedDatastore } from './datastore.ts'
 
-describe('the address policy', () => {
+describe('the peer dialling policy', () => {
   const machine = {
     subnets: () => ['192.168.1.5/24', '169.254.3.3/16', 'fe80::5/64'],
     lookup: async () => ['10.0.0.1', '127.0.0.1', '11.0.0.1'],
@@ -21,13 +21,18 @@ describe('the address policy', () => {
     '/ip6/fe80::1',
     '/dnsaddr/example.org',
     '/unix/socket',
-  ])('refuses to dial %s when a stranger supplied it', async (host) => expect(await internet.pin(`${host}/tcp/80`)).toEqual([]))
+  ])('refuses to dial the non-public or unverifiable address %s when an untrusted peer supplied it', async (host) =>
+    expect(await internet.pin(`${host}/tcp/80`)).toEqual([]),
+  )
 
-  it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])('allows dialling %s', (address) => {
-    expect(internet.mayDial(address)).toBe(true)
-  })
+  it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])(
+    'allows dialling %s, which is public, on the local subnet or configured as trusted',
+    (address) => {
+      expect(internet.mayDial(address)).toBe(true)
+    },
+  )
 
-  it('resolves a host name from a stranger, and dials only the IP addresses that passed the check', async () => {
+  it('resolves an untrusted host name, and dials only its public IP addresses', async () => {
     expect(internet.mayDial('/dns/example.org/tcp/1')).toBe(false)
     expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
   })
@@ -38,7 +43,7 @@ describe('the address policy', () => {
     expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)
   })
 
-  it('refuses to dial addresses in its own subnet, except known neighbours, when the node hosts accounts', async () => {
+  it('refuses local subnet addresses when subnet dialling is off, except those found by local peer discovery', async () => {
     const hosting = createAddressPolicy({ listen: [], internet: true, dialsSubnets: () => false }, machine)
     const addresses = ['/ip4/192.168.1.9/tcp/22', '/ip4/192.168.1.9/tcp/1', '/ip4/11.0.0.1/tcp/1']
     expect(addresses.map(hosting.mayDial)).toEqual([false, false, true])
@@ -53,7 +58,7 @@ describe('the address policy', () => {
   })
 })
 
-it('caps peer records without evicting DHT records', async () => {
+it('evicts peer records when too many are stored in the datastore, and keeps DHT records', async () => {
   const store = new BoundedDatastore()
   await store.put(new Key('/dht/record/a'), new Uint8Array(1))
   const keys = Array.from({ length: 2000 }, (_, index) => new Key(`/peers/${index}`))

@@ -50,7 +50,7 @@ function connect(handler: (stream: Duplex) => void, limitOf: (link: number) => n
 }
 const echo = (stream: Duplex): void => void stream.pipe(stream)
 
-it('delivers every byte once and in order, wherever the connections are cut', () =>
+it('delivers every byte of a resumable stream once and in order, wherever its connections are cut', () =>
   fc.assert(
     fc.asyncProperty(fc.nat(400_000), fc.array(fc.oneof(fc.nat(120), fc.nat(60_000)), { maxLength: 4 }), async (size, cuts) => {
       let opened = 0
@@ -76,7 +76,7 @@ it('applies backpressure to the writer while the reader is paused', async () => 
   expect(await buffer(reader)).toHaveLength(1 << 20)
 })
 
-it('propagates a stream reset without reconnecting', async () => {
+it('fails a stream with “peer-unreachable” and does not reconnect when the remote side destroys it', async () => {
   using link = connect(
     (stream) => stream.destroy(),
     () => Infinity,
@@ -85,7 +85,7 @@ it('propagates a stream reset without reconnecting', async () => {
   expect(link.links()).toBe(1)
 })
 
-it('does not let another peer resume a stream', async () => {
+it('does not let a peer resume a stream that a different peer opened', async () => {
   using link = connect(
     echo,
     () => 50_000,
@@ -94,7 +94,7 @@ it('does not let another peer resume a stream', async () => {
   await expect(buffer(link.stream.end(Buffer.alloc(200_000)))).rejects.toMatchObject({ code: 'peer-unreachable' })
 })
 
-it('ends a stream whose sender exceeds the flow-control window', async () => {
+it('destroys a stream whose sender exceeds the flow-control window', async () => {
   const accepted = Promise.withResolvers<Duplex>()
   const [near, far] = limitedLink(Infinity)
   acceptResumable(new Map([['/echo', accepted.resolve]]), new AbortController().signal)(far, 'eve')

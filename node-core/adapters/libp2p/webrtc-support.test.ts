@@ -7,7 +7,7 @@ it.each([
   ['darwin', 'arm64', '22.6.0', false],
   ['darwin', 'arm64', '23.0.0', true],
   ['linux', 'x64', '6.1.0', true],
-])('decides whether WebRTC works on %s %s with kernel %s: %s', async (platform, arch, kernel, expected) => {
+])('reports WebRTC support on platform %s, CPU %s and kernel %s as %s', async (platform, arch, kernel, expected) => {
   expect(await supportsWebRtc(platform, arch, kernel)).toBe(expected)
 })
 

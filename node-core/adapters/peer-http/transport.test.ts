@@ -36,8 +36,8 @@ const secureNode = (by: Root = root, names = ['127.0.0.1'], shows: Root | undefi
   return listening(createServer({ key, cert: `${cert}\n${shows?.certificate.toString() ?? ''}` }, answers), 'https')
 }
 
-describe('an unknown certificate authority', () => {
-  it('blocks requests before any data is sent, until its certificate is supplied', async () => {
+describe('an HTTPS peer with a private certificate authority (CA)', () => {
+  it('receives no request until the caller supplies its CA certificate, and requests fail with “certificate-unknown”', async () => {
     const url = await secureNode()
     received.length = 0
     const shown = await httpPeers.authorityAt(url, signal)
@@ -48,7 +48,7 @@ describe('an unknown certificate authority', () => {
     expect(received).toEqual([{ method: 'POST', url: '/x', body: '{"secret":1}' }])
   })
 
-  it('is trusted only for the node that it was supplied for', async () => {
+  it('is rejected with “certificate-unknown” when the caller supplies a different peer’s CA certificate', async () => {
     const [url, foreign] = [await secureNode(), await secureNode(other)]
     received.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -60,7 +60,7 @@ describe('an unknown certificate authority', () => {
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
   })
 
-  it('is not trusted for a host address that the server’s certificate does not list', async () => {
+  it('is rejected despite the right CA certificate when its own certificate does not list its address', async () => {
     const url = await secureNode(root, ['10.0.0.1'])
     received.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -71,7 +71,7 @@ describe('an unknown certificate authority', () => {
     expect(received).toEqual([])
   })
 
-  it('is not taken from a certificate chain that omits the root certificate', async () => {
+  it('fails the CA lookup with “certificate-unknown” when its certificate chain omits the root', async () => {
     const { key, cert } = makeLeaf(root, ['127.0.0.1'], Date.now(), random)
     const url = await listening(createServer({ key, cert }, answers), 'https')
     await expect(httpPeers.authorityAt(url, signal)).rejects.toMatchObject({
@@ -87,7 +87,7 @@ describe('an unknown certificate authority', () => {
       })
   })
 
-  it('is not looked up over plain HTTP, and the lookup fails when the node is unreachable', async () => {
+  it('yields no CA for an http:// URL, and the CA lookup fails with “unavailable” when no TLS connection opens', async () => {
     const url = await listening(createPlainServer(answers), 'http')
     received.length = 0
     expect(await httpPeers.authorityAt(url, signal)).toBeUndefined()

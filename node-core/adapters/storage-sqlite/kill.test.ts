@@ -26,14 +26,14 @@ async function killAfter(directory: string, lines: number): Promise<string[]> {
   return output
 }
 
-describe('a killed writer', () => {
+describe('a process that writes to the database', () => {
   let directory: string
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'vivim-kill-'))
   })
   afterEach(() => rm(directory, { recursive: true }))
 
-  it('loses no acknowledged transaction and leaves none partial over repeated kills, and releases its lock', async () => {
+  it('loses no committed transaction, leaves none partial and releases its lock when it is killed repeatedly', async () => {
     const seed = testSeed
     let random = seed
     for (let kill = 0; kill < sized(5, 20); kill++) {
@@ -54,7 +54,7 @@ describe('a killed writer', () => {
     expect(await storage.check()).toEqual([])
   })
 
-  it('prevents other processes from opening the store while it is alive, and their error identifies it', async () => {
+  it('makes other processes fail to open the database with “store-locked” and its process id, until it is killed', async () => {
     const child = spawn(process.execPath, [fixture, directory], { stdio: ['ignore', 'pipe', 'inherit'] })
     const exited = once(child, 'exit')
     await once(child.stdout, 'data')

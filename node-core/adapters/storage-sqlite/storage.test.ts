@@ -49,7 +49,7 @@ async function endUncleanly(): Promise<void> {
 }
 
 describe('the database files', () => {
-  it('are owner-only and carry the application id', async () => {
+  it('are accessible only to their owner, and have the app’s SQLite application_id', async () => {
     const storage = await open()
     await fill(storage, 1)
     expect((await stat(directory)).mode & 0o777).toBe(0o700)
@@ -80,7 +80,7 @@ describe('the database files', () => {
   })
 })
 
-describe('opening a store', () => {
+describe('opening a database', () => {
   it('refuses a second open in the same process, and allows it after closing', async () => {
     const storage = await open()
     await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is locked by process ${process.pid}.` })
@@ -105,12 +105,12 @@ describe('opening a store', () => {
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('refuses a newer store', async () => {
+  it('throws “store-too-new” when the schema version is newer than the latest known migration', async () => {
     await (await open([...rowMigrations, addColumn(2)]))[Symbol.asyncDispose]()
     await expect(open()).rejects.toMatchObject({ code: 'store-too-new', detail: expect.stringContaining('2') })
   })
 
-  it('refuses a store older than the first migration, and leaves it unchanged', async () => {
+  it('throws “store-too-old” and leaves the file unchanged when the schema is older than the first known migration', async () => {
     await (await open([...rowMigrations, addColumn(2)]))[Symbol.asyncDispose]()
     const before = await readFile(join(directory, 'store.db'))
     const later = [{ version: 3, name: 'rows', sql: 'CREATE TABLE row (n INTEGER) STRICT' }, addColumn(4)]
@@ -130,10 +130,10 @@ describe('opening a store', () => {
   })
 })
 
-describe('migrating a store that has data', () => {
+describe('migrating a database', () => {
   const backups = () => readdir(join(directory, 'backups')).then((names) => names.sort())
 
-  it('backs up the store first, and keeps the last two backups', async () => {
+  it('backs up an existing database first, and keeps the last two backups', async () => {
     const first = await open()
     await fill(first, 20)
     await first[Symbol.asyncDispose]()
@@ -163,13 +163,13 @@ describe('migrating a store that has data', () => {
     expect(await backups()).toEqual(['store-before-v2.db', 'store-before-v3.db'])
   })
 
-  it('makes no copy of a new store', async () => {
+  it('makes no backup when the database is newly created', async () => {
     await (await open([...rowMigrations, addColumn(2)]))[Symbol.asyncDispose]()
     expect(await readdir(directory)).not.toContain('backups')
   })
 })
 
-describe('after an unclean shutdown', () => {
+describe('opening a database after an unclean shutdown', () => {
   /** Opens the store and waits for both stages of the check in the background. */
   async function found(): Promise<CheckStage[]> {
     const { promise, resolve } = Promise.withResolvers<CheckStage[]>()
@@ -184,7 +184,7 @@ describe('after an unclean shutdown', () => {
     return all
   }
 
-  it('passes an intact store in a background check', async () => {
+  it('runs a quick and a full integrity check in the background, which report no damage for an intact file', async () => {
     const storage = await open()
     await fill(storage, 20)
     await storage[Symbol.asyncDispose]()
@@ -197,7 +197,7 @@ describe('after an unclean shutdown', () => {
     expect((await again.facts()).unclean).toBe(false)
   })
 
-  it('detects corruption', async () => {
+  it('reports damage in the integrity check when pages were overwritten, and queries throw “storage-corrupt”', async () => {
     const storage = await open()
     await fill(storage, 200)
     await storage[Symbol.asyncDispose]()
@@ -214,7 +214,7 @@ describe('after an unclean shutdown', () => {
     await expect(again.all('SELECT bytes FROM row')).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('refuses a truncated file', async () => {
+  it('throws “storage-corrupt” when the file is truncated', async () => {
     const storage = await open()
     await fill(storage, 200)
     await storage[Symbol.asyncDispose]()
@@ -222,7 +222,7 @@ describe('after an unclean shutdown', () => {
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('can be closed while the check is running', async () => {
+  it('allows a clean close while the background integrity check is still running', async () => {
     const storage = await open()
     await fill(storage, 500)
     await storage[Symbol.asyncDispose]()
@@ -244,7 +244,7 @@ describe('a read-only connection alongside the writer', () => {
     expect(await reader.get(count)).toEqual({ n: 3 })
   })
 
-  it('fails to open when the store does not exist', async () => {
+  it('fails to open with “unavailable” when the database does not exist', async () => {
     await expect(openSqliteReader({ directory })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
@@ -276,7 +276,7 @@ describe('the write-ahead log', () => {
     expect(await sizeOfFile('store.db-wal')).toBeLessThan(20e6)
   })
 
-  it('is checkpointed when the writer is idle, and then reused', async () => {
+  it('is checkpointed into the database file when writes pause, and does not grow on the next writes', async () => {
     await using storage = await open()
     await write(storage, 2, 12)
     expect(await sizeOfFile('store.db')).toBeLessThan(1e6)
@@ -288,7 +288,7 @@ describe('the write-ahead log', () => {
 })
 
 describe('the free space check', () => {
-  it('accepts a small size and rejects one larger than the disk', async () => {
+  it('passes for one byte, and throws “storage-full” for twice the free disk space', async () => {
     const free = await freeBytes(parent)
     await ensureFree(parent, 1)
     await expect(ensureFree(parent, free * 2)).rejects.toMatchObject({

@@ -60,7 +60,7 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
   const quick = { provider: 'cloudflared' } as const
 
   it.each([quick, { ...quick, target: 'home', url: ADDRESS }])(
-    'exposes only the node’s port, without UDP: %o',
+    'makes cloudflared publish only the node’s local port, without using UDP, for the settings %o',
     async (settings) => {
       expect(await run(provider(), settings, cloudflared())).toBe(ADDRESS)
       expect(await readFile(join(home, 'published'), 'utf8')).toBe('http://127.0.0.1:4000\n')

@@ -11,9 +11,12 @@ it.each([
   ['tailscale', 'linux', finder, '/snap/bin/tailscale'],
   ['tailscale', 'win32', windows, 'C:\\Program Files\\tailscale\\tailscale.exe'],
   ['cloudflared', 'win32', windows, 'C:\\Program Files (x86)\\cloudflared\\cloudflared.exe'],
-] as const)('finds the program %s on %s in its usual folder outside the PATH', (name, platform, env, installed) => {
-  expect(locateProgram(name, platform, env, (path) => path === installed)).toBe(installed)
-})
+] as const)(
+  'finds the program %s on %s in its default install folder when it is not on the PATH',
+  (name, platform, env, installed) => {
+    expect(locateProgram(name, platform, env, (path) => path === installed)).toBe(installed)
+  },
+)
 
 it('prefers a program on the PATH, and skips the PATH’s relative folders', () => {
   expect(locateProgram('tor', 'linux', { PATH: ':.:bin:/opt/mine' }, () => true)).toBe('/opt/mine/tor')

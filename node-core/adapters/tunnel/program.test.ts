@@ -11,7 +11,7 @@ import { runProgram } from './program.ts'
 import { sshProvider } from './ssh.ts'
 import { torProvider } from './tor.ts'
 
-it('says how to install a missing program', async () => {
+it('throws “program-missing” with installation instructions when the tunnel program is not installed', async () => {
   const program = { name: 'vivim-no-such-program', args: [], install: 'Run the installer.', onLine: () => true, advice: () => '' }
   await expect(runProgram(program, new AbortController().signal)).rejects.toMatchObject({
     code: 'program-missing',
@@ -25,7 +25,7 @@ describe.skipIf(process.platform === 'win32').for([
   ['i2p', 'i2pd', 'Check the settings in'],
   ['cloudflared', 'cloudflared', 'Check your internet connection'],
   ['tailscale', 'tailscale', 'Make sure that Tailscale is running'],
-] as const)('the %s provider', ([provider, program, remedy]) => {
+] as const)('the %s tunnel provider', ([provider, program, remedy]) => {
   let folder: string
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'vivim-tunnel-'))

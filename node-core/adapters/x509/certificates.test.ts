@@ -51,29 +51,29 @@ describe('the root certificate authority', () => {
     '::1',
     'shelf.local',
     'localhost',
-  ])('issues a valid certificate for %s', async (name) => {
+  ])('issues a certificate that verifies for the private address or local name %s', async (name) => {
     expect(await verdict([name, 'other.local'], name)).toBe('ok')
   })
   it.each(['8.8.8.8', '172.32.0.1', '100.64.0.1', '2001:db8::1', 'example.org', 'local.example.org', 'notlocal'])(
-    'cannot issue a valid certificate for %s',
+    'has name constraints that make a certificate for the public address or name %s fail verification',
     async (name) => {
       expect(await verdict([name], name)).toBe('permitted subtree violation')
       expect(await verdict(['shelf.local', name], 'shelf.local')).toBe('permitted subtree violation')
     },
   )
-  it('issues certificates that fail for another name, under another root or after expiry', async () => {
+  it('issues certificates that fail verification for another host name, under another root or after expiry', async () => {
     expect(await verdict(['shelf.local'], 'other.local')).toBe('another name')
     expect(await verdict(['shelf.local'], 'shelf.local', makeRoot('VIVIM', now, random))).not.toBe('ok')
     expect(await verdict(['shelf.local'], 'shelf.local', root, now - leafLifetime - 1000)).toBe('certificate has expired')
   })
-  it('cannot sign an intermediate authority, and is valid for ten years', () => {
+  it('is valid for ten years, and signs server certificates that are not themselves authorities', () => {
     const leaf = new X509Certificate(makeLeaf(root, ['shelf.local'], now, random).cert)
     expect([root.certificate.ca, leaf.ca]).toEqual([true, false])
     expect(leaf.verify(root.certificate.publicKey)).toBe(true)
     expect(Math.abs(root.certificate.validToDate.getTime() - now - rootLifetime)).toBeLessThan(1000)
     expect(root.certificate.subject).toBe('CN=VIVIM “shelf”\\, =1')
   })
-  it('serializes small enough for any keychain, and loads completely or not at all', () => {
+  it('serializes to under 2 KiB and loads back, and loading throws for truncated data or a mismatched key', () => {
     const packed = packRoot(root)
     expect(packed.length).toBeLessThan(2048)
     const kept = unpackRoot(packed)

@@ -12,7 +12,7 @@ const at = (
   url: string | null = own,
 ) => reachableAddresses({ publicUrl: undefined, ...config }, url, tls)
 
-it('lists the addresses where phones reach the node and download its root certificate', () => {
+it('lists the node’s public and LAN URLs for pairing a phone, and the page that offers its root certificate', () => {
   const lan = ['https://10.0.0.5:4747', 'https://192.168.1.5:4747', 'https://shelf.local:4747']
   const certificate = { page: 'http://10.0.0.5:4747', fingerprint: 'AA' }
   expect(at({ host: '0.0.0.0' }, local)).toEqual({ addresses: lan, certificate })
@@ -21,7 +21,7 @@ it('lists the addresses where phones reach the node and download its root certif
   expect(at({ host: '127.0.0.1', publicUrl })).toEqual({ addresses: [publicUrl], certificate: null })
 })
 
-it('uses the host names of a user-supplied certificate', () => {
+it('builds the node’s pairing URLs from the host names in a user-supplied TLS certificate, skipping wildcards', () => {
   const given = { names: ['192.168.1.5', 'vivim.example.org', '*.example.org'] }
   const addresses = ['https://vivim.example.org:4747', 'https://192.168.1.5:4747']
   expect(at({ host: '0.0.0.0' }, given)).toEqual({ addresses, certificate: null })
@@ -30,7 +30,7 @@ it('uses the host names of a user-supplied certificate', () => {
   expect(at({ host: '0.0.0.0', publicUrl }, given).addresses).toEqual([publicUrl, 'https://192.168.1.5:4747'])
 })
 
-it('omits addresses that a phone cannot pair with', () => {
+it('lists no LAN URL for pairing a phone when the node listens on loopback only or has no usable TLS certificate', () => {
   const alone = { addresses: [own], certificate: null }
   expect(at({ host: '127.0.0.1' })).toEqual(alone)
   expect(at({ host: '0.0.0.0' })).toEqual(alone)

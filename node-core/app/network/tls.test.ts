@@ -38,8 +38,8 @@ beforeEach(() => {
 })
 const namesIn = ({ cert }: TlsPair) => new X509Certificate(cert).subjectAltName
 
-describe('the node’s own certificate', () => {
-  it('is always signed by the same root, stored in the keychain', async () => {
+describe('the node’s self-issued TLS certificate', () => {
+  it('is signed by the same root certificate on every start, and by a different root for a different owner', async () => {
     const first = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
     const again = await tlsFromLocalCa({ ...at, names: () => ['10.0.0.1'] })
     expect(again.root).toEqual(first.root)
@@ -72,7 +72,7 @@ describe('the node’s own certificate', () => {
     expect(at.received).toHaveLength(2)
   })
 
-  it('covers only the local host names that the root certificate may sign for', () => {
+  it('covers localhost, and the machine’s host name as NAME.local only when that is a valid DNS name', () => {
     expect(machineNames()).toEqual(expect.arrayContaining(['localhost', '127.0.0.1']))
     expect(['Shelf', 'shelf.lan', 'Ärger', '', '-a'].map(localName)).toEqual([
       'shelf.local',
@@ -99,7 +99,7 @@ describe('a certificate loaded from files', () => {
   }
   const made = (n: number) => makeLeaf(root, [`n${n}.local`], at.clock.now(), seededRandom(n))
 
-  it('is reloaded when the files change, and kept when the new files are invalid', async () => {
+  it('is reloaded when the files change, and the old one stays in use when the new files are invalid', async () => {
     const [one, two] = [made(1), made(2)]
     put(one)
     const tls = await tlsFromFiles(paths, at)

@@ -55,7 +55,7 @@ it('starts the search thread on the first search, and finds a message stored as 
   expect(threads).toBe(1)
 })
 
-it('returns edited text in the next search', async () => {
+it('finds a conversation with the “starred” filter in the first search after it is starred', async () => {
   expect((await find('quince', { starred: true })).total).toBe(0)
   await store.call('conversations.edit', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }), starred: true })
   expect((await find('quince', { starred: true })).total).toBe(1)
@@ -66,7 +66,7 @@ it('finds and filters by a tag that was just added', async () => {
   expect([(await find('orchard')).total, (await find('quince tag:orchard')).total]).toEqual([1, 1])
 })
 
-it('passes on the error code of a failed search, and the reason of a cancelled one', async () => {
+it('rejects a search that has an invalid cursor with “bad-request”, and an aborted search with the abort reason', async () => {
   await expect(find('quince', { cursor: 'AAAA' })).rejects.toMatchObject({ code: 'bad-request' })
   const cancelling = new AbortController()
   const cancelled = find('quince', {}, cancelling.signal)

@@ -10,7 +10,7 @@ const run = (line: string) => {
   return { name: parsed.command.name, words: parsed.given.words, values: parsed.given.values, globals: parsed.globals }
 }
 
-describe('a command line', () => {
+describe('command-line parsing', () => {
   it.each([
     ['serve', 'serve', []],
     ['import a.zip b.zip', 'import', ['a.zip', 'b.zip']],
@@ -24,7 +24,7 @@ describe('a command line', () => {
     ['--json --data /d account list', 'account list', []],
     ['doctor --rebuild search', 'doctor', ['search']],
     ['config set port 1', 'config set', ['port', '1']],
-  ])('parses %s as %s', (line, name, words) => {
+  ])('parses “%s” as the command “%s” with its arguments', (line, name, words) => {
     expect(run(line)).toMatchObject({ name, words })
   })
 
@@ -48,7 +48,7 @@ describe('a command line', () => {
     })
   })
 
-  it('collects repeated options', () => {
+  it('collects the values of a repeated option into a list', () => {
     expect(run('list --source chatgpt --source claude --limit 5').values).toMatchObject({
       source: ['chatgpt', 'claude'],
       limit: '5',
@@ -74,7 +74,7 @@ describe('a command line', () => {
     expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'bad-request', detail: expect.stringMatching(/./) }))
   })
 
-  it('recognizes each way of asking for help', () => {
+  it('treats no arguments, “help”, --help and -h as a request for help on the named command, if any', () => {
     expect(parse('')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('--help')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('help')).toEqual({ kind: 'help', topic: undefined })
@@ -88,9 +88,9 @@ describe('a command line', () => {
   })
 })
 
-describe('the help', () => {
+describe('the command-line help', () => {
   it.each(commands.map((command) => [command.name, command] as const))(
-    'of %s shows usage, options and examples that parse',
+    'for the command %s shows its usage, its options and examples that are valid command lines',
     (name, command) => {
       const asked = parse(`${name} --help`)
       const text = helpOf((asked.kind === 'help' && asked.topic) || [])

@@ -4,7 +4,7 @@ import { bytes, day, duration, escapeControls, oneLine, truncate } from './forma
 import { sizeOf } from './sizes.ts'
 
 describe('number formatting', () => {
-  it('produces human-readable figures', () => {
+  it('formats byte counts and durations with units (1.3 MB, 2 min 5 s), and parses sizes such as 500MB', () => {
     expect([0, 999, 1000, 1_250_000, 999_950, 84_000_000_000].map(bytes)).toEqual([
       '0 bytes',
       '999 bytes',
@@ -25,14 +25,14 @@ describe('untrusted text', () => {
     expect(escapeControls('over\rwritten')).toBe('over␍written')
     expect(oneLine('  a\n\n b\u2028c ')).toBe('a b c')
   })
-  it('is truncated at character boundaries', () => {
+  it('is cut with an ellipsis when it exceeds the given width, and left whole when it fits', () => {
     expect(truncate('👩‍🚀abc', 10)).toBe('👩‍🚀abc')
     expect(truncate('abcdef', 4)).toBe('abc…')
   })
 })
 
-describe('dates', () => {
-  it('are parsed as local days, months or years, with the end inclusive', () => {
+describe('date arguments', () => {
+  it('are parsed from YYYY, YYYY-MM or YYYY-MM-DD into a local time range that covers the whole year, month or day', () => {
     const edges = (text: string) => {
       const date = dateOf(text)
       return date && [day(edgeOf(date, 'start')), day(edgeOf(date, 'end'))]
@@ -42,7 +42,7 @@ describe('dates', () => {
     expect(edges('2024')).toEqual(['2024-01-01', '2025-01-01'])
   })
   it.each(['', '24', '2024-13', '2024-02-30', '2024-00', '1960', '2024-1-1', 'yesterday', '2024-01-01T00:00'])(
-    'reject “%s”',
+    'are rejected when given as “%s”',
     (text) => {
       expect(dateOf(text)).toBeUndefined()
     },

@@ -19,8 +19,8 @@ const read = (units: UnitView[], options: Parameters<typeof createReader>[1] = {
   return units.map((one) => reader.add(one)).join('') + reader.end()
 }
 
-describe('a conversation branch rendered as text', () => {
-  it('preserves the Markdown of a part', () => {
+describe('a conversation printed as terminal text', () => {
+  it('keeps a message’s Markdown unchanged', () => {
     const text = read([
       unit('b', 0, { role: 'user', text: 'Hello\n\n' }),
       unit('b', 1, { kind: 'code', text: '```py\nx\n```\n', code: 'x\n' }),
@@ -29,7 +29,7 @@ describe('a conversation branch rendered as text', () => {
     ])
     expect(text).toBe(`\nuser\n${message('b')}\nHello\n\n\`\`\`py\nx\n\`\`\`\nend\n\nassistant\n${message('c')}\nanswer\n`)
   })
-  it('names the branches that can be switched to', () => {
+  it('shows “‹2/3›” and the --branch options for the previous and next version of a message that has alternatives', () => {
     const text = read([unit('b', 0, { text: 'x', siblings: { index: 1, count: 3, previous: message('p'), next: message('n') } })])
     expect(text).toContain('assistant · ‹2/3›')
     expect(text).toContain(`‹ --branch ${message('p')}`)
@@ -57,7 +57,7 @@ describe('a conversation branch rendered as text', () => {
     expect(text).toContain('Good day\n(Your version; --original shows the original.)\n\nend\n')
     expect(text).not.toContain('Hello')
   })
-  it('marks the requested message', () => {
+  it('prefixes the message that the user asked for with ▸, and shows it even if it is hidden', () => {
     expect(read([unit('b', 0, { text: 'x', hidden: true })], { all: false, mark: message('b') })).toContain(
       '▸ assistant · hidden',
     )

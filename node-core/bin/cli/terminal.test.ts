@@ -50,7 +50,7 @@ describe('a terminal', () => {
 
 describe('progress output', () => {
   const step = (done: number, stage = 'Importing') => ({ stage, done, total: 100, detail: '5 messages' })
-  it('is a bar in one line on a terminal', () => {
+  it('redraws a progress bar on a single line when writing to a terminal', () => {
     const { terminal, err, advance } = stage({ tty: true })
     const progress = terminal.progress()
     progress.show(step(0))
@@ -67,7 +67,7 @@ describe('progress output', () => {
       '',
     ])
   })
-  it('is an occasional plain line in a pipe', () => {
+  it('prints an occasional plain line without a bar when writing to a pipe', () => {
     const { terminal, err, advance } = stage()
     const progress = terminal.progress()
     for (let done = 0; done < 100; done++) {
@@ -83,7 +83,7 @@ describe('progress output', () => {
       '',
     ])
   })
-  it('is silent when the output is for a program', () => {
+  it('prints nothing in JSON mode', () => {
     const { terminal, err } = stage({ json: true })
     terminal.progress().show(step(1))
     expect(err()).toBe('')
@@ -125,7 +125,7 @@ describe('prompts', () => {
 })
 
 describe('command errors', () => {
-  it('are printed as short text, or as a JSON problem document in JSON mode', () => {
+  it('are printed as short text, or as a JSON error object in JSON mode', () => {
     const plain = stage()
     expect(fail(new VivimError('store-locked', 'It is process 7.'), plain.terminal)).toBe(1)
     expect(plain.err()).toBe('vivim: Another process has this data directory open.\nIt is process 7.\n')

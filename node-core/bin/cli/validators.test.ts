@@ -57,37 +57,40 @@ const fault = (args: string[]): string => {
   }
 }
 
-describe('options with values', () => {
-  it.each(all)('are validated against the option’s type: %s', (_, command, name, option) => {
-    const kind = nameOf(option.takes)
-    // A command's own validator must at least refuse an absurdly long value.
-    const values = kind ? examples[kind] : { good: [], bad: ['x'.repeat(10_000)] }
-    const line = (text: string) => [...command.name.split(' '), ...words(command.least), `--${name}=${text}`]
-    for (const text of values.good) expect(fault(line(text)), text).toBe('none')
-    for (const text of values.bad) {
-      const output = fault(line(text))
-      expect(output.startsWith(`--${name} takes ${option.takes.what}, not “${text.slice(0, 10)}`), output).toBe(true)
-      expect(output.endsWith(option.takes.hint ? `”; ${option.takes.hint}.` : '”.'), output).toBe(true)
-      expect(output).not.toContain('\n')
-    }
-    expect(fault([...command.name.split(' '), ...words(command.least), `--${name}`])).toBe(
-      `--${name} takes ${option.takes.what}; nothing was given.`,
-    )
-    if (option.most !== undefined) {
-      const good = values.good[0] ?? ''
-      const often = Array.from({ length: option.most + 1 }, () => `--${name}=${good}`)
-      expect(fault([...command.name.split(' '), ...words(command.least), ...often])).toMatch(
-        new RegExp(`^--${name} may be given ${option.most} times`),
+describe('command-line option validation', () => {
+  it.each(all)(
+    'accepts valid values, and names the expected type for an invalid or missing one: %s',
+    (_, command, name, option) => {
+      const kind = nameOf(option.takes)
+      // A command's own validator must at least refuse an absurdly long value.
+      const values = kind ? examples[kind] : { good: [], bad: ['x'.repeat(10_000)] }
+      const line = (text: string) => [...command.name.split(' '), ...words(command.least), `--${name}=${text}`]
+      for (const text of values.good) expect(fault(line(text)), text).toBe('none')
+      for (const text of values.bad) {
+        const output = fault(line(text))
+        expect(output.startsWith(`--${name} takes ${option.takes.what}, not “${text.slice(0, 10)}`), output).toBe(true)
+        expect(output.endsWith(option.takes.hint ? `”; ${option.takes.hint}.` : '”.'), output).toBe(true)
+        expect(output).not.toContain('\n')
+      }
+      expect(fault([...command.name.split(' '), ...words(command.least), `--${name}`])).toBe(
+        `--${name} takes ${option.takes.what}; nothing was given.`,
       )
-    }
-  })
+      if (option.most !== undefined) {
+        const good = values.good[0] ?? ''
+        const often = Array.from({ length: option.most + 1 }, () => `--${name}=${good}`)
+        expect(fault([...command.name.split(' '), ...words(command.least), ...often])).toMatch(
+          new RegExp(`^--${name} may be given ${option.most} times`),
+        )
+      }
+    },
+  )
 
-  it('reject a value given to a boolean flag', () => {
+  it('rejects a value given to a boolean flag', () => {
     expect(fault(['list', '--json=yes'])).toBe('--json takes no value.')
     expect(fault(['list', '--starred=yes'])).toBe('--starred takes no value.')
   })
 
-  it('name the unknown option or missing value in the error', () => {
+  it('names the unknown option or missing value in the error', () => {
     expect(fault(['list', '--bogus'])).toMatch(/^There is no option “--bogus”; “vivim list --help” lists/)
     expect(fault(['search', 'a', '-x'])).toMatch(/^There is no option “-x”.*after “--”\.$/)
     expect(fault(['list', '--limit', '--json'])).toMatch(/^--limit takes a whole number from 1/)

@@ -92,8 +92,8 @@ async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { 
   }
 }
 
-describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
-  it('calls a method and returns a typed response', async () => {
+describe.each(['socket', 'inside'] as const)('the command line’s API client (%s)', (kind) => {
+  it('returns the node’s response to an API method call', async () => {
     await open(kind)
     expect(await client.call('notes.get', { note })).toEqual({
       id: note,
@@ -119,7 +119,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     })
   })
 
-  it('rejects responses that violate the contract', async () => {
+  it('throws “internal” when a response does not match the method’s schema', async () => {
     await open(kind)
     await expect(client.call('facets.get', {})).rejects.toMatchObject({
       code: 'internal',
@@ -166,7 +166,7 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
     }
   })
 
-  it('requires an account to be chosen when there are several', async () => {
+  it('throws “bad-request” when the node has several accounts and none is selected, and uses the selected one otherwise', async () => {
     await open(kind, { accounts: [one, two] })
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'bad-request' })
     await open(kind, { accounts: [one, two], account: two })
@@ -177,8 +177,8 @@ describe.each(['socket', 'inside'] as const)('a client (%s)', (kind) => {
   })
 })
 
-describe('a socket', () => {
-  it('responds while a node is listening on it', async () => {
+describe('the node’s local socket', () => {
+  it('is reported as responding while the node listens, and as not responding after the node stops', async () => {
     await open('socket')
     const address = server?.socketPath ?? ''
     expect(await isResponding(address)).toBe(true)

@@ -42,7 +42,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   return { backup, phrase: await phraseOf(node.accountDeps, node.account.device) }
 }
 
-it('reports restore progress, and leaves no files when cancelled', async () => {
+it('posts progress while restoring a backup, and leaves no restored files when the restore is cancelled', async () => {
   const { backup, phrase } = await lost()
   const dataDirectory = join(folder, 'data')
   const config = { dataDirectory, deviceName: 'new', deviceKind: 'desktop' } as Config
@@ -71,7 +71,7 @@ it('reports restore progress, and leaves no files when cancelled', async () => {
   expect(left).toEqual(['arrived'])
 })
 
-it('lists the devices that were added before the restored device, but not those added later', () => {
+it('lists the account’s devices that were added before the current device, but not those added later', () => {
   const [lost, own, stranger] = [1, 2, 3].map((n) => didOf(privateKeyOf(new Uint8Array(32).fill(n)))) as [Did, Did, Did]
   const items = [lost, own, stranger].map((did) => ({ did, current: did === own }))
   expect(devicesBefore(items)).toEqual([lost])

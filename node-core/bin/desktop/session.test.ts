@@ -6,7 +6,7 @@ import { keepSession } from './session.ts'
 
 const HOUR = 3_600_000
 
-it('renews the session immediately when it detects that the system has slept, and not before', async () => {
+it('renews the access token at the first check after the clock jumps ahead in system sleep, and not at an earlier check', async () => {
   const clock = fakeClock()
   const asked: string[] = []
   const token = (n: number) => ({ accessToken: `token ${n}`, expiresAt: clock.now() + HOUR, session: 's', instance: 'did:key:z' })

@@ -50,7 +50,7 @@ async function store() {
   return { directory, open, os, parts, made, typedBack }
 }
 
-it('deletes the auto-generated passphrase once the user has chosen their own', async () => {
+it('deletes the key file’s auto-generated passphrase once the user has chosen their own', async () => {
   const { directory, open, os, parts, made } = await store()
   await doKeysTask({ do: 'change-passphrase', next: bytes('my own words') }, parts)
   expect(await made.read()).toBeUndefined()
@@ -63,7 +63,7 @@ it('deletes the auto-generated passphrase once the user has chosen their own', a
   expect(await os.get('device:a')).toEqual(Uint8Array.of(1))
 })
 
-it('keeps the auto-generated passphrase while the key file is still encrypted with it', async () => {
+it('keeps the key file’s auto-generated passphrase when moving the keys to the system keychain fails', async () => {
   const { os, parts, made } = await store()
   os.set = async () => undefined
   await expect(doKeysTask({ do: 'move-to-keychain' }, parts)).rejects.toMatchObject({ code: 'keychain-unavailable' })
@@ -85,7 +85,7 @@ it('returns the recovery phrase as bytes, and zeroes the phrase typed for confir
   expect([...given, ...again].every((byte) => byte === 0)).toBe(true)
 })
 
-it('rejects a recovery phrase that would restore nothing, and zeroes its buffer', async () => {
+it('rejects a malformed recovery phrase, or the current account’s phrase without a backup, and zeroes a checked phrase', async () => {
   const { parts } = await store()
   const check = (text: string, alone: boolean) => doKeysTask({ do: 'check-phrase', phrase: bytes(text), alone }, parts)
   await expect(check('abandon abandon', false)).rejects.toMatchObject({ code: 'phrase-invalid' })

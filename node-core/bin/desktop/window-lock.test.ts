@@ -3,7 +3,7 @@ import { createWindowLock } from './window-lock.ts'
 
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
-it('keeps a session while the windows are unlocked, and reports its end once', async () => {
+it('ends the session and notifies once when the windows are locked, and starts a new session when they are unlocked', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   const seen: string[] = []

@@ -67,8 +67,8 @@ const passphraseFile = async (text = 'correct horse battery staple\n'): Promise<
   return path
 }
 
-describe('a passphrase that was already entered', () => {
-  it('opens the key file without a prompt, or fails if it is wrong', async () => {
+describe('a passphrase supplied in advance', () => {
+  it('opens the key file without a prompt, or throws “keychain-wrong-passphrase” if it is wrong', async () => {
     await use(start([], { passphraseFile: await passphraseFile() }))
     const again = start([], { typed: passphraseBytes('correct horse battery staple') })
     expect(await (await use(again)).get('account:a')).toEqual(secret)
@@ -81,8 +81,8 @@ describe('a passphrase that was already entered', () => {
   })
 })
 
-describe('a new store', () => {
-  it('stores its keys in the system keychain when available, and reports that', async () => {
+describe('a new data directory', () => {
+  it('stores its keys in the system keychain when available, and records that choice in keychain.txt', async () => {
     const os = new MemoryKeychain()
     expect(await use(start([], { openOs: async () => os }))).toBe(os)
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
@@ -100,7 +100,7 @@ describe('a new store', () => {
     expect(await (await use(start(undefined, { credentialsDirectory: credentials }))).get('account:a')).toEqual(secret)
   })
 
-  it('asks for a passphrase twice when there is no keychain, and again when the two differ or it is too short', async () => {
+  it('prompts for a passphrase and its confirmation when there is no keychain, and again if they differ or it is too short', async () => {
     const first = start(['short', 'long enough', 'long enougg', 'long enough', 'long enough'])
     await use(first)
     expect(first.said()).toMatch(/no keychain.*\n.*Enter.*\n/)
@@ -129,7 +129,7 @@ describe('a new store', () => {
     expect(await (await use(start())).get('account:a')).toEqual(secret)
   })
 
-  it('is not created when there is no keychain and no terminal to prompt on', async () => {
+  it('stays empty, with a “keychain-absent” error, when there is no system keychain and no terminal to prompt on', async () => {
     await expect(openKeychain(start().needs)).rejects.toMatchObject({
       code: 'keychain-absent',
       detail: expect.stringContaining('--passphrase-file'),
@@ -138,8 +138,8 @@ describe('a new store', () => {
   })
 })
 
-describe('a store that already has keys', () => {
-  it('does not fall back to another keychain when the system keychain is unavailable', async () => {
+describe('a data directory that already has keys', () => {
+  it('throws “keychain-unavailable” instead of creating a key file when its system keychain is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const path = await passphraseFile()
     for (const needs of [{}, { passphraseFile: path }, { generate: true }]) {
@@ -159,7 +159,7 @@ describe('a store that already has keys', () => {
     expect(opened.name).toBe('passphrase file')
   })
 
-  it('does not create a new key file when the old one is missing', async () => {
+  it('throws “keys-missing” instead of creating a new key file when the old one is missing', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     await rm(join(directory, 'keychain.json'))
@@ -203,7 +203,7 @@ describe('choosing the keychain during account recovery', () => {
     )
   })
 
-  it('renames a key file that cannot be opened, and selects a new place for the keys', async () => {
+  it('renames a key file whose passphrase is unknown, and switches to the system keychain', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const os = new MemoryKeychain()
     expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainForRecovery)).toBe(os)

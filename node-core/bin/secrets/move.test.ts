@@ -67,8 +67,8 @@ const left = async (os: Keychain): Promise<string[]> => {
   return there
 }
 
-describe('moving the keys', () => {
-  it('to a key file verifies the copy, switches to it, then deletes them from the keychain', async () => {
+describe('moving the secret keys between the system keychain and a key file', () => {
+  it('verifies the new key file and switches to it before deleting the keys from the keychain', async () => {
     const { directory, os, open, moved, steps } = await store('os')
     const keychain = open()
     const typed = passphrase()
@@ -84,7 +84,7 @@ describe('moving the keys', () => {
     expect(await (await openFile(directory)).get('tls:a')).toEqual(Uint8Array.of(7))
   })
 
-  it('to the keychain asks for the passphrase, then deletes the key file', async () => {
+  it('asks for the key file’s passphrase, and deletes the file after moving its keys to the keychain', async () => {
     const { directory, os, open, moved } = await store('file')
     const keychain = open()
     await expect(keychain.moveTo('os', [], passphrase('wrong one'))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -97,7 +97,7 @@ describe('moving the keys', () => {
     await found(directory, os)
   })
 
-  it('changes nothing when the destination loses writes or the keys are missing', async () => {
+  it('throws and leaves the keys in place when the destination drops writes or a key to move is missing', async () => {
     const { directory, os, open } = await store('file')
     os.set = async () => undefined
     await expect(open().moveTo('os', [], passphrase())).rejects.toMatchObject({ code: 'keychain-unavailable' })
@@ -112,7 +112,7 @@ describe('moving the keys', () => {
     ['os', 'file', ['filled', 'placed', 'marked', 'emptied']],
     ['file', 'os', ['filled', 'marked', 'emptied']],
   ] as const)(
-    'from %s to %s leaves them readable after an interruption at any step, and completes on the next try',
+    'leaves the keys readable when a move from %s to %s is interrupted at any step, and completes on the next try',
     async (from, to, steps) => {
       for (const last of steps) {
         const { directory, os, open } = await store(from)
@@ -145,7 +145,7 @@ describe('moving the keys', () => {
     },
   )
 
-  it('does not touch an existing key file that was not created by a move', async () => {
+  it('leaves an existing key file unchanged when it is not left over from an earlier move', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

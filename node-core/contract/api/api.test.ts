@@ -7,8 +7,8 @@ import { type Api, api } from './index.ts'
 
 const methods: [string, Method][] = Object.entries(api)
 
-describe('the list of methods', () => {
-  it.each(methods)('%s has a valid name, route and access rule', (name, method) => {
+describe('the API method definitions', () => {
+  it.each(methods)('give %s a valid name, route and access rule', (name, method) => {
     expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
     expect(method.summary).toMatch(/\.$/)
     const { path, pathFields } = addressOf(method)
@@ -23,12 +23,12 @@ describe('the list of methods', () => {
     expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
   })
 
-  it('has no duplicate routes', () => {
+  it('contain no duplicate routes', () => {
     const addresses = methods.map(([, method]) => method.http.replaceAll(/\{\w+\}/g, '{}'))
     expect(new Set(addresses).size).toBe(addresses.length)
   })
 
-  it('pages every list by cursor, with at most 200 entries per page (5,000 for trees, 2,000 for outlines)', () => {
+  it('page every list by cursor, with at most 200 entries per page (5,000 for trees, 2,000 for outlines)', () => {
     for (const [name, method] of methods) {
       if (!('limit' in method.input.shape)) continue
       expect(Object.keys(method.input.shape), name).toContain('cursor')
@@ -38,7 +38,7 @@ describe('the list of methods', () => {
     }
   })
 
-  it('gives each handler the input and output types of its method', () => {
+  it('give each handler the TypeScript input and output types of its method', () => {
     expectTypeOf<Input<Api['conversations.get']>>().toEqualTypeOf<{ conversation: ConversationId }>()
     expectTypeOf<Call<Api['conversations.get']>['account']>().toEqualTypeOf<Did>()
     expectTypeOf<Call<Api['accounts.list']>>().not.toHaveProperty('account')

@@ -9,7 +9,7 @@ import { openApiPage } from './openapi-page.ts'
 const document: any = JSON.parse(JSON.stringify(openApi(api, '1.2.3')))
 
 describe('the OpenAPI document', () => {
-  it.each(Object.entries<Method>(api))('describes the method %s', (name, method) => {
+  it.each(Object.entries<Method>(api))('describes the API method %s', (name, method) => {
     const { verb, path, pathFields, rest } = addressOf(method)
     const operation = document.paths[path][verb.toLowerCase()]
     expect(operation.operationId).toBe(name)
@@ -38,7 +38,7 @@ describe('the OpenAPI document', () => {
       expect(statuses(path, verb), path).toEqual(expect.arrayContaining(['405', '413', '415', '421']))
   })
 
-  it('documents access to the health, metrics and documentation routes', () => {
+  it('marks the health and documentation routes as public, and /metrics as needing a local request or a token', () => {
     for (const path of ['/healthz', '/readyz', '/api/v1/openapi.json', '/api/v1/docs'])
       expect(document.paths[path].get.security, path).toEqual([])
     const { security, description, responses } = document.paths['/metrics'].get
@@ -55,7 +55,7 @@ describe('the OpenAPI document', () => {
     expect(text).not.toMatch(/"\$(defs|schema)"/)
   })
 
-  it('has a human-readable page without scripts', () => {
+  it('is rendered as an HTML page that lists every API method and contains no scripts', () => {
     const page = openApiPage(api, '1.2.3')
     for (const name of Object.keys(api)) expect(page).toContain(`id="${name}"`)
     expect(page).not.toMatch(/<script|\son\w+=/)

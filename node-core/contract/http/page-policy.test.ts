@@ -13,14 +13,14 @@ const scriptIn = (name: string): string => {
     .digest('base64')}`
 }
 
-it('lets each embedded frame run only its own scripts', () => {
+it('allows an embedded frame’s inline script by its exact hash in the Content-Security-Policy', () => {
   expect(scriptIn('artifact-still.html')).toBe(artifactScript)
   expect(scriptIn('artifact-live.html')).toBe(artifactScript)
   expect(scriptIn('artifact-check.html')).toBe(checkScript)
   expect(pageHeadersOf('/artifact-still.html')['content-security-policy']).toContain(`script-src '${artifactScript}';`)
 })
 
-it('applies the main page’s policy to every other path', () => {
+it('returns the main page’s Content-Security-Policy for every path that is not an embedded frame', () => {
   for (const path of ['/index.html', '/assets/a.js', '/artifact-live.html/', '/__proto__', '/constructor', '/toString'])
     expect(pageHeadersOf(path)['content-security-policy']).toBe(pagePolicy)
 })

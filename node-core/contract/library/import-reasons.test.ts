@@ -5,7 +5,7 @@ import { type ImportReasonCode, importReason, importReasons, knownReason, wordsO
 
 const root = join(import.meta.dirname, '../..')
 
-describe('import reason messages', () => {
+describe('messages that explain an import problem', () => {
   it('start in lower case, have no final full stop, and contain only well-formed placeholders', () => {
     for (const [code, sentence] of Object.entries(importReasons)) {
       expect(sentence, code).toMatch(/^[a-z].*[^.\s]$/)
@@ -24,13 +24,13 @@ describe('import reason messages', () => {
     expect(unused).toEqual([])
   })
 
-  it('quote only a bounded amount of text from an export', () => {
+  it('truncate a long value quoted from the imported file to under 300 characters', () => {
     const { params } = importReason('cycle', { message: 'x'.repeat(5000) })
     expect(String(params['message']).length).toBeLessThan(300)
     expect(wordsOf(importReason('cycle', { message: '{field} $&' }))).toBe('its messages form a cycle (at {field} $&)')
   })
 
-  it('are recognized only with a known code and all its parameters', () => {
+  it('are recognized only when their code is known and all their parameters are present', () => {
     const codes = Object.keys(importReasons) as ImportReasonCode[]
     for (const code of codes) {
       const names = [...importReasons[code].matchAll(/\{(\w+)(, number)?\}/g)]

@@ -6,7 +6,7 @@ const [key, nonce] = [new Uint8Array(32).fill(1), new Uint8Array(12)]
 const contents = (comment: string) => ({ content: { comment, units: [], attachments: [] }, published: 1, files: [] })
 const invalid = { code: 'package-invalid' }
 
-it('pads a share package to hide its length, and rejects one with a flipped bit or another share’s id', async () => {
+it('pads an encrypted share to hide its length, and refuses to decrypt it with a flipped bit or another share’s id', async () => {
   const sealed = await sealPackage('a', key, contents('short'), nonce)
   expect(await openPackage('a', key, sealed)).toEqual(contents('short'))
   expect(await sealPackage('a', key, contents('long'.repeat(500)), nonce)).toHaveLength(sealed.length)
@@ -15,7 +15,7 @@ it('pads a share package to hide its length, and rejects one with a flipped bit 
     await expect(openPackage('a', key, sealed.with(at, (sealed[at] ?? 0) ^ 1))).rejects.toMatchObject(invalid)
 })
 
-it('fails with a specific error when a share package decrypts correctly but its content is malformed', async () => {
+it('throws “package-invalid” when an encrypted share decrypts correctly but its content is malformed', async () => {
   const framed = fc
     .json()
     .map((json) => new TextEncoder().encode(json))

@@ -70,7 +70,7 @@ it('forwards requests, upgrades and tasks between cluster processes, and replace
   expect(seen).toEqual(['remote /outer', 'upgrade', 'task'])
 })
 
-it('does not forward a request whose headers the parser could have truncated', async () => {
+it('does not forward a request with 300 headers to another cluster process, since the parser may have dropped some', async () => {
   const padding = Array.from({ length: 300 }, (_, n) => `x${n}: 1`)
   await send('GET', padding)
   await send('GET', [...padding, ...upgrade])

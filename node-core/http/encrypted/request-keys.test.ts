@@ -19,7 +19,7 @@ async function bodyOf(keys: Keys, parts: Uint8Array[]): Promise<string> {
   return Buffer.concat(await Readable.from(request.body).toArray()).toString()
 }
 
-it('decrypts a request only once, even if copies arrive together, and never after a restart', async () => {
+it('decrypts an encrypted request only once, and rejects replays that arrive concurrently or after a restart', async () => {
   const keys = createRequestKeys(fakeClock())
   const parts = await partsFor(await keys.current())
   const results = await Promise.all([1, 2, 3].map(() => bodyOf(keys, parts).catch((error) => error.code)))
@@ -40,17 +40,20 @@ it.for<[string, (parts: Uint8Array[]) => Uint8Array[]]>([
   ['reordered', (parts) => parts.toSpliced(3, 2, ...parts.slice(3, 5).reverse())],
   ['oversized', (parts) => parts.with(2, Uint8Array.of(255, 255, 255, 255))],
   ['made with a weak key', (parts) => parts.with(1, new Uint8Array(32))],
-])('refuses a request that is %s', async ([, alter]) => {
+])('rejects an encrypted request with “bad-request” when it is %s', async ([, alter]) => {
   const keys = createRequestKeys(fakeClock())
   await expect(bodyOf(keys, alter(await partsFor(await keys.current())))).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])('refuses an encrypted request for the URL %j', async (target) => {
-  const keys = createRequestKeys(fakeClock())
-  await expect(bodyOf(keys, await partsFor(await keys.current(), target))).rejects.toMatchObject({ code: 'bad-request' })
-})
+it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])(
+  'rejects an encrypted request with “bad-request” when its inner URL is %j, which is not a valid API path',
+  async (target) => {
+    const keys = createRequestKeys(fakeClock())
+    await expect(bodyOf(keys, await partsFor(await keys.current(), target))).rejects.toMatchObject({ code: 'bad-request' })
+  },
+)
 
-it('still accepts the previous key after a rotation, until it expires', async () => {
+it('decrypts requests made with the previous key after a key rotation, until that key expires', async () => {
   const clock = fakeClock()
   const keys = createRequestKeys(clock)
   const old = await keys.current()

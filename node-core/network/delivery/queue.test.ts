@@ -72,7 +72,7 @@ it('retries a failing host once per back-off period, without delaying deliveries
   expect(await pass(1000)).toEqual(['dead@a', 'one@a', 'two@a'])
 })
 
-it('gives up on a delivery after two weeks, but not at the first failure after a long sleep', async () => {
+it('keeps a 15-day-old queued message after its first failed delivery, and gives up after a day of further failures', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead1@a', 'dead2@a')
@@ -82,7 +82,7 @@ it('gives up on a delivery after two weeks, but not at the first failure after a
   expect(await counts(store)).toEqual({ total: 2, pending: 0 })
 })
 
-it('keeps bounded, expiring state for more than 100,000 failing inboxes', async () => {
+it('trims the delivery queue to 100,000 rows, and later deletes the rows of abandoned deliveries', async () => {
   await using store = await testStore()
   const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
     INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)

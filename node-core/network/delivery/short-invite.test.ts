@@ -69,7 +69,7 @@ it('keeps the handle in a link that has no room for all addresses', () => {
   })
 })
 
-it('reports different errors for a truncated link and an altered one', () =>
+it('throws “invite-incomplete” for a truncated invite link, and “invite-damaged” for one with a changed character', () =>
   fc.assert(
     fc.property(invites, fc.nat(), (invite, seed) => {
       const link = shortLink(invite)

@@ -18,10 +18,13 @@ it.each([
   ['opencode', 'edit', { filePath: 'a.ts', oldString: before, newString: after }],
   ['opencode', 'patch', { patchText: '--- a/a.ts\n+++ b/a.ts\n@@ -1,2 +1,2 @@\n keep\n-old\n+new\n' }],
   ['Cursor', 'StrReplace', { path: 'a.ts', old_string: before, new_string: after }],
-])('shows an edit by %s with the tool %s as a diff, in the library and in a share', (_agent, name, data) => {
-  for (const unit of [call(name, data), { kind: 'tool-call', name, text: JSON.stringify(data, null, 2) }])
-    expect(stepOf(unit)).toMatchObject({ kind: 'edit', changes: [{ path: 'a.ts', lines: [' keep', '-old', '+new'] }] })
-})
+])(
+  'turns a file edit by the agent %s with the tool %s into a diff, whether its input is an object or JSON text',
+  (_agent, name, data) => {
+    for (const unit of [call(name, data), { kind: 'tool-call', name, text: JSON.stringify(data, null, 2) }])
+      expect(stepOf(unit)).toMatchObject({ kind: 'edit', changes: [{ path: 'a.ts', lines: [' keep', '-old', '+new'] }] })
+  },
+)
 
 it.each([
   ['Write', { path: 'a.py', contents: 'x = 1' }, { kind: 'edit', changes: [{ written: 'x = 1' }] }],
@@ -33,7 +36,9 @@ it.each([
   ['Task', { description: 'Look', prompt: 'Find it' }, { kind: 'agent', task: 'Look', prompt: 'Find it' }],
   ['Edit', { file_path: 7 }, { kind: 'other' }],
   ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
-])('recognizes the tool call %s', (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step))
+])('classifies a call to the tool %s as an edit, shell command, plan, subagent or other step', (name, data, step) =>
+  expect(stepOf(call(name, data))).toMatchObject(step),
+)
 
 it('never throws when it formats a tool call, for any tool and input', () => {
   const names = fc.constantFrom('Edit', 'apply_patch', 'shell', 'Read', 'TodoWrite', 'Task', 'Delete')
@@ -49,7 +54,7 @@ it('pairs the results of parallel tool calls by id, and other results in order',
   expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])
 })
 
-it('counts each changed file once, and ignores failed edits', () => {
+it('counts each file that an agent’s tool calls changed once, and ignores failed edits', () => {
   const edit = (path: string, id: string) => call('Edit', { path, old_string: before, new_string: after }, id)
   const shell = ['cd app && npm test', 'cat pytest.ini'].map((command) => call('Bash', { command }))
   const units = [edit('a', '1'), edit('a', '2'), edit('b', '3'), result('No match', '3', true), ...shell]
@@ -57,7 +62,7 @@ it('counts each changed file once, and ignores failed edits', () => {
   expect(tallyOf(units)).toMatchObject({ edited: 1, tests: 1, commands: 1, others: 1 })
 })
 
-it('shows every line of a rewrite that is too large to diff', () => {
+it('shows every line of a file edit that is too large to diff', () => {
   const lines = (prefix: string) => Array.from({ length: 2000 }, (_, n) => prefix + n).join('\n')
   expect(replacementLines(lines('a'), lines('b'))).toHaveLength(4000)
 })

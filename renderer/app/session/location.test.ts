@@ -10,7 +10,7 @@ function addressBar(url: string) {
   return { bar, history: { state: null, replaceState }, location: bar.url }
 }
 
-it('removes the sign-in secret from the URL immediately, whatever its form', () => {
+it('returns the secret from a #link= or #pair= URL fragment and removes it from the address bar, even if malformed', () => {
   for (const secret of ['s'.repeat(43), 'cut', '']) {
     const { bar, history, location } = addressBar(`http://127.0.0.1:4747/?x=1#link=${secret}`)
     expect(takeSecret(location, history)).toEqual({ link: secret })
@@ -21,13 +21,13 @@ it('removes the sign-in secret from the URL immediately, whatever its form', () 
   }
 })
 
-it('leaves a URL without a secret unchanged', () => {
+it('leaves a URL without a sign-in secret unchanged', () => {
   const { bar, history, location } = addressBar('http://127.0.0.1:4747/#chapter')
   expect(takeSecret(location, history)).toBeUndefined()
   expect(bar.url.hash).toBe('#chapter')
 })
 
-it('derives a browser name to show in the list of sessions', () => {
+it('derives a name such as “Chrome on Linux” from the User-Agent string', () => {
   const chrome = 'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/150.0.0.0 Safari/537.36'
   expect(browserName(chrome)).toBe('Chrome on Linux')
   expect(browserName(`${chrome.replace('X11; Linux x86_64', 'Windows NT 10.0')} Edg/150.0`)).toBe('Edge on Windows')

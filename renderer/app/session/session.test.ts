@@ -86,8 +86,8 @@ const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device
     ...kept,
   })
 
-describe('the page’s session', () => {
-  it('signs in with a link once, and with proof of its key afterwards', async () => {
+describe('the browser’s sign-in session', () => {
+  it('signs in with a one-time link first, and with its stored non-extractable key on the next page load', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
@@ -104,7 +104,7 @@ describe('the page’s session', () => {
     expect(next.token()).toBe('token 2')
   })
 
-  it('distinguishes a missing session from an invalid sign-in link', async () => {
+  it('is signed out with the reason “no-session” when none is stored, and “link-invalid” for a wrong sign-in link', async () => {
     const { fetch } = server()
     const none = pageOf(fetch)
     await none.start()
@@ -122,7 +122,7 @@ describe('the page’s session', () => {
     expect(again.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('keeps a sign-in link’s secret until the node has responded', async () => {
+  it('signs in on a later try when the node was offline at the time the sign-in link was opened', async () => {
     const { state, fetch } = server()
     state.online = false
     const page = pageOf(fetch)
@@ -133,7 +133,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('renews once for all requests that were rejected together', async () => {
+  it('renews its token only once when several requests ask for a renewal at the same time', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -141,7 +141,7 @@ describe('the page’s session', () => {
     expect(state.proofs).toBe(1)
   })
 
-  it('continues the renewal when the request that started it is aborted', async () => {
+  it('completes a token renewal for other requests when the request that started it is aborted', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -153,7 +153,7 @@ describe('the page’s session', () => {
     expect(state.proofs).toBe(1)
   })
 
-  it('forgets a session that the node has ended', async () => {
+  it('signs out and deletes the stored session when the node has ended it', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
@@ -178,7 +178,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('reports when a device reaches a different node, and signs nothing for it', async () => {
+  it('is signed out with the reason “other-node”, and signs no challenge, when a node it was not paired with answers', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -201,7 +201,7 @@ describe('the page’s session', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('reports that the device key signed conflicting events, and keeps the key for unsent changes', async () => {
+  it('is signed out with the reason “forked”, and keeps its device key, when the node says the key signed conflicting events', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -218,7 +218,7 @@ describe('the page’s session', () => {
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
   })
 
-  it('keeps a new key when a late response about the old key arrives', async () => {
+  it('signs in with the new device key when the key is replaced while a sign-in with the old key is being rejected', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]
@@ -256,7 +256,7 @@ describe('the page’s session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('stays signed in when the node cannot be reached to end the session', async () => {
+  it('stays signed in and throws “unavailable” when the user signs out while the node is unreachable', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })

@@ -24,7 +24,7 @@ const device = (n: number, fields: Partial<Device> = {}): Device => ({
 const reported = (devices: readonly Device[], known: string, own?: Did) =>
   unknownDevices(devices, known, own).map(({ did }) => did)
 
-it('reports every newly authorized device, whatever the timestamp of its grant', () => {
+it('lists every device not seen before for the new-device alert, whatever its authorization time', () => {
   const before = [device(1), device(2)]
   const known = withKnown('', [didOf(1), didOf(2)], before)
   expect(reported(before, known)).toEqual([])
@@ -33,12 +33,12 @@ it('reports every newly authorized device, whatever the timestamp of its grant',
   expect(reported([device(1, { granted: 0 }), device(2, { state: 'invited', granted: 0 })], '')).toEqual([didOf(1), didOf(2)])
 })
 
-it('does not report this device, or revoked, expired and forked devices', () => {
+it('omits this device and revoked, expired or forked devices from the new-device alert', () => {
   const gone = [device(1, { state: 'revoked' }), device(2, { state: 'expired' }), device(3, { state: 'forked' })]
   expect(reported([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
-it('remembers a bounded number of known devices, and forgets those that the account no longer has', () => {
+it('remembers at most 100 devices as already seen, and forgets those that were removed from the account', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]
   const later = withKnown(known, [didOf(3)], now)

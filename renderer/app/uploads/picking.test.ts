@@ -28,7 +28,7 @@ it('makes one import of a picked folder, without its hidden files', () => {
   expect(pickFolder([file('1.jsonl', '.hidden/1.jsonl')])[0]?.files).toHaveLength(1)
 })
 
-it('reads dropped folders completely, however many batches they take', async () => {
+it('reads every file of a dropped folder when the browser lists its entries in several batches', async () => {
   interface Inside extends Array<string | Inside> {}
   type Node = string | Inside
   const entryOf = (node: Node): FileSystemEntry => {

@@ -53,7 +53,7 @@ it('stops a cancelled upload, and can retry a failed one', async () => {
   expect(uploads.current).toEqual([])
 })
 
-it('reports a file that is no longer readable, rather than a connection error', async () => {
+it('fails an upload with a file error, not a connection error, when the file is no longer readable', async () => {
   const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   const [picked] = files('a')
@@ -64,7 +64,7 @@ it('reports a file that is no longer readable, rather than a connection error', 
   expect(uploads.current).toMatchObject([{ state: 'failed', error: unreadable }])
 })
 
-it('sends a folder as a form with its paths, and does not send an empty folder', async () => {
+it('uploads a folder as form data with relative paths, and fails an empty folder with “import-empty”', async () => {
   const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   const folder = { name: 'p', folder: true, files: [{ path: 'p/x/1.jsonl', file: new File(['1'], '1.jsonl') }] }

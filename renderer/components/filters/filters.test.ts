@@ -3,22 +3,22 @@ import { countFilters, filterInput, libraryDefaults, searchDefaults, toggled } f
 
 const now = new Date(2026, 2, 31, 15, 30).getTime()
 
-describe('filters', () => {
-  it('by default exclude only archived items in the library, and nothing in search', () => {
+describe('conversation list filters', () => {
+  it('by default hide archived conversations in the library, and hide nothing in search', () => {
     expect(filterInput(searchDefaults, now)).toEqual({})
     expect(filterInput(libraryDefaults, now)).toEqual({ archived: false })
     expect(countFilters(libraryDefaults, libraryDefaults)).toBe(0)
     expect(countFilters(searchDefaults, searchDefaults)).toBe(0)
   })
 
-  it('accept several values from one list, and count each', () => {
+  it('allow selecting several sources at once, and count each as one active filter', () => {
     const two = toggled(toggled(libraryDefaults, 'source', 'chatgpt'), 'source', 'claude')
     expect(filterInput(two, now)).toEqual({ source: ['chatgpt', 'claude'], archived: false })
     expect(countFilters(two, libraryDefaults)).toBe(2)
     expect(toggled(two, 'source', 'chatgpt').source).toEqual(['claude'])
   })
 
-  it('start periods at midnight, and include the last day of a custom period', () => {
+  it('start a date range at local midnight, and include the whole last day of a custom range', () => {
     expect(filterInput({ ...searchDefaults, period: 'week' }, now)).toEqual({ from: new Date(2026, 2, 25).getTime() })
     expect(filterInput({ ...searchDefaults, period: 'custom', first: '2026-03-01', last: '2026-03-31' }, now)).toEqual({
       from: new Date(2026, 2, 1).getTime(),

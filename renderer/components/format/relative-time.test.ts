@@ -2,7 +2,7 @@ import { createIntl } from 'react-intl'
 import { expect, it } from 'vitest'
 import { relativeTime } from './relative-time.ts'
 
-it('formats times relative to now', () => {
+it('formats a timestamp as relative text such as “now”, “3 hours ago” or “in 5 minutes”', () => {
   const intl = createIntl({ locale: 'en', messages: {} })
   const minute = 60_000
   const day = 24 * 60 * minute

@@ -4,7 +4,7 @@ import { stripMarkdown } from './strip-markdown.ts'
 
 const plain = (text: string): string => stripMarkdown({ text, marks: [] }).text
 
-describe('stripping Markdown from a snippet', () => {
+describe('stripping Markdown from a search snippet', () => {
   it.each([
     ['## The plan\nFirst', 'The plan\nFirst'],
     ['> quoted\n> twice', 'quoted\ntwice'],
@@ -41,9 +41,9 @@ describe('stripping Markdown from a snippet', () => {
     '**',
     '[a] (b)',
     'f(*args)',
-  ])('leaves %j unchanged', (text) => expect(plain(text)).toBe(text))
+  ])('leaves %j unchanged, since it contains no Markdown formatting', (text) => expect(plain(text)).toBe(text))
 
-  it('keeps a match even when it is inside markup', () => {
+  it('keeps a link’s markup when the search match is inside its URL', () => {
     const text = 'see [the page](https://example.org/quince) **there**'
     const at = text.indexOf('quince')
     expect(stripMarkdown({ text, marks: [[at, at + 6]] })).toEqual({
@@ -52,7 +52,7 @@ describe('stripping Markdown from a snippet', () => {
     })
   })
 
-  it('removes only markup, and highlights the same words', () => {
+  it('never adds or reorders characters, and keeps the highlights on the same words', () => {
     const piece = fc.constantFrom(
       '**',
       '*',

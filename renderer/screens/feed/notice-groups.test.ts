@@ -7,7 +7,7 @@ const notice = (id: string, kind: Notification['kind'], subject: string, hoursAg
   return { id, kind, subject, from, text: '', time: (100 - hoursAgo) * 3_600_000, read: false }
 }
 
-it('groups likes of one post within a day, and never groups replies', () => {
+it('groups notifications for likes of one post within a day, and never groups reply notifications', () => {
   const notices = [
     notice('a', 'like', 'one'),
     notice('b', 'reply', 'one', 1),

@@ -12,12 +12,12 @@ const rows = (times: (number | null)[], firstDay = 1) =>
     firstDay,
   ).map((row) => (row.kind === 'item' ? row.at : row.span.of === 'month' ? new Date(row.span.month).toDateString() : row.span.of))
 
-describe('date groups', () => {
-  it('put future dates from a wrong clock under their month', () => {
+describe('date headings in the conversation list', () => {
+  it('put a conversation dated in a future year under its month instead of “today”', () => {
     expect(rows([at(2027, 9, 28), at(2026, 3, 2, 0), at(2026, 3, 1, 8)])).toEqual(['Fri Oct 01 2027', 0, 'today', 1, 2])
   })
 
-  it('are today, yesterday, this week and then months, each with one heading', () => {
+  it('are today, yesterday, this week and then months, each shown once', () => {
     const times = [
       at(2026, 3, 1, 8),
       at(2026, 3, 1, 0),

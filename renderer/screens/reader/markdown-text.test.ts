@@ -19,7 +19,7 @@ const chosen = (message: string, number: number, text: string, index: number, mo
 })
 
 describe('content blocks copied as Markdown', () => {
-  it('reproduces the exact text of consecutive blocks', () => {
+  it('keep their exact text and conversation order when they are consecutive', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))
@@ -28,18 +28,18 @@ describe('content blocks copied as Markdown', () => {
       }),
     )
   })
-  it('adds a blank line at a gap or at the start of another message', () => {
+  it('are separated by a blank line when a block between them is skipped or another message starts', () => {
     const first = chosen('a', 0, 'One\n\n', 0)
     expect(markdownOf([first, chosen('a', 2, 'Three', 2)])).toBe('One\n\nThree\n')
     expect(markdownOf([first, chosen('b', 0, 'Two', 1)])).toBe('One\n\nTwo\n')
   })
-  it('fences non-Markdown content with a fence longer than any inside it', () => {
+  it('are wrapped in a code fence longer than any inside them when they are tool calls or results', () => {
     const result = chosen('a', 0, 'a\n```\nb', 0, { kind: 'tool-result' })
     expect(markdownOf([result])).toBe('````\na\n```\nb\n````\n')
     const call = chosen('a', 0, '', 0, { kind: 'tool-call', data: { q: 1 } })
     expect(markdownOf([call])).toBe('```json\n{\n  "q": 1\n}\n```\n')
   })
-  it('names the speakers in an exported file', () => {
+  it('get a title heading and a bold speaker name per message when exported as a file', () => {
     const all = [chosen('a', 0, 'Hello', 0, { role: 'user' }), chosen('b', 0, 'Good day', 1)]
     expect(documentOf('A title', all, ({ role }) => role)).toBe('# A title\n\n**user**\n\nHello\n\n**assistant**\n\nGood day\n')
   })

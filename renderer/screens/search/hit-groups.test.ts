@@ -26,7 +26,7 @@ describe('search results', () => {
     ])
   })
 
-  it('open at the matching words', () => {
+  it('link to the matching content block of their conversation, or to the conversation if there is none', () => {
     const message = hit('a', 'message', { unit: 'a1.0' as UnitId })
     expect(addressOf(message.conversation, message)).toBe('/c/a?unit=a1.0')
     expect(addressOf(message.conversation, undefined)).toBe('/c/a')

@@ -10,7 +10,7 @@ const match = (typed: string) => {
   return { named: idsOf(named), others: idsOf(others) }
 }
 
-it('matches commands by name prefix first, then by other words', () => {
+it('returns commands whose name starts with the query separately from those that match only by keyword', () => {
   expect(match('sett')).toEqual({ named: ['settings'], others: [] })
   expect(match('dark').named).toEqual(['dark'])
   expect(match('colour')).toEqual({ named: [], others: ['light', 'dark', 'system'] })

@@ -7,7 +7,7 @@ const author = `${host}/users/ada`
 const note = (fields: object) => ({ id: `${host}/notes/1`, type: 'Note', attributedTo: author, to: [PUBLIC], ...fields })
 const read = (fields: object) => readPost(note(fields), author, 0)
 
-describe('the text of a remote post', () => {
+describe('the text of an incoming ActivityPub post', () => {
   it.each<[string, object, string]>([
     ['Markdown', { mediaType: 'text/markdown', content: 'One\r\n\r\n- **a**\r\n- b' }, 'One\n\n- **a**\n- b'],
     ['plain text with a tag', { mediaType: 'text/plain', content: '<b>a' }, '\\<b>a'],
@@ -27,11 +27,11 @@ describe('the text of a remote post', () => {
       },
       '2031-05-17 12:00 UTC+02:00\n\nHall, Elm Row',
     ],
-  ])('is read from %s', (_name, fields, text) => {
+  ])('is converted to Markdown when the post has %s', (_name, fields, text) => {
     expect(read(fields).content.comment).toBe(text)
   })
 
-  it('keeps an attached link as a link, and drops a script link', () => {
+  it('includes the URL of an attached web link, and omits an attached javascript: link', () => {
     const attachment = [`${host}/essay`, 'javascript:alert(1)'].map((href) => ({ type: 'Link', href }))
     const { comment, attachments } = read({ attachment }).content
     expect(comment).toContain(`${host}/essay`)
@@ -42,7 +42,7 @@ describe('the text of a remote post', () => {
   it.each([
     ['<spoiler> & more', '<spoiler> & more'],
     ['<p>a &amp; b</p>', 'a & b'],
-  ])('converts the content warning %s to %s', (summary, warning) => {
+  ])('has the content warning %s converted to the plain text %s', (summary, warning) => {
     expect(read({ summary }).content.warning).toBe(warning)
   })
 })
@@ -55,18 +55,18 @@ it.each<[string, object]>([
   ['an Image post', { type: 'Image', url: [{ href: `${host}/page`, mediaType: 'text/html' }, `${host}/a.jpg`] }],
   ['the text, beside an emoji', { content: `<img src="${host}/a"><img class="emoji" src="${host}/b">` }],
   ['the text and an attachment alike', { content: `<img src="${host}/a.png">`, attachment: `${host}/a.png` }],
-])('finds exactly one image in a post that has %s', (_name, fields) => {
+])('extracts exactly one image attachment from an ActivityPub post with an image in this form: %s', (_name, fields) => {
   expect(read(fields).content.attachments.map(({ kind }) => kind)).toEqual(['image'])
 })
 
-it('finds the ActivityPub Public address after 100 other recipients, and distinguishes unlisted from public posts', () => {
+it('reads an ActivityPub post as public with Public in “to”, and unlisted with it in “cc”, even after 150 recipients', () => {
   const others = Array.from({ length: 150 }, (_, n) => `${host}/users/${n}`)
   expect(read({ to: [...others, 'as:Public'] })).not.toHaveProperty('unlisted')
   expect(read({ to: others, cc: [...others, PUBLIC] })).toMatchObject({ audience: 'public', unlisted: true })
   expect(read({ to: others }).audience).toBe('direct')
 })
 
-it('attributes a video to its author rather than its channel', () => {
+it('takes the Person as the author of an ActivityPub video that is attributed to both a Group and a Person', () => {
   const attributedTo = [
     { type: 'Group', id: `${host}/channel` },
     { type: 'Person', id: author },

@@ -24,7 +24,7 @@ const soup = fc
   .map((pieces) => pieces.join(''))
 const descendants = (node: Nodes): Nodes[] => [node, ...('children' in node ? node.children.flatMap(descendants) : [])]
 
-describe('remote HTML', () => {
+describe('converting HTML from other servers to Markdown', () => {
   it.each([
     ['<p>a<br>b</p><p><strong>c </strong><em>d</em></p>', 'a\nb\n\n**c** *d*'],
     ['<a href="https://a.example/@b">@<span>b</span></a>', '[@b](https://a.example/@b)'],
@@ -32,9 +32,9 @@ describe('remote HTML', () => {
     ['<blockquote><ol><li>a<ul><li>b</li></ul></li> <li>c</li></ol></blockquote>', '> 1. a\n> \n>    - b\n> 2. c'],
     ['[a<code>]:b</code>', '&#91;a`]:b`'],
     ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
-  ])('converts %s', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
+  ])('produces the equivalent Markdown for %s', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
 
-  it('never produces HTML, images or non-HTTP links', () => {
+  it('never produces raw HTML, images or non-HTTP links', () => {
     fc.assert(
       fc.property(soup, (html) => {
         for (const node of descendants(fromMarkdown(remoteHtmlToMarkdown(html)))) {
@@ -46,7 +46,7 @@ describe('remote HTML', () => {
     )
   })
 
-  it('escapes text that looks like markup', () => {
+  it('escapes text that looks like markup, so that it reads back as the same plain text', () => {
     fc.assert(
       fc.property(soup, (text) => {
         expect(textOf(fromMarkdown(remoteHtmlToMarkdown(markup`<p>${text}</p>`.text)))).toBe(text.replace(/\s+/g, ' ').trim())
@@ -56,7 +56,7 @@ describe('remote HTML', () => {
   })
 
   it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
-    'stops parsing after a limit when %s is repeated 200,000 times',
+    'cuts off the input and outputs at most 200,000 characters when %s is repeated 200,000 times',
     (piece) => {
       const markdown = remoteHtmlToMarkdown(`${piece.repeat(200_000)}END`)
       expect(markdown).not.toContain('END')
@@ -65,7 +65,7 @@ describe('remote HTML', () => {
   )
 })
 
-describe('rendered Markdown', () => {
+describe('Markdown rendered as HTML for other servers', () => {
   it('contains nothing that runs scripts or loads resources', () => {
     const parser = new Parser({
       onopentag(name, { href = 'https:', ...attributes }) {
@@ -80,12 +80,12 @@ describe('rendered Markdown', () => {
     )
   })
 
-  it('keeps tables and formulas readable', () => {
+  it('shows a table as preformatted text and a formula as inline code', () => {
     expect(withoutTables(markdownToHtml('|a|b|\n|-|-:|\n|<|*2*|')).text).toBe('<pre><code>a | b\n&lt; | 2</code></pre>')
     expect(markdownToHtml('\\(a*b*c\\)').text).toBe('<p><code>a*b*c</code></p>')
   })
 
-  it('does not parse text with an excessive number of delimiters', () =>
+  it('is a plain <pre> block when the text has thousands of emphasis and link delimiters', () =>
     expect(markdownToHtml('*['.repeat(5000)).text).toMatch(/^<pre>/))
 
   it('finds hashtags and mentions outside code and links', () => {

@@ -15,13 +15,16 @@ const prompt = (text: string): PostUnit => ({ role: 'user', kind: 'prose', text 
 const answer = (text: string): PostUnit => ({ role: 'assistant', kind: 'prose', text })
 const firstLink = (html: string) => /href="([^"]*)"/.exec(html)?.[1]
 
-it.each(['word ', '"', '𝒳', '#a ', 'www.a.example '])('cuts a long post of %s to an excerpt with a link', (piece) => {
-  const text = piece.repeat(10_000)
-  const html = portableHtml({ ...post, comment: text, units: [answer(text)] })
-  expect(Buffer.byteLength(JSON.stringify(html))).toBeLessThanOrEqual(24 * 1024)
-  expect(firstLink(html)).toBe(post.url)
-  expect(html.isWellFormed()).toBe(true)
-})
+it.each(['word ', '"', '𝒳', '#a ', 'www.a.example '])(
+  'shortens a post of 10,000 repetitions of “%s” to at most 24 KiB of HTML that links to the full post',
+  (piece) => {
+    const text = piece.repeat(10_000)
+    const html = portableHtml({ ...post, comment: text, units: [answer(text)] })
+    expect(Buffer.byteLength(JSON.stringify(html))).toBeLessThanOrEqual(24 * 1024)
+    expect(firstLink(html)).toBe(post.url)
+    expect(html.isWellFormed()).toBe(true)
+  },
+)
 
 it('formats a federated post as its comment, title, link and an excerpt that ends at a paragraph', () => {
   const paragraphs = Array.from({ length: 30 }, (_, n) => answer(`See https://b.example/${n} ${'word '.repeat(30)}end.`))
@@ -32,13 +35,13 @@ it('formats a federated post as its comment, title, link and an excerpt that end
   expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(800)
 })
 
-it('places the post’s link before any links in a short answer or in the comment', () => {
+it('makes the post’s own URL the first link in its HTML, even when its comment or AI answer contains links', () => {
   const units = [answer('See https://b.example')]
   for (const comment of ['', 'From https://c.example'])
     expect(firstLink(portableHtml({ ...post, comment, units }))).toBe(post.url)
 })
 
-it('describes a post by its question and answer, without tool calls', () => {
+it('builds a shared conversation’s description from its question and answer, leaving out tool calls', () => {
   const units = [prompt('Why **tides**?'), { ...answer('{"a":1}'), kind: 'tool-call' as const }, answer('The Moon.')]
   expect(summaryOf({ ...post, units, model: 'gpt-5' }, 'Ada').description).toBe('“Why tides?” gpt-5: The Moon.')
 })

@@ -17,34 +17,40 @@ function setUp() {
   return { state, load }
 }
 
-it.each(['actor', 'missing'])('fetches %s at most once a minute, however many requests need it', async (name) => {
-  const { state, load } = setUp()
-  await Promise.all([load(name), load(name)])
-  await load(name, RECHECK_MS)
-  expect(state.fetches).toBe(1)
-  state.now += RECHECK_MS
-  await load(name, RECHECK_MS)
-  expect(state.fetches).toBe(2)
-})
+it.each(['actor', 'missing'])(
+  'fetches the ActivityPub actor URL “%s” at most once a minute, however many requests need it',
+  async (name) => {
+    const { state, load } = setUp()
+    await Promise.all([load(name), load(name)])
+    await load(name, RECHECK_MS)
+    expect(state.fetches).toBe(1)
+    state.now += RECHECK_MS
+    await load(name, RECHECK_MS)
+    expect(state.fetches).toBe(2)
+  },
+)
 
 it.each([
   ['missing', 0],
   ['actor', 1],
-])('keeps the actor cache bounded when 5,000 %s URLs are requested', async (name, evicted) => {
-  const { state, load } = setUp()
-  await load('known')
-  for (let n = 0; n <= 5000; n++) await load(`${name}${n}`)
-  state.fetches = 0
-  await load('known')
-  expect(state.fetches).toBe(evicted)
-  await load(`${name}0`)
-  expect(state.fetches).toBe(evicted + 1)
-})
+])(
+  'evicts the oldest entry when over 5,000 “%s” URLs are cached, and failed lookups never evict a known actor',
+  async (name, evicted) => {
+    const { state, load } = setUp()
+    await load('known')
+    for (let n = 0; n <= 5000; n++) await load(`${name}${n}`)
+    state.fetches = 0
+    await load('known')
+    expect(state.fetches).toBe(evicted)
+    await load(`${name}0`)
+    expect(state.fetches).toBe(evicted + 1)
+  },
+)
 
-it('strips the @ from a user name that imitates an address', async () =>
+it('removes the @ from a remote actor’s user name, so that it cannot pose as a user of another server', async () =>
   expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
 
-it('refuses a short RSA key', () => {
+it('rejects a remote actor’s 1024-bit RSA public key', () => {
   const publicKeyPem = generateKeyPairSync('rsa', { modulusLength: 1024 }).publicKey.export({ type: 'spki', format: 'pem' })
   expect(parseKey({ publicKeyPem })).toBeUndefined()
 })

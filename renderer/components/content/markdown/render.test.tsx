@@ -168,13 +168,13 @@ describe('Markdown rendering', () => {
     expect(words(markup)).not.toContain('site]:')
   })
 
-  it('shows the number of a footnote that is defined elsewhere', () => {
+  it('shows a footnote reference as a superscript label when the footnote’s definition is missing', () => {
     const text = 'Here.[^n] And [^2] and [^own].\n\n[^own]: Mine.'
     expect(missingNotes(text, '[^2]: Two.')).toBe('[^n]:')
     expect(shown(text, `[^2]: Two.\n\n${missingNotes(text, '[^2]: Two.')}`)).toContain('Here.<sup>n</sup>')
   })
 
-  it('gives a footnote the direction of its own text', () => {
+  it('gives a footnote the text direction (left-to-right or right-to-left) of its own text', () => {
     expect(shown('Here.[^1]\n\n[^1]: Mine.')).toMatch(/<div class="[^"]*note[^"]*" dir="ltr">/)
     expect(shown('Here.[^1]\n\n[^1]: ملاحظة')).toMatch(/<div class="[^"]*note[^"]*" dir="rtl">/)
   })
@@ -190,13 +190,13 @@ describe('Markdown rendering', () => {
     expect(shown('- [x] a')).toContain('checked=""')
   })
 
-  it('handles input designed to be slow to parse or deeply nested', () => {
+  it('renders text without throwing when a Markdown delimiter is repeated 8,000 times', () => {
     for (const one of ['>', '- ', '[', '*a ', '$a ', '\\(', '`', '![', '<a ', '~~', '|-', '_a'])
       expect(shown(one.repeat(8000)).length).toBeGreaterThan(0)
   }, 60_000)
 })
 
-describe('formulas', () => {
+describe('math formulas in Markdown', () => {
   const formulas = (text: string): string[] =>
     [...shown(text).matchAll(/<code[^>]*>([^<]*)<\/code>/g)].map(([, source = '']) => source)
   it.each([
@@ -207,16 +207,18 @@ describe('formulas', () => {
     ['it costs $5 and $6, US$7/US$8, $HOME/$USER', []],
     ['\\$a\\$ and \\\\(b\\\\)', []],
     ['\\(open and $open', []],
-  ])('are distinguished from prices and escapes: %s', (text, found) => expect(formulas(text)).toEqual(found))
+  ])('are recognized between math delimiters, but not in prices or after escapes: %s', (text, found) =>
+    expect(formulas(text)).toEqual(found),
+  )
 
-  it('are displayed as blocks when they stand alone', () => {
+  it('are displayed as blocks instead of inline when they stand alone', () => {
     expect(formulaIn('\n$$\nx\n$$\n\n').trim()).toBe('x')
     expect(formulaIn('\\[ y \\]').trim()).toBe('y')
   })
 })
 
 describe('citations', () => {
-  it('replace the provider’s markers in place', () => {
+  it('are shown as numbers where the AI provider’s citation markers stood in the text', () => {
     const text = 'Soil \ue200cite\ue201 and rain.'
     const citations = [
       { number: 1, start: 5, end: 11, title: 'Soil', url: 'https://soil.example/' },
@@ -227,7 +229,7 @@ describe('citations', () => {
     expect(words(markup)).toBe('Soil 1 and rain2.')
   })
 
-  it('leave no marker characters, at any position (property)', () => {
+  it('leave no citation marker characters in the rendered text, wherever they are placed (property)', () => {
     fc.assert(
       fc.property(text, fc.nat(60), fc.nat(60), (one, a, b) => {
         const citations = [{ number: 1, start: Math.min(a, b), end: Math.max(a, b), title: 'T' }]
@@ -240,7 +242,7 @@ describe('citations', () => {
   })
 })
 
-it('accepts only web and mail URLs without credentials', () => {
+it('accepts only web and mail URLs without credentials as link targets', () => {
   expect(safeHref('https://e.example/a?b#c')).toBe('https://e.example/a?b#c')
   expect(safeHref('MAILTO:a@e.example')).toBe('mailto:a@e.example')
   for (const address of [

@@ -30,16 +30,16 @@ describe('find in conversation', () => {
     expect(matchesIn([seen], 'hidden', false)).toHaveLength(0)
     expect(matchesIn([unit('```js\nlet x\n```', { kind: 'code', code: 'let x' })], 'js', false)).toHaveLength(0)
   })
-  it('leaves out hidden messages until they are shown', () => {
+  it('finds matches in hidden messages only when hidden messages are shown', () => {
     const units = [unit('word', { hidden: true }), unit('word', { first: false }), unit('word')]
     expect(matchesIn(units, 'word', false)).toEqual([{ index: 2, nth: 0 }])
     expect(matchesIn(units, 'word', true)).toHaveLength(3)
   })
-  it('maps matches to positions in the original text', () => {
+  it('returns a match’s range in the original text, even when case and whitespace differ from the query', () => {
     const text = 'İstanbul: the CAFÉ\n\t  noir'
     expect(matchRanges(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
   })
-  it('finds any text within itself, and returns only equivalent matches', () => {
+  it('finds any string embedded in random text, and every match contains it after case and accent folding', () => {
     const word = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 6 }).filter((text) => folded(text).trim() !== '')
     fc.assert(
       fc.property(word, fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }), (sought, before, after) => {

@@ -7,21 +7,21 @@ const unit = (text: string, kind: Unit['kind'] = 'prose') =>
   ({ id: 'u', message: 'm', role: 'user', kind, text, part: 0 }) as Unit
 const edit = (original: string, text: string, updated = 1) => ({ id: `${updated}`, text, updated, edits: { original } }) as Note
 
-describe('the user’s edit of a text', () => {
-  it('is the edit made for the current text, or else the newest edit that can be reapplied to it', () => {
+describe('the user’s edit of a message’s text', () => {
+  it('is chosen by matching the current text, or else an edit of an older text is reapplied to the current one', () => {
     expect(versionOf(unit('now'), [edit('before', 'x', 9), edit('now', 'mine')])?.text).toBe('mine')
     expect(versionOf(unit('one two, three'), [edit('one two', 'one 2')])?.text).toBe('one 2, three')
     expect(versionOf(unit('now'), [edit('now', 'now')])).toBeUndefined()
     expect(versionOf(unit('now'), [])).toBeUndefined()
   })
 
-  it('is copied with the blank lines that separate it from the following text', () => {
+  it('keeps the original text’s trailing blank lines when it is exported', () => {
     expect(unitForExport(unit('one\n\n'), [edit('one\n\n', 'two')]).text).toBe('two\n\n')
     const plain = unit('one\n\n')
     expect(unitForExport(plain, [])).toBe(plain)
   })
 
-  it('is offered only for text content', () => {
+  it('is allowed for non-empty prose, but not for code, tool calls or attachments', () => {
     expect(isEditable(unit('a'))).toBe(true)
     expect(isEditable(unit(''))).toBe(false)
     for (const kind of ['code', 'tool-call', 'attachment'] as const) expect(isEditable(unit('a', kind))).toBe(false)

@@ -92,13 +92,13 @@ describe('transcript rows', () => {
     })
     expect(under).toEqual([0, 0, 1, 0, 1, 2, 0, 1])
   })
-  it('shows all messages of a group once one is expanded', () => {
+  it('shows all messages of a collapsed group once one of them is expanded', () => {
     expect(kinds(units, [messageId(3)])).toEqual(['unit', 'unit', 'unit', 'unit', 'none', 'unit', 'unit'])
     const rows = rowsFor(units, [messageId(3)])
     const lines = units.map((_, index) => rows.at(index)).map((row) => row.kind === 'unit' && row.fold !== undefined)
     expect(lines).toEqual([false, false, true, false, false, false, false])
   })
-  it('shows hidden messages on request', () => {
+  it('shows hidden messages when the option to show them is on', () => {
     expect(kinds(units, [], true)).toEqual(['unit', 'unit', 'fold', 'none', 'unit', 'fold', 'unit'])
   })
   it('shows a placeholder row for content that is not loaded yet', () => {
@@ -115,7 +115,7 @@ describe('transcript rows', () => {
       [true, true],
     ])
   })
-  it('gives each content block the link and footnote definitions of its message', () => {
+  it('attaches link definitions from other blocks of the same message to a row, but not those from other messages', () => {
     const [first, second] = talk({ text: 'See [the notes][1]' }, { text: '[1]: https://example.org' })
     if (!first || !second) throw new Error('There are two.')
     const other = { ...second, id: `${first.message}-1` as UnitId, message: first.message, first: false }
@@ -127,7 +127,7 @@ describe('transcript rows', () => {
     expect(around([first, second])).toBeUndefined()
   })
 
-  it('returns the same rows in any access order, and omits no message of a collapsed group', () => {
+  it('returns the same rows in whatever order they are requested, and includes every visible message', () => {
     const output = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),

@@ -9,7 +9,7 @@ const press = (code: string, ...held: ('ctrl' | 'alt' | 'shift' | 'meta')[]) => 
   metaKey: held.includes('meta'),
 })
 
-it('names the held modifiers, and the pressed key by its physical position', () => {
+it('converts a key press to a shortcut string such as Control+Shift+V, using the key’s physical code', () => {
   expect(acceleratorOf(press('KeyV', 'ctrl', 'shift'), false)).toBe('Control+Shift+V')
   expect(acceleratorOf(press('Space', 'alt', 'meta'), true)).toBe('Alt+Command+Space')
   expect(acceleratorOf(press('ArrowUp', 'meta'), false)).toBe('Super+Up')
@@ -17,7 +17,7 @@ it('names the held modifiers, and the pressed key by its physical position', () 
   expect(acceleratorOf(press('Digit3', 'ctrl'), false)).toBe('Control+3')
 })
 
-it('rejects combinations used for typing, and keys without a modifier', () => {
+it('returns no shortcut for a key without a modifier, a modifier alone, Shift+letter or Ctrl+Enter', () => {
   for (const one of [press('KeyV'), press('KeyV', 'shift'), press('F5'), press('ControlLeft', 'ctrl'), press('Enter', 'ctrl')])
     expect(acceleratorOf(one, false)).toBeUndefined()
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { accessLevelOf, grantableLevels } from './session-rights.ts'
 
-it('never displays fewer capabilities than a session really has', () => {
+it('labels a session “read”, “write” or “all”, rounding up so that the label covers all of its permissions', () => {
   expect(accessLevelOf(['read'])).toBe('read')
   expect(accessLevelOf(['write'])).toBe('write')
   expect(accessLevelOf(['read', 'write'])).toBe('write')
@@ -9,7 +9,7 @@ it('never displays fewer capabilities than a session really has', () => {
   expect(accessLevelOf(['read', 'write', 'share', 'admin'])).toBe('all')
 })
 
-it('offers to delegate only the capabilities that the session has', () => {
+it('offers only those access levels for a new session that the current session’s permissions cover', () => {
   expect(grantableLevels(['read', 'write', 'share', 'admin'])).toEqual(['read', 'write', 'all'])
   expect(grantableLevels(['read', 'admin'])).toEqual(['read'])
   expect(grantableLevels([])).toEqual([])
