@@ -94,7 +94,7 @@ describe('a device’s keys', () => {
     expect(await makeDeviceKeys({ subtle: { generateKey } } as unknown as Crypto)).toBeUndefined()
   })
 
-  it('can be encoded as text', () => {
+  it('are encoded as base64url exactly as Node does it, and decoded to the same bytes', () => {
     const bytes = Uint8Array.from({ length: 256 }, (_, n) => n)
     for (let end = 0; end < 256; end++) {
       const text = Buffer.from(bytes.subarray(0, end)).toString('base64url')
@@ -117,7 +117,7 @@ describe('a paired device’s web page', () => {
     expect([page.token(), state.proofs]).toEqual(['token 8', 2])
   })
 
-  it('forgets its key when the node says that it was revoked, and only then', async () => {
+  it('deletes its key only when the node answers that the device was revoked', async () => {
     const { device, state, page } = await setUp()
     state.known = false
     await page.start()

@@ -26,8 +26,8 @@ const idOf = async (bytes: Uint8Array): Promise<string> => CID.createV1(0x55, aw
 
 /** @param open makes an empty store, of its own for each call */
 export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): void {
-  describe(`${adapter} implements the blobs port`, () => {
-    it('returns the stored bytes by content id, for sizes around every boundary', async () => {
+  describe(`blob storage with ${adapter}`, () => {
+    it('returns the stored bytes by content id, for sizes from 0 to 3 MB, including those around 64 KiB and 1 MiB', async () => {
       const blobs = await open()
       for (const size of [0, 1, 65_535, 65_536, 65_537, 131_072, 1 << 20, (1 << 20) + 1, 3_000_000]) {
         const bytes = some(size)
@@ -41,7 +41,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       }
     })
 
-    it('copies its input, so a source may reuse its buffer', async () => {
+    it('stores the right bytes when the source stream reuses one buffer for every chunk', async () => {
       const blobs = await open()
       const reused = async function* () {
         const buffer = new Uint8Array(4)
@@ -66,7 +66,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       }
     })
 
-    it('reads any byte range', async () => {
+    it('returns exactly the requested byte range of a stored file', async () => {
       const blobs = await open()
       const bytes = some(200_000)
       const { id } = await blobs.put(alice, inPieces(bytes))
@@ -81,7 +81,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       )
     })
 
-    it('refuses ranges outside the file', async () => {
+    it('rejects a read of a byte range outside the file', async () => {
       const blobs = await open()
       const { id } = await blobs.put(alice, inPieces(some(10)))
       for (const range of [
@@ -132,7 +132,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(await blobs.size(bob, others)).toBe(10)
     })
 
-    it('stores nothing from a stream that fails or is cancelled, early or late, and closes the stream', async () => {
+    it('stores nothing when the source stream throws or the write is cancelled, and closes a cancelled source', async () => {
       const blobs = await open()
       for (const pieces of [0, 2, 40]) {
         const failure = new Error('the source failed')
@@ -160,7 +160,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       expect(await blobs.used(alice)).toBe(0)
     })
 
-    it('does not wait for a stalled source once it is cancelled', async () => {
+    it('rejects a cancelled write with “cancelled” even when its source stream has stalled', async () => {
       const blobs = await open()
       const controller = new AbortController()
       const silent = async function* () {
@@ -171,7 +171,7 @@ export function blobsAcceptance(adapter: string, open: () => Promise<Blobs>): vo
       await expect(blobs.put(alice, silent(), controller.signal)).rejects.toMatchObject({ code: 'cancelled' })
     })
 
-    it('stops reading when it is cancelled', async () => {
+    it('rejects a read with “cancelled” when its abort signal has fired', async () => {
       const blobs = await open()
       const { id } = await blobs.put(alice, inPieces(some(100)))
       await expect(readAll(blobs.read(alice, id, undefined, AbortSignal.abort()))).rejects.toMatchObject({ code: 'cancelled' })

@@ -57,7 +57,7 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       expect(await keychain.get(entry)).toEqual(Uint8Array.of(7))
     })
 
-    it('is unaffected when the caller modifies the buffers', async () => {
+    it('keeps a stored secret unchanged when the caller overwrites the buffer that it passed in or got back', async () => {
       const { keychain } = await open()
       // A Buffer’s slice is no copy.
       for (const secret of [Uint8Array.of(1, 2, 3), Buffer.from([1, 2, 3])]) {
@@ -71,7 +71,7 @@ export function keychainAcceptance(adapter: string, open: () => Promise<OpenKeyc
       }
     })
 
-    it('loses nothing when several entries are set at once', async () => {
+    it('stores all of eight entries that are set concurrently', async () => {
       const { keychain, reopen } = await open()
       await Promise.all(Array.from({ length: 8 }, (_, i) => keychain.set(`entry ${i}`, Uint8Array.of(i))))
       const later = (await reopen?.()) ?? keychain

@@ -27,14 +27,14 @@ export function presenceSuite(name: string, open: () => Promise<PresenceStore>):
       expect((await store.get('order', 'k'))?.counter).toBe(top)
     })
 
-    it('lets exactly one of several concurrent writers win', async () => {
+    it('accepts exactly one of four concurrent updates with the same counter', async () => {
       const store = await open()
       const won = await Promise.all([0, 1, 2, 3].map((value) => store.put('race', 'k', { counter: 1, value }, LONG_MS)))
       expect(won.filter(Boolean)).toHaveLength(1)
       expect((await store.get('race', 'k'))?.value).toBe(won.indexOf(true))
     })
 
-    it('expires each entry separately, together with its counter', async () => {
+    it('drops only the expired entry, and then accepts a lower counter for its key', async () => {
       const store = await open()
       await store.put('expiry', 'long', { counter: 1, value: 0 }, LONG_MS)
       await store.put('expiry', 'short', { counter: 5, value: 0 }, 30)

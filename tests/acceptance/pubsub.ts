@@ -19,7 +19,7 @@ export function pubSubSuite(name: string, open: () => Promise<PubSub>): void {
       expect([first, other]).toEqual([second, []])
     })
 
-    it('keeps delivering when another subscriber leaves or throws', async () => {
+    it('keeps delivering messages to a subscriber when another one unsubscribes or throws', async () => {
       const bus = await open()
       const leaving = new AbortController()
       const left = await collect(bus, 'c', leaving.signal)

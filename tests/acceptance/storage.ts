@@ -52,7 +52,7 @@ export function storageAcceptance(
         expect((await storage.facts()).schemaVersion).toBe(2)
       })
 
-      it('reject a table that is not STRICT, and wrong version numbers', async () => {
+      it('fail when they create a table that is not STRICT, or when their version numbers do not start at 1', async () => {
         const loose: Migration = { version: 1, name: 'loose', sql: 'CREATE TABLE loose (id INTEGER)' }
         await expect(open([loose])).rejects.toMatchObject({ code: 'internal', detail: expect.stringContaining('loose') })
         await expect(open([{ ...loose, version: 2 }])).rejects.toMatchObject({ code: 'internal' })
@@ -64,7 +64,7 @@ export function storageAcceptance(
       })
     })
 
-    describe('values', () => {
+    describe('SQL values', () => {
       it('round-trip, with integers beyond the safe range as bigint', async () => {
         const select = 'SELECT ? AS a, ? AS b, ? AS c, ? AS d, ? AS e'
         const values = [null, 1.5, 'text – ☃', new Uint8Array([0, 1, 255]), 2n ** 60n] as const
@@ -73,7 +73,7 @@ export function storageAcceptance(
         expect(Uint8Array.from(row?.d ?? [])).toEqual(values[3])
       })
 
-      it('are returned as numbers when that is exact, by every read method', async () => {
+      it('are read as numbers within the safe integer range and as bigint beyond it, by all, get and iterate', async () => {
         const bounds = [Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER, -0.5, 1]
         const sql = 'SELECT column1 AS n FROM (VALUES (?), (?), (?), (?)) t'
         const wanted = bounds.map((n) => ({ n }))
@@ -87,7 +87,7 @@ export function storageAcceptance(
         expect(await storage.get('SELECT 9007199254740993 AS n')).toEqual({ n: 9007199254740993n })
       })
 
-      it('are exact in the result of a write statement, which runs only once', async () => {
+      it('include an exact bigint from INSERT … RETURNING, without the row being inserted twice', async () => {
         const sql = 'INSERT INTO part VALUES (1, ?) RETURNING n'
         const rows = await storage.transaction((tx) => tx.all(sql, [2n ** 60n]))
         expect(rows).toEqual([{ n: 2n ** 60n }])
@@ -96,7 +96,7 @@ export function storageAcceptance(
     })
 
     describe('transactions', () => {
-      it('see their own writes and return counts and keys', async () => {
+      it('read their own uncommitted writes, and return the number of changed rows', async () => {
         const answer = await storage.transaction(async (tx) => {
           const one = await tx.run(insert, ['one', new Uint8Array([7])])
           const both = await tx.run('UPDATE thing SET bytes = NULL')
@@ -130,7 +130,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first', 'kept'])
       })
 
-      it('refuse broken references and wrong types', async () => {
+      it('fail on a foreign key violation and on a value of the wrong column type', async () => {
         const orphan = storage.transaction((tx) => tx.run('INSERT INTO part VALUES (99, 1)'))
         await expect(orphan).rejects.toMatchObject({ code: 'internal' })
         const wrong = storage.transaction((tx) => tx.run('INSERT INTO part VALUES (1, ?)', ['x']))
@@ -168,7 +168,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first', 'whole'])
       })
 
-      it('cannot be used after they have ended', async () => {
+      it('reject statements that are run after the transaction has ended', async () => {
         const leaked = await storage.transaction(async (tx) => [tx] as const)
         await expect(leaked[0].run(insert, ['late', null])).rejects.toMatchObject({ code: 'internal' })
         await storage.transaction(async () => {
@@ -177,7 +177,7 @@ export function storageAcceptance(
         expect(await namesNow()).toEqual(['first'])
       })
 
-      it('are the only way to write', async () => {
+      it('are required for writes: an INSERT through all, get or iterate is rejected', async () => {
         await expect(storage.all(insert, ['sly', null])).rejects.toMatchObject({ code: 'internal' })
         await expect(storage.get(`${insert} RETURNING id`, ['sly', null])).rejects.toMatchObject({ code: 'internal' })
         await expect(collect(storage.iterate(`${insert} RETURNING id`, ['sly', null]))).rejects.toMatchObject({
@@ -187,8 +187,8 @@ export function storageAcceptance(
       })
     })
 
-    describe('iterated results', () => {
-      it('read a snapshot while others write, and can run concurrently', async () => {
+    describe('row iterators', () => {
+      it('do not see rows inserted after they started, while a second iterator does', async () => {
         for (let n = 0; n < 20; n++) await add(`a${n}`)
         const seen: string[] = []
         for await (const { name } of storage.iterate<{ name: string }>(names)) {
@@ -200,7 +200,7 @@ export function storageAcceptance(
         expect(seen).toEqual(['first', ...Array.from({ length: 20 }, (_, n) => `a${n}`)])
       })
 
-      it('can still be read inside a transaction while it writes', async () => {
+      it('yield only the original rows when their own transaction inserts rows meanwhile', async () => {
         for (let n = 0; n < 5; n++) await add(`a${n}`)
         const seen = await storage.transaction(async (tx) => {
           const rows: string[] = []
@@ -214,14 +214,14 @@ export function storageAcceptance(
         expect(await namesNow()).toHaveLength(12)
       })
 
-      it('can be abandoned early', async () => {
+      it('leave the database writable when the loop over them ends early', async () => {
         for (let n = 0; n < 5; n++) await add(`a${n}`)
         for (let round = 0; round < 5; round++) for await (const _ of storage.iterate(names)) break
         await add('after')
         expect(await namesNow()).toHaveLength(7)
       })
 
-      it('fail on an invalid statement', async () => {
+      it('throw on an invalid SQL statement', async () => {
         await expect(collect(storage.iterate('SELECT nothing FROM nowhere'))).rejects.toMatchObject({ code: 'internal' })
       })
     })
@@ -233,7 +233,7 @@ export function storageAcceptance(
       })
       afterEach(() => rm(directory, { recursive: true }))
 
-      it('passes an intact store in the integrity check', async () => {
+      it('finds no problem in an intact database with the integrity check', async () => {
         expect(await storage.check()).toEqual([])
       })
 
@@ -263,7 +263,7 @@ export function storageAcceptance(
         copy.close()
       })
 
-      it('stops when it is cancelled', async () => {
+      it('rejects an integrity check, a shrink and a copy with “cancelled” when the abort signal has fired', async () => {
         const signal = AbortSignal.abort()
         await expect(storage.check(signal)).rejects.toMatchObject({ code: 'cancelled' })
         await expect(storage.shrink(signal)).rejects.toMatchObject({ code: 'cancelled' })
@@ -271,7 +271,7 @@ export function storageAcceptance(
       })
     })
 
-    it('finishes queued work when it closes, and accepts no more', async () => {
+    it('finishes queued work before the database closes, and rejects later calls', async () => {
       const asked = [add('one'), add('two')]
       await storage[Symbol.asyncDispose]()
       expect(await Promise.all(asked)).toHaveLength(2)
@@ -280,7 +280,7 @@ export function storageAcceptance(
       await storage[Symbol.asyncDispose]()
     })
 
-    it('reports a full disk, keeps its data, and stays usable', async () => {
+    it('rejects a write with “storage-full” on a full disk, keeps existing rows, and accepts a smaller write', async () => {
       const tight = await open([...schema, { version: 3, name: 'tight', sql: fullDisk }])
       await expect(fill(tight, 100)).rejects.toMatchObject({ code: 'storage-full', retryable: true })
       const swallowing = tight.transaction(async (tx) => {

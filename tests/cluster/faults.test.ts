@@ -130,7 +130,7 @@ it('delivers a share posted through one node to a WebSocket client on another', 
   await everyoneWrites()
 })
 
-it('moves the accounts of a killed node, and resumes their WebSocket clients', async () => {
+it('serves a killed node’s accounts from the other nodes, and their WebSocket clients reconnect and get new posts', async () => {
   const { service } = await holderOf(reader)
   const before = connections
   await service.kill()
@@ -141,7 +141,7 @@ it('moves the accounts of a killed node, and resumes their WebSocket clients', a
   await cluster.proxy.healthy('nodes', 3)
 })
 
-it('takes over an account from a paused process, which cannot write stale data when it resumes', async () => {
+it('moves an account from a paused process to another, and keeps accepting writes when the paused one resumes', async () => {
   const paused = await holderOf(author)
   paused.service.pause()
   // These wait in the paused process's socket buffers.
@@ -155,7 +155,7 @@ it('takes over an account from a paused process, which cannot write stale data w
   await shareArrives('After a pause', paused.url)
 })
 
-it('keeps writing while Redis is down, and notifies again once it is back', async () => {
+it('accepts writes while Redis is down, and pushes new posts to WebSocket clients once it is back', async () => {
   await cluster.redis.service.kill()
   await everyoneWrites()
   await cluster.redis.service.start()

@@ -72,7 +72,7 @@ it('moves an account into and out of the cluster, and keeps its files in object 
   await expect.poll(storedObjects, { timeout: 30_000 }).toBe(0)
 })
 
-it('counts a client’s requests across all nodes', async () => {
+it('applies one rate limit to a client whose requests are spread over three nodes', async () => {
   const headers = { 'x-forwarded-for': '192.0.2.7' }
   let allowed = 0
   for (let sent = 0; sent < RATE_LIMIT + 30; sent++) {

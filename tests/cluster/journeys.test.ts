@@ -82,7 +82,7 @@ it('imports, searches, edits, deletes and rebuilds with the same results on SQLi
   expect(onPostgres).toEqual(onSqlite)
 })
 
-describe.for(databases)('the product on %s', (database) => {
+describe.for(databases)('a node that stores its data in %s', (database) => {
   it('syncs both ways with a paired laptop', async () => {
     await using server = await nodeOn(database)
     await importZip(server, await exportZip())
@@ -113,7 +113,7 @@ describe.for(databases)('the product on %s', (database) => {
     expect(server.errors).toEqual([])
   })
 
-  it('pages through feed activity from several years', async () => {
+  it('lists cached feed entries from several years newest first, across pages', async () => {
     await using node = await nodeOn(database)
     const limits = () => ({ items: 100, bytes: Infinity })
     const cache = createCache<number>(node.context, {
@@ -134,7 +134,7 @@ describe.for(databases)('the product on %s', (database) => {
     expect(await cache.count(node.did, { group: 'feed' })).toBe(0)
   })
 
-  it('shares with followers and a circle on another node, takes replies and revokes', async () => {
+  it('delivers public and circle posts to another node, receives a reply, and removes a revoked post from the feed', async () => {
     await using ada = await nodeOn(database, { handle: 'ada' })
     await using bo = await nodeOn(database, { handle: 'bo' })
     await follow(bo, ada)

@@ -54,7 +54,7 @@ beforeEach(async () => {
 })
 afterAll(async () => void (await Promise.all([one?.close(), two?.close()])))
 
-it('creates one first account and one node key, and gives each account to exactly one process', () => {
+it('gives two processes the same first account and node key, and opens each account in exactly one of them', () => {
   expect(two.context.host.first).toBe(one.context.host.first)
   expect(two.context.instance.did).toBe(one.context.instance.did)
   expect([ada, bo].map(({ did }) => [one, two].map(({ node }) => node.accounts.includes(did)))).toEqual([
@@ -63,7 +63,7 @@ it('creates one first account and one node key, and gives each account to exactl
   ])
 })
 
-it('forwards uploads, event streams, WebSockets and API tokens', async () => {
+it('forwards uploads, event streams, WebSockets and API token requests to the process that serves the account', async () => {
   const headers = { authorization: `Bearer ${ada.token}` }
   const stream = await fetch(`${two.url}/api/v1/events/stream`, { headers })
   const live = await openLive(portOf(two), { token: ada.token, by: 'subprotocol' })
@@ -82,7 +82,7 @@ it('forwards uploads, event streams, WebSockets and API tokens', async () => {
   expect(two.node.accounts).not.toContain(ada.did)
 })
 
-it('delivers between accounts on different processes, and serves their pages and links from either', async () => {
+it('delivers posts between accounts on different processes, and serves their public pages from either process', async () => {
   await bo.call(one.url, 'people.follow', { who: addressOf('ada') })
   await expect.poll(async () => (await ada.call(two.url, 'profile.get', {})).profile?.followers, longPoll).toBe(1)
   const { id } = await ada.call(two.url, 'shares.create', { comment: 'Across processes', policy: { public: true } })
@@ -125,14 +125,14 @@ it('renews a browser’s session through either process', async () => {
   for (const { url } of [one, two]) expect((await send(url, 'notes.list', {}, renewed.accessToken)).status).toBe(401)
 })
 
-it('keeps handles unique across processes, and frees a changed one', async () => {
+it('refuses a handle that is in use on another process, and allows it once its owner has changed theirs', async () => {
   const cy = await newUser(two, one, 'cy')
   await expect(cy.call(one.url, 'profile.set', { handle: 'Ada' })).rejects.toMatchObject({ code: 'already-there' })
   await cy.call(one.url, 'profile.set', { handle: 'cyan' })
   await newUser(one, two, 'cy')
 })
 
-it('delivers a report to the operator, whichever process holds the reporter’s account', async () => {
+it('shows abuse reports to the operator only, whichever process serves the reporter’s account', async () => {
   await ada.call(one.url, 'reports.create', { who: bo.did })
   await bo.call(two.url, 'reports.create', { who: ada.did })
   const operator = await signIn(one.url, (await two.node.signInUrl('')) ?? '')
@@ -169,7 +169,7 @@ it('accepts forwarded requests only from processes with the master key', async (
   expect((await fetch(`${one.url}/api/v1/accounts`, { headers })).status).toBe(401)
 })
 
-it('cancels the previous process’s unfinished file deletions when another process takes over the account', async () => {
+it('rejects a process’s file deletion and keeps the file when another process takes over the account meanwhile', async () => {
   const account = await one.context.host.create()
   const { id } = await one.context.blobs.put(account.did, inPieces(Uint8Array.of(1)))
   const paused = await openFsBlobs({

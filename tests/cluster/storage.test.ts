@@ -54,7 +54,7 @@ keychainAcceptance('PostgreSQL', async () => {
   return { keychain: await keychainOn(url, key), reopen: () => keychainOn(url, key) }
 })
 
-it('stores keys encrypted, and refuses another master key', async () => {
+it('stores secrets encrypted in PostgreSQL, and fails to open the keychain with a different master key', async () => {
   const url = await emptySchema()
   const secret = randomBytes(32)
   await (await keychainOn(url, randomBytes(32))).set('entry', secret)
@@ -112,7 +112,7 @@ describe('account leases in a cluster', () => {
   const setKey = (name: string): string =>
     `INSERT INTO keychain_entry VALUES ('${name}', 'a') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`
 
-  it('protect the account’s row and the keys of its current and former devices from other processes, but not its quota', async () => {
+  it('stop other processes from changing the account’s row or its device keys, but let them change its quota', async () => {
     const { one, two } = await withAccount()
     for (const text of [setKey('device:new'), setKey('node:laptop'), 'UPDATE account SET quota = 5']) await two.run(text)
     const entries = ['device:laptop', 'device:old', 'node:laptop', 'tls:laptop', 'tls:old']
@@ -135,7 +135,7 @@ describe('account leases in a cluster', () => {
     await expect(leaseCheck(one.storage, 'one')(ada)).rejects.toMatchObject(fenced)
   })
 
-  it('are checked for each account of a transaction', async () => {
+  it('reject a transaction that writes to several accounts when the process lacks the lease for one of them', async () => {
     const { leases, storage, run } = await member(await emptySchema(), 'one')
     for (const account of [171, 5]) await leases.acquire(account)
     await run('INSERT INTO item VALUES (171, 1), (5, 1), (171, 2)')
@@ -147,7 +147,7 @@ describe('account leases in a cluster', () => {
     }
   })
 
-  it('pass to a new holder only after the previous holder’s open transaction ends, and the previous holder’s next transaction fails', async () => {
+  it('change holder only after the old holder’s open transaction ends, and its next write fails', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -175,7 +175,7 @@ describe('account leases in a cluster', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([])
   })
 
-  it('refuse further writes after a commit whose outcome is unknown, until they are resumed', async () => {
+  it('reject writes after the connection is lost in a transaction, until resume() is called', async () => {
     const url = await emptySchema()
     let uncertain = 0
     const one = await member(url, 'one', { onUncertainCommit: () => uncertain++ })

@@ -41,7 +41,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     ['a renamed field', '"lastSynced"', '"synced"'],
     ['a removed enum value', '"chatgpt",', ''],
     ['a new required input', '"required":["text"]', '"required":["text","title"]'],
-  ])('fails the compatibility check for %s', (_, from, to) => {
+  ])('detects %s as a breaking change to the OpenAPI document', (_, from, to) => {
     expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
   })
 })

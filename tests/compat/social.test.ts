@@ -90,7 +90,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       expect([...ada.errors, ...bo.errors]).toEqual([])
     })
 
-    it('recovers through reconciliation a post from before the upgrade whose delivery was lost', async () => {
+    it('fetches a post from its author after the upgrade when the post’s queued delivery was lost', async () => {
       const start = upgradedNodes()
       await using ada = await start('ada')
       const records = ada.context.records(ada.did)

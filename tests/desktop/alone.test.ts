@@ -76,7 +76,7 @@ it('mentions no terminal command on any screen of the desktop app', async () => 
   expect(seen.size).toBeGreaterThan(15)
 })
 
-it('verifies the store, rebuilds the library, and shows the data folder', async () => {
+it('verifies all data, rebuilds the index and opens the data folder from buttons in the settings', async () => {
   await to('/settings/status')
   await page.getByRole('button', { name: 'Verify all data' }).click()
   await page.getByText('No problems found.').waitFor()

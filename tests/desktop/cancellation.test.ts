@@ -7,7 +7,7 @@ import { withCancellation } from '../../main/node/cancellation.ts'
 import { forward } from '../../main/node/forward.ts'
 import { desktopTransport } from '../../renderer/desktop-transport.ts'
 
-it('closes the connection to the node when the renderer aborts, although Electron drops the signal', async () => {
+it('closes the HTTP connection to the node when the page aborts a request, although Electron drops the abort signal', async () => {
   await using server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`

@@ -28,7 +28,7 @@ const small = async (): Promise<Page> => {
   return found
 }
 
-it('has no shortcut until the user records one in the settings', async () => {
+it('registers no global shortcut for the capture window until the user records one in the settings', async () => {
   expect(await app.drive.shortcuts()).toEqual([])
   await page.keyboard.press('Control+k')
   await page.getByRole('combobox').fill('Advanced')
@@ -90,7 +90,7 @@ it('closes the capture window on Escape, and asks first when it has text', async
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('opens only the capture window when the app is started for it', async () => {
+it('opens the capture window when the app is launched again with --capture, and closes it on Escape', async () => {
   expect(await app.secondInstance(['--capture'])).toBe(0)
   const capture = await small()
   await capture.keyboard.press('Escape').catch(() => undefined)
@@ -121,7 +121,7 @@ it('keeps a background app running when the capture window closes, but quits if 
   }
 })
 
-it('locks the capture window without a prompt, and shows the typed text again only after unlocking', async () => {
+it('hides the capture window’s text without a prompt when the screen locks, and restores it on unlock', async () => {
   await app.drive.clickMenu(['menu-go', 'notes'])
   const note = page.getByRole('textbox', { name: 'Your note' })
   await note.fill('half a note')

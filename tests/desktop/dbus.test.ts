@@ -24,14 +24,14 @@ const nameHasOwner = (name: string) => ({
   arguments: [name],
 })
 
-it('extracts the socket from the session bus address', () => {
+it('extracts the Unix socket path from a D-Bus address, and returns undefined when it has none', () => {
   expect(busSocket('unix:path=/run/user/1/bus')).toBe('/run/user/1/bus')
   expect(busSocket('tcp:host=x;unix:abstract=/tmp/dbus-%41,guid=1')).toBe('\0/tmp/dbus-A')
   for (const none of [undefined, '', 'tcp:host=x,port=1', 'unix:tmpdir=/tmp']) expect(busSocket(none)).toBeUndefined()
 })
 
 describe('a D-Bus call', () => {
-  it('is answered by a real daemon', async (test) => {
+  it('returns a real dbus-daemon’s answer to NameHasOwner, and undefined for an unknown method', async (test) => {
     await requires(test, 'dbus')
     const socket = join(folder, 'bus')
     const config = join(folder, 'bus.conf')
@@ -54,7 +54,7 @@ describe('a D-Bus call', () => {
     expect(await isOnBattery(address)).toBe(false)
   })
 
-  it('reports whether the machine is on battery', async (test) => {
+  it('returns the system bus’s OnBattery property, and false when there is no bus', async (test) => {
     await requires(test, 'posix')
     await using bus = await startSystemBus({ OnBattery: true })
     expect(await isOnBattery(bus.address)).toBe(true)

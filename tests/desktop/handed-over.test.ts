@@ -18,7 +18,7 @@ const unlock = async (page: Page) => {
 }
 const imported = (page: Page, name: RegExp) => page.getByRole('link', { name }).first().waitFor()
 
-it('queues opened files until the user unlocks the keys', async (test) => {
+it('imports a file that was opened while the app was locked once the user enters the passphrase', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   await using first = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -68,7 +68,7 @@ async function startLate(app: LaunchedApp): Promise<string> {
   return path
 }
 
-it('relaunches when it is started while its store is closing', async (test) => {
+it('relaunches the app and imports the file when a file is opened while the app is quitting', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
   if (app.kind !== 'stand-in') leaveOut(test, 'Electron starts it on its own, where no test can follow')

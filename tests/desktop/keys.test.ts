@@ -47,7 +47,7 @@ describe('without a keychain', () => {
     return all((await app.drive.menu()) ?? []).flatMap(({ id, enabled, items }) => (enabled && !items ? [id] : []))
   }
 
-  it('explains the options before creating any key, and starts with a passphrase', async (test) => {
+  it('asks how to protect the keys before creating any, and opens the library once a valid passphrase is confirmed', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await heading(page, 'Choose how to protect your keys').waitFor()
@@ -111,7 +111,7 @@ describe('without a keychain', () => {
     await inLibrary(page)
   })
 
-  it('locks the windows: the session ends, the page is cleared, and the node keeps running', async (test) => {
+  it('ends the session and clears the page when the windows are locked, while the node keeps running', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const node = await app.nodePid()
@@ -138,7 +138,7 @@ describe('without a keychain', () => {
     await expect.poll(offered).toEqual(expect.arrayContaining(['palette', 'import', 'updates']))
   })
 
-  it('locks everything: the node stops and its passphrase is forgotten', async (test) => {
+  it('stops the node on “lock everything”, and requires the passphrase to start it again', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await page.goto(new URL('/capture', page.url()).href)
@@ -161,7 +161,7 @@ describe('without a keychain', () => {
     await field.fill('')
   })
 
-  it('restarts the node without a prompt, and never writes the passphrase to disk', async (test) => {
+  it('restarts a killed node without asking for the passphrase again, and never writes the passphrase to disk', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const before = await app.nodePid()
@@ -212,7 +212,7 @@ describe('with a keychain', () => {
     await bus?.stop()
   })
 
-  it('passes the keys to the node without storing them elsewhere, and copes with a locked, an empty and a restored keyring', async (test) => {
+  it('keeps the keys only in the system keyring, explains a locked keyring, and recovers from an empty one by phrase', async (test) => {
     await requires(test, 'desktop')
     await requires(test, 'secret-service')
     bus = await SessionBus.start()

@@ -35,7 +35,7 @@ describe('the desktop app', () => {
     expect((await app.drive.windows()).map(({ visible }) => visible)).toEqual([true])
   })
 
-  it('runs every thread of its node at a lower priority', async (test) => {
+  it('runs every thread of its node process at below-normal CPU priority', async (test) => {
     if (process.platform !== 'linux') leaveOut(test, 'the system prefers the window in front on its own')
     await shown()
     const threads = `/proc/${await app.nodePid()}/task`
@@ -93,7 +93,7 @@ describe('the desktop app', () => {
     if (again.kind === 'stand-in') expect(storeRuns(again)).toBe(false)
   })
 
-  it('quits when no node is running', async () => {
+  it('quits with exit code 0 after “lock everything” has stopped its node', async () => {
     await using locked = await launchApp({ folder: app.folder })
     const page = await locked.firstWindow()
     await rows(page).first().waitFor()

@@ -108,7 +108,7 @@ it('restores a backup into a new app, which continues as a new device', async (t
   expect(await findLeaks(app, [Buffer.from(words)])).toEqual([])
 })
 
-it('asks before moving a library aside, and leaves it unchanged when the backup is damaged', async (test) => {
+it('asks before a restore replaces the library, and leaves the library unchanged when the backup is damaged', async (test) => {
   await requires(test, 'desktop')
   const damaged = join(lost.folder, 'elsewhere.damaged')
   await lost.done(['backup', damaged])
@@ -199,7 +199,7 @@ async function bringAccountBack(page: Page): Promise<void> {
   await page.getByText('This account is already on this computer.').waitFor()
 }
 
-it('recovers the account from the phrase alone, with its keys in the keyring', async (test) => {
+it('recovers the account from the recovery phrase alone, and stores its keys in the system keyring', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'secret-service')
   const bus = await SessionBus.start()
@@ -216,7 +216,7 @@ it('recovers the account from the phrase alone, with its keys in the keyring', a
   expect((await ask(page, 'account')).did).toBe(account.did)
 })
 
-it('recovers the account from the phrase alone, with its keys under the entered passphrase', async (test) => {
+it('recovers the account from the recovery phrase alone, and protects its keys with the user’s passphrase', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const passphrase = 'long enough for it'
@@ -237,7 +237,7 @@ it('recovers the account from the phrase alone, with its keys under the entered 
   expect((await ask(next, 'account')).did).toBe(account.did)
 })
 
-it('keeps the library that a restore replaced readable, even when its passphrase was auto-generated', async (test) => {
+it('can still open the library that a restore replaced, even when its passphrase was auto-generated', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
@@ -263,7 +263,7 @@ it('keeps the library that a restore replaced readable, even when its passphrase
   expect(await noteIn(next)).toEqual(['mine'])
 })
 
-it('shows where the previous library is, even after a power cut and a passphrase prompt', async (test) => {
+it('shows the replaced library’s folder at each start after an interrupted restore, until the user dismisses it', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
@@ -298,7 +298,7 @@ it('shows where the previous library is, even after a power cut and a passphrase
   }
 })
 
-it(`leaves either the old or the new library intact whenever the app is killed (VIVIM_TEST_SEED=${seed})`, async (test) => {
+it(`leaves either the old or the new library intact when the app is killed during a restore (VIVIM_TEST_SEED=${seed})`, async (test) => {
   await requires(test, 'desktop')
   await using first = await launchApp()
   const { folder } = first

@@ -31,7 +31,7 @@ it('gives the page neither Node.js access nor a token', async (test) => {
   expect(seen).toEqual({ vivim: ['platform', 'version', 'call', 'openFiles', 'on'], node: [], stored: 0 })
 })
 
-it('grants the page only the listed permissions', async (test) => {
+it('grants the page clipboard writing, full screen and media, but not clipboard reading, location or screen capture', async (test) => {
   await requires(test, 'desktop')
   if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')
   const [window] = await app.drive.windows()

@@ -45,7 +45,7 @@ const reports = async (): Promise<string[]> => {
   return existsSync(folder) ? (await readdir(folder)).sort() : []
 }
 
-it('shows the node’s status and the latest changes in the tray', async (test) => {
+it('shows the node’s status and recent conversation titles in the tray menu', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(statusLine).toBe('Running, on this computer only')
   expect((await tray()).toolTip).toBe('VIVIM · Running, on this computer only')
@@ -82,7 +82,7 @@ it('asks what closing the window should do when there is no tray, saves the answ
   await page.locator('h1').first().waitFor()
 })
 
-it('preloads the next window, and shows it immediately', async (test) => {
+it('preloads a hidden window after the last one closes, and shows that window when the tray icon is clicked', async (test) => {
   await requires(test, 'desktop')
   await closeWindow()
   page = await app.firstWindow()
@@ -116,7 +116,7 @@ it('opens a window when the app is launched a second time, unless it is launched
   await page.locator('h1').first().waitFor()
 })
 
-it('restarts a crashed node, keeps a crash report without personal data, and eventually gives up', async (test) => {
+it('restarts a crashed node, saves a crash report without the user’s folder path, and stops after five crashes', async (test) => {
   await requires(test, 'desktop')
   await app.kill('node')
   await expect.poll(async () => (await reports()).length).toBe(1)
@@ -138,7 +138,7 @@ it('restarts a crashed node, keeps a crash report without personal data, and eve
   await expect.poll(statusLine).toBe('Running, on this computer only')
 })
 
-it('has settings for startup, closing and crash reports', async (test) => {
+it('turns autostart on and off, hides titles in the tray, and deletes crash reports from the settings', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickTrayMenu(0, ['settings'])
   await expect.poll(() => app.urlOf(page)).toBe('app://vivim/settings/computer')
@@ -163,7 +163,7 @@ it('has settings for startup, closing and crash reports', async (test) => {
   expect(await reports()).toEqual([])
 })
 
-it('handles system sleep and wake, and closes the store on quit', async (test) => {
+it('still answers requests after system sleep and wake, and shuts down cleanly on quit', async (test) => {
   await requires(test, 'desktop')
   await app.drive.power('suspend')
   await app.drive.power('resume')
@@ -172,7 +172,7 @@ it('handles system sleep and wake, and closes the store on quit', async (test) =
   expect(existsSync(join(app.data, 'running'))).toBe(false)
 })
 
-it('notifies once that it keeps running in the tray unless notifications are off, and can start without a window', async (test) => {
+it('shows “still running” only once when its window closes to the tray, and not while notifications are off', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere a test cannot say whether there is a tray')
   await using bus = await startSystemBus({ 'org.kde.StatusNotifierWatcher': true })

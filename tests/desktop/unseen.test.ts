@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import { requires } from '../kit/requires.ts'
 
-it('notifies when the library needs its passphrase, and when another data folder is already open', async (test) => {
+it('notifies that the library is locked after a hidden start, and shows a dialog when launched for another data folder', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   const options = { passphrase: null, storage: 'basic_text' } as const

@@ -87,7 +87,7 @@ it('loads no spelling dictionary until the user chooses a language', async (test
   await expect.poll(async () => (await set()).at(-1)).toEqual({ session: 'window', languages: [] })
 })
 
-it('imports opened files in place, and follows links only after the user agrees', async (test) => {
+it('imports a file that the app is launched with, and follows a vivim:// link only after the user agrees', async (test) => {
   await requires(test, 'desktop')
   expect(await app.secondInstance([written.path])).toBe(0)
   await expect.poll(address).toBe('/import')
@@ -156,7 +156,7 @@ it('chooses files with the app’s native dialog', async (test) => {
     .waitFor()
 })
 
-it('does not let a page supply a file path', async (test) => {
+it('refuses to open a file by a path that the web page supplies', async (test) => {
   await requires(test, 'desktop')
   const refused = await page.evaluate(async (path) => {
     const vivim = Reflect.get(globalThis, 'vivim') as {
@@ -221,7 +221,7 @@ it('runs a menu command chosen during a page load once the page is ready, and di
   await page.keyboard.press('Escape')
 })
 
-it('shows notifications for background events without revealing names, and opens the related screen on click', async (test) => {
+it('shows a system notification without the file name when an import ends while minimized, and opens it on click', async (test) => {
   await requires(test, 'desktop')
   const other = writeExport(app.home, 'grok', { seed: 8, conversations: 2 })
   const bytes = [...(await readFile(other.path))]

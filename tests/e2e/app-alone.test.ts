@@ -57,7 +57,7 @@ it('a damaged store opens the restore screen', () =>
     await page.getByRole('button', { name: 'Choose the backup' }).waitFor()
   }))
 
-it('a button corrects the timestamps of events written with a wrong clock', () =>
+it('the “fix timestamps” button of the wrong-clock warning asks the node to correct event timestamps', () =>
   withStatus({ warnings: [{ code: 'clock-was-ahead', text: '' }] }, async () => {
     const answered = page.waitForResponse('**/api/v1/doctor/redate')
     await page.getByRole('button', { name: 'fix timestamps' }).click()

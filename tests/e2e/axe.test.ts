@@ -352,7 +352,7 @@ const states: readonly State[] = [
   { name: 'settings on a phone', size: phone, covered: true, show: (screen) => screen.at('/settings') },
 ]
 
-describe.each(['en', 'ar'] as const)('the axe accessibility check finds no violations, in %s', (language) => {
+describe.each(['en', 'ar'] as const)('the axe accessibility check, in the language %s', (language) => {
   let contexts: { readonly member: BrowserContext; readonly stranger: BrowserContext }
   let intl: IntlShape
   beforeAll(async () => {
@@ -393,20 +393,23 @@ describe.each(['en', 'ar'] as const)('the axe accessibility check finds no viola
     return page
   }
 
-  it.each(language === 'en' ? states.filter(({ covered }) => !covered) : sampled(states, 6))('$name', async (state) => {
-    const { size = desktop, stranger, show } = state
-    const page = await (stranger ? contexts.stranger.newPage() : pageOfMember())
-    let sound = false
-    try {
-      await page.setViewportSize(size)
-      await show(screenOf(page))
-      expect(await page.locator('html').getAttribute('dir')).toBe(directionOf(language))
-      // Colours are the same from right to left.
-      expect(await axeFindings(page, language === 'en' ? ['light', 'dark'] : ['light'])).toEqual([])
-      sound = true
-    } finally {
-      if (stranger || !sound) await page.close()
-      if (!sound) kept = undefined
-    }
-  })
+  it.each(language === 'en' ? states.filter(({ covered }) => !covered) : sampled(states, 6))(
+    'finds no violations on the screen: $name',
+    async (state) => {
+      const { size = desktop, stranger, show } = state
+      const page = await (stranger ? contexts.stranger.newPage() : pageOfMember())
+      let sound = false
+      try {
+        await page.setViewportSize(size)
+        await show(screenOf(page))
+        expect(await page.locator('html').getAttribute('dir')).toBe(directionOf(language))
+        // Colours are the same from right to left.
+        expect(await axeFindings(page, language === 'en' ? ['light', 'dark'] : ['light'])).toEqual([])
+        sound = true
+      } finally {
+        if (stranger || !sound) await page.close()
+        if (!sound) kept = undefined
+      }
+    },
+  )
 })

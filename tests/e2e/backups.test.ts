@@ -54,7 +54,7 @@ describe('backups into a folder', () => {
     expect((await empty.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('report which backup is missing or damaged', async () => {
+  it('fail verification with the reason when an incremental backup is truncated or its base backup is missing', async () => {
     const [whole = '', next = ''] = await files()
     const verify = ['backup', '--verify', join(folder, next), '--phrase-file', words]
     await rename(join(folder, whole), join(machine.folder, 'aside'))
@@ -95,7 +95,7 @@ describe('scheduled backups', () => {
     expect(await shown()).toMatchObject({ folder: null, next: null })
   })
 
-  it('are not available to a session on a node with several accounts', async () => {
+  it('answer 403 to a browser session once the node has several accounts, but stay available on the command line', async () => {
     const http = await signIn((await machine.done(['link', '--json'])).json().link)
     expect((await http.ask('backups.schedule')).status).toBe(200)
     await machine.done(['account', 'new', '--name', 'Other'])

@@ -89,7 +89,7 @@ describe('a rendering error', () => {
     await page.close()
   })
 
-  it('in the command palette opens the search screen instead', async () => {
+  it('in the command palette shows an error message and opens the search screen instead', async () => {
     const page = await here.context.newPage()
     await breakScript(page, 'palette')
     await page.goto(`${here.node.origin}/help`)

@@ -36,7 +36,7 @@ it('saves a snippet from any screen exactly once, even when the node does not re
   for (const tag of ['rye', 'baking']) await page.getByText(tag, { exact: true }).first().waitFor()
 })
 
-it('keeps an unsent snippet visible, and sends it even after the user moves to another screen', async () => {
+it('keeps a snippet saved while offline in its field, and sends it once online, even from another screen', async () => {
   const { page, context } = here
   const field = page.getByRole('textbox', { name: 'Write or paste something' })
   const elsewhere = () => page.getByRole('link', { name: 'Library' }).first().click()

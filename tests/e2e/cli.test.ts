@@ -136,7 +136,7 @@ describe('vivim', () => {
     expect(await vivim(['list', '--json', ...data])).toMatchObject({ code: 0, err: '' })
   })
 
-  it('creates no store when no passphrase can be entered', async (test) => {
+  it('exits with 1 and creates no store when it has no terminal and no passphrase file', async (test) => {
     await requires(test, 'posix')
     const { code, err } = await vivim(['list', '--data', join(folder, 'none')])
     expect(code).toBe(1)
@@ -145,11 +145,11 @@ describe('vivim', () => {
   })
 })
 
-describe('a store without a running node', () => {
+describe('commands on a data directory without a running node', () => {
   const run = on('alone')
   beforeAll(() => writeQuickKeychain(join(folder, 'alone'), passphraseText))
 
-  it('imports an export with the expected counts, then searches and shows it', async () => {
+  it('import a ChatGPT export with the expected counts, then list, show and search its conversations', async () => {
     const { path, truth } = makeExport('chatgpt.zip', '--format', 'chatgpt', '--conversations', '30', '--seed', '5')
     const { conversations, messages, unreadableConversations, branchMessages, hiddenMessages } = await truth()
     const imported = await run('import', path, '--json')
@@ -176,7 +176,7 @@ describe('a store without a running node', () => {
     expect((await run('list')).out.split('\n').filter(Boolean)).toHaveLength(conversations)
   })
 
-  it('shows another branch of a conversation on request', async () => {
+  it('show another branch of a conversation on request', async () => {
     const all = (await run('list', '--limit', '200', '--json')).json().items
     const forked = all.find((one: { branches: number }) => one.branches > 0)
     const { conversation, leaf } = (await run('show', forked.id, '--json')).json()
@@ -187,7 +187,7 @@ describe('a store without a running node', () => {
     expect((await run('show', forked.id, '--branch', other, '--json')).json().leaf).toBe(other)
   })
 
-  it('writes an export that an empty store imports completely, and never overwrites a file', async () => {
+  it('write an export that an empty store imports completely, and never overwrite a file', async () => {
     const target = join(folder, 'everything.zip')
     expect(await run('export', target)).toMatchObject({ code: 0 })
     expect(await run('export', target)).toMatchObject({ code: 2 })
@@ -199,7 +199,7 @@ describe('a store without a running node', () => {
     })
   })
 
-  it('can be verified and rebuilt, and have its settings saved', async () => {
+  it('verify and rebuild the data with “doctor”, and save a valid setting but reject an invalid one with “config”', async () => {
     expect((await run('doctor', '--verify', '--json')).json()).toMatchObject({ problems: 0 })
     expect(await run('doctor', '--rebuild')).toMatchObject({ code: 0, out: expect.stringMatching(/^Rebuilt from /) })
     expect((await run('doctor', '--redate', '--json')).json()).toEqual({ events: 0 })
@@ -210,7 +210,7 @@ describe('a store without a running node', () => {
     expect(await run('config', 'set', 'metricsToken', 'on the command line')).toMatchObject({ code: 2 })
   })
 
-  it('cancels an import on Ctrl-C and resumes it later', async (test) => {
+  it('cancel an import on Ctrl-C and resume it later', async (test) => {
     await requires(test, 'posix')
     const { path, truth } = makeExport('large.json', '--format', 'chatgpt-json', '--conversations', '1500', '--seed', '6')
     const data = ['--data', join(folder, 'cancelled'), '--passphrase-file', passphrase]
@@ -251,7 +251,7 @@ describe('a running node', () => {
     return { origin, status: answer.status, token: answer.ok ? (await answer.json()).accessToken : undefined }
   }
 
-  it('serves commands without a passphrase', async () => {
+  it('runs import and status commands without asking for the passphrase', async () => {
     const { path, truth } = makeExport('claude.zip', '--format', 'claude', '--conversations', '10', '--seed', '7')
     expect([0, 3]).toContain((await run('import', path)).code)
     const status = (await run('status', '--json')).json()
@@ -301,7 +301,7 @@ describe('a running node', () => {
     expect(second.err).toContain(`, at ${new URL(link).origin}`)
   })
 
-  it('refuses the phrase and passphrase commands in a pipe', async () => {
+  it('exits with 2 from “account phrase” and “account passphrase” when they are not run in a terminal', async () => {
     expect(await run('account', 'phrase')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'phrase', '--json')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'passphrase')).toMatchObject({ code: 2, out: '' })

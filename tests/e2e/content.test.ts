@@ -148,7 +148,7 @@ describe('message content', () => {
   })
 })
 
-it('shows an image, enlarges it on request, and returns to the previous position', async () => {
+it('enlarges an image in a zoomable dialog, and returns focus to the image when the dialog closes', async () => {
   await open('A picture')
   const picture = page.getByRole('button', { name: 'garden.png, enlarge' })
   await picture.locator('img').waitFor()
@@ -177,7 +177,7 @@ describe('content that has not synced yet', () => {
     await page.getByRole('button', { name: 'garden.png, enlarge' }).locator('img').waitFor()
   })
 
-  it('shows one notice for a long message, however many parts it has', async () => {
+  it('shows a single “not synced yet” notice for a long message, however many of its parts are missing', async () => {
     await page.route('**/units?**', async (route) => {
       const response = await route.fetch()
       const body: { items: object[] } = await response.json()

@@ -71,7 +71,7 @@ describe('the desktop app’s node', () => {
     expect(existsSync(join(data, 'running'))).toBe(false)
   })
 
-  it('opens files that the app passes by path, and reports those it cannot open', async () => {
+  it('imports a file whose path the main process sends, but refuses a relative path and a path from a window', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -96,7 +96,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('reports that it is idle even while the windows are locked', async () => {
+  it('answers the app’s “busy” query with false while the windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })
@@ -143,7 +143,7 @@ describe('the desktop app’s node', () => {
     expect(await node.ended).toBe(0)
   })
 
-  it('reports why it cannot start when the user can fix the cause', async () => {
+  it('tells the app why it cannot start when the store is in use or the passphrase is wrong', async () => {
     const first = app({ port: 0 })
     await first.next('ready')
     const second = app({ port: 0 })
@@ -191,7 +191,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('exits when the app was already gone before the node started', async () => {
+  it('exits when the parent app’s process has already ended before the node starts', async () => {
     const gone = spawn(process.execPath, ['-e', ''])
     await once(gone, 'exit')
     const node = app({ port: 0 }, [String(gone.pid)])
@@ -201,7 +201,7 @@ describe('the desktop app’s node', () => {
     expect(existsSync(join(data, 'running')) && code === 0).toBe(false)
   })
 
-  it('exits when the app exits, however that happens', async (test) => {
+  it('exits when the parent app’s process ends', async (test) => {
     await requires(test, 'posix')
     const script = `
       const child = require('node:child_process').fork(process.argv[1], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })

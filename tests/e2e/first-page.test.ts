@@ -35,7 +35,7 @@ async function open(page: Page, url: string): Promise<string[]> {
   return errors
 }
 
-describe('the first page', () => {
+describe('signing in to the web UI', () => {
   it('asks for a sign-in link when there is no session', async () => {
     const page = await (await browser.newContext()).newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
@@ -43,7 +43,7 @@ describe('the first page', () => {
     await page.context().close()
   })
 
-  it('signs in with the link and shows the account, hiding the secret and storing no token', async () => {
+  it('signs in with a sign-in link, removes its secret from the URL, and stores no token in the browser', async () => {
     const page = await context.newPage()
     expect(await open(page, node.link)).toEqual([])
     // An account with nothing in it begins with the first steps.
@@ -66,7 +66,7 @@ describe('the first page', () => {
     await page.close()
   })
 
-  it('stays signed in after the page is closed and reopened, by proving that it holds its key', async () => {
+  it('stays signed in after the page is closed and reopened', async () => {
     const page = await context.newPage()
     expect(await open(page, `${node.origin}/`)).toEqual([])
     await expect.poll(() => heading(page)).toBe('Welcome to VIVIM')

@@ -60,7 +60,7 @@ const offline = async (page: Page, work: () => Promise<void>): Promise<void> => 
 }
 
 describe('a phone whose key signed conflicting events (a fork)', () => {
-  it('reports the fork, pairs again with a new key, and sends its pending changes', async () => {
+  it('shows that it needs a new key, pairs again, and then sends its pending changes', async () => {
     const page = await openHeld(context, node.origin, 2)
     await offline(page, () => tagFirst(page, 'before'))
     await context.setOffline(false)

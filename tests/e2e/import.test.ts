@@ -94,7 +94,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => localStorage.getItem('preferences'))).toContain('"welcomed":true')
   })
 
-  it('offers sample data that imports completely and can be removed without a trace', async () => {
+  it('imports the sample data on request, and leaves no conversation or note when it is removed', async () => {
     await go('/welcome')
     await button(/Your chats/).click()
     await button('Try sample data').click()
@@ -144,7 +144,7 @@ describe('an import', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('shows no notification when a watched agent session gains messages', async () => {
+  it('shows no “imported” notification when it comes from a watched coding agent’s session file', async () => {
     // Two imports end at one moment, in a page of its own that saw both under way.
     await using other = await page.context().newPage()
     let state = 'importing'
@@ -215,7 +215,7 @@ describe('an import', () => {
     expect(report.conversations).toMatchObject({ imported: 1, unreadableTotal: 12 })
   })
 
-  it('is reported in the user’s language, with every reason and the location of the failure', async () => {
+  it('shows the reasons and locations of its errors in the user’s language (German), with no English text', async () => {
     const message = (id: string, parent: string | null) => ({
       id,
       parent,
@@ -276,7 +276,7 @@ describe('an import', () => {
     await setLanguage('en')
   })
 
-  it('explains why a file is not an export, that nothing changed, and what to do', async () => {
+  it('of a file that is no export fails, says that the library is unchanged, and lists the supported formats', async () => {
     const path = join(here.machine.folder, 'shopping-list.txt')
     await writeFile(path, 'milk, bread')
     const before = await stored()

@@ -77,7 +77,7 @@ describe('the recovery phrase', () => {
 })
 
 describe('a missing key file', () => {
-  it('is explained, and no new key is created for the existing store', async (test) => {
+  it('makes commands exit with 1 and suggest “account recover”, without creating a new key or changing the store', async (test) => {
     await requires(test, 'terminal')
     await rename(keyFile(), join(machine.folder, 'aside.json'))
     const before = await readFile(join(machine.data, 'store.db'))
@@ -204,7 +204,7 @@ describe('a data directory', () => {
     expect(blind.stderr).toMatch(new RegExp(`${node.child.pid}|node is running|Another process`))
   })
 
-  it('is checked in the background after an unclean shutdown', async () => {
+  it('gets a background integrity check at the next start after the node was killed', async () => {
     const node = await machine.serve()
     await node.kill()
     await using next = await machine.serve()
@@ -216,7 +216,7 @@ describe('a data directory', () => {
     expect(await contentOf(http)).toEqual(content)
   })
 
-  it('reports damage that occurred while it was closed', async () => {
+  it('is reported as damaged by the status API and by “doctor” when it was corrupted while the node was stopped', async () => {
     await using broken = await damagedCopy()
     const http = await signIn(broken.node.link)
     let { integrity } = await http.json('status.get')
@@ -273,7 +273,7 @@ describe('the doctor command', () => {
     expect((await machine.vivim(['doctor', '--verify', '--json'], { data })).json().found[0].what).toMatch(/not on this node/)
   })
 
-  it('rebuilds derived data with the same result', async () => {
+  it('leaves the library’s content unchanged when it rebuilds the derived tables with --rebuild', async () => {
     await machine.done(['doctor', '--rebuild'])
     expect(await held(machine)).toEqual(content)
     expect((await machine.vivim(['doctor', '--rebuild', 'nonsense'])).stderr).toMatch(/nonsense/)

@@ -100,7 +100,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('applies filters immediately, shows the active ones, and restores the screen’s state on return', async () => {
+  it('applies filters immediately, shows the active ones, and keeps them after navigating away and back', async () => {
     const page = await open()
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
@@ -163,7 +163,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('sends changes in the order they were made, even on a slow connection', async () => {
+  it('sends an archive request and its undo to the node in order, even when the first request is slow', async () => {
     const page = await open()
     const { promise: held, resolve: release } = Promise.withResolvers<void>()
     const seen: string[] = []

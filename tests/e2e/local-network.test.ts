@@ -72,7 +72,7 @@ describe('a node in the local network', () => {
     expect(await phone.trust(page)).toBe(fingerprint)
   })
 
-  it('is a secure context once trusted, so keys, service workers and pairing work', async () => {
+  it('is a secure context for a phone that trusts its certificate, and the phone can pair with it', async () => {
     const { link } = (await machine.done(['pair', '--json'])).json()
     expect(link.startsWith(`${secure()}/#pair=`)).toBe(true)
     const page = await phone.open(link)

@@ -39,7 +39,7 @@ const stored = async (): Promise<string[]> =>
   (await machine.done(['note', 'list', '--json'])).json().items.map(({ text }: { text: string }) => text)
 
 describe('a note edited in two browsers', () => {
-  it('stays one text across disconnections, shows the other’s caret, and undoes only one’s own edits', async () => {
+  it('merges edits made while one is offline, shows the other’s caret, and undoes only one’s own edits', async () => {
     await machine.done(['note', conversation, 'bread'])
     for (const one of [desk, phone]) {
       await one.open()
@@ -127,7 +127,7 @@ describe('a note edited in two browsers', () => {
 })
 
 describe('a browser that is not a paired device', () => {
-  it('keeps and flags unsent text when the field loses focus, and sends it once the node responds', async () => {
+  it('warns about unsent note edits when the user navigates away while offline, and sends them once back online', async () => {
     await machine.done(['note', conversation, 'milk'])
     await desk.open()
     await desk.page.getByText('milk', { exact: true }).waitFor()

@@ -111,7 +111,7 @@ describe('one account on several devices', () => {
     conversation = (await a.all('conversations.list'))[0].id
   })
 
-  it('accepts writes while all are disconnected, and converges afterwards', async () => {
+  it('merges the notes and tags that each device wrote while disconnected once they reconnect', async () => {
     const pages = { laptop: await openHeld(laptop, there.origin, talks), phone: await openHeld(phone, there.origin, talks) }
     for (const context of [laptop, phone]) await context.setOffline(true)
     for (const [name, page] of Object.entries(pages)) {
@@ -137,7 +137,7 @@ describe('one account on several devices', () => {
     }
   })
 
-  it('revokes the phone immediately on every node', async () => {
+  it('signs a revoked phone out immediately, lists it as revoked on the other node, and keeps its notes', async () => {
     const pocket = await openHeld(phone, there.origin, talks)
     await screen.goto(`${there.origin}/settings/devices`)
     await screen.getByRole('button', { name: 'Revoke Pocket phone' }).click()

@@ -8,36 +8,39 @@ import { longPoll, openPairing } from '../kit/nodes/paired-nodes.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
-it.for(['webkit', 'firefox'] as const)('pairs, stays paired, reads and receives live updates in %s', async (engine, test) => {
-  await requires(test, engine)
-  await using machine = await newMachine()
-  const node = await machine.serve()
-  const http = await signIn(node.link)
-  await http.json('library.capture', { title: 'Quince', text: `${'Peel and slice. '.repeat(40)}\n\nSimmer **slowly**.` })
-  await using cleanup = new AsyncDisposableStack()
-  const tab = await { webkit, firefox }[engine](join(machine.folder, 'home'), cleanup)
-  const shows = (text: string) =>
-    expect.poll(() => tab.evaluate('document.body.innerText'), { ...longPoll, interval: 200 }).toContain(text)
-  async function click(text: string): Promise<void> {
-    await shows(text)
-    await tab.evaluate(`[...document.querySelectorAll('a, button')].find((one) => one.innerText.includes('${text}')).click()`)
-  }
+it.for(['webkit', 'firefox'] as const)(
+  'pairs with a node, stays paired after a reload, and shows new conversations live in %s',
+  async (engine, test) => {
+    await requires(test, engine)
+    await using machine = await newMachine()
+    const node = await machine.serve()
+    const http = await signIn(node.link)
+    await http.json('library.capture', { title: 'Quince', text: `${'Peel and slice. '.repeat(40)}\n\nSimmer **slowly**.` })
+    await using cleanup = new AsyncDisposableStack()
+    const tab = await { webkit, firefox }[engine](join(machine.folder, 'home'), cleanup)
+    const shows = (text: string) =>
+      expect.poll(() => tab.evaluate('document.body.innerText'), { ...longPoll, interval: 200 }).toContain(text)
+    async function click(text: string): Promise<void> {
+      await shows(text)
+      await tab.evaluate(`[...document.querySelectorAll('a, button')].find((one) => one.innerText.includes('${text}')).click()`)
+    }
 
-  const pairing = await openPairing(machine, node.origin)
-  await tab.goto(pairing.link)
-  await click('Request access')
-  await pairing.confirm()
-  await shows('Quince')
+    const pairing = await openPairing(machine, node.origin)
+    await tab.goto(pairing.link)
+    await click('Request access')
+    await pairing.confirm()
+    await shows('Quince')
 
-  await tab.goto(`${node.origin}/?reloaded`)
-  await shows('Quince')
-  await http.json('library.capture', { text: 'Walnut' })
-  await shows('Walnut')
-  await click('Quince')
-  await shows('Simmer slowly.')
-})
+    await tab.goto(`${node.origin}/?reloaded`)
+    await shows('Quince')
+    await http.json('library.capture', { text: 'Walnut' })
+    await shows('Walnut')
+    await click('Quince')
+    await shows('Simmer slowly.')
+  },
+)
 
-it('uses none of the listed web APIs that the oldest supported browsers lack', () => {
+it('the built UI calls no API from a list that the oldest supported browsers lack, such as Promise.try', () => {
   // The build lowers syntax for these browsers, but not library calls.
   const tooNew =
     /\b(Promise\.try|URL\.parse|RegExp\.escape|Iterator\.from|ReadableStream\.from|Error\.isError|Math\.sumPrecise|(Async)?DisposableStack|getOrInsert\w*)\(|\.(keys|values|entries)\(\)\.(map|filter|flatMap|toArray|find|some|every|reduce|take|drop|forEach)\(/g

@@ -131,7 +131,7 @@ describe('other nodes in the settings', () => {
     await b.getByText('Synced and connected').waitFor()
   }, 120_000)
 
-  it('are shown as unreachable with the changes that they are missing, and can be retried', async () => {
+  it('are shown as unreachable with the number of unsent changes when down, and catch up on “Sync now”', async () => {
     const { port } = new URL(there.origin)
     await there.stop()
     await b.getByText('The node cannot be reached. Retrying automatically.').waitFor()

@@ -121,7 +121,7 @@ describe('pairing', () => {
     await context.close()
   })
 
-  it('works without a camera, notifies other tabs, and can rename a device', async () => {
+  it('pairs a phone by a typed code, announces the new device in another browser, and lets that browser rename it', async () => {
     const other = await (await browser.newContext({ locale: 'en' })).newPage()
     await other.goto((await machine.done(['link'])).stdout.trim())
     await inside(other).waitFor()

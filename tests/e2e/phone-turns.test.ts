@@ -49,7 +49,7 @@ async function serveAt(where: Machine, port: string): Promise<() => Promise<void
 const status = (page: Page) => page.locator('header [role=status]').first()
 
 describe('a newly paired phone', () => {
-  it('caches conversations, signs offline changes, and deletes everything when it signs out', async () => {
+  it('reads cached conversations offline, sends an offline note later, and deletes its cache when it signs out', async () => {
     const own = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
     const page = await own.newPage()
     const { link, pairing } = await http.json('pairings.create')
@@ -133,7 +133,7 @@ describe('a phone whose node went back to an older copy of its store', () => {
 })
 
 describe('a phone whose browser evicted its cache', () => {
-  it('reports the loss, and downloads the content again', async () => {
+  it('says that the offline data was cleared, and downloads the conversations again', async () => {
     const own = await browser.newContext()
     await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)
@@ -153,7 +153,7 @@ describe('a phone whose browser evicted its cache', () => {
 })
 
 describe('a phone whose browser evicted everything, including its key', () => {
-  it('reports the loss, and offers to pair again', async () => {
+  it('says that the browser cleared its data, and offers to pair again', async () => {
     const own = await browser.newContext()
     await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)

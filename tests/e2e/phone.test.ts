@@ -135,7 +135,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('edits an existing note, and merges with changes made on the node meanwhile', async () => {
+  it('merges its offline edit of a note with an edit made on the node meanwhile', async () => {
     const [note] = (await http.json('notes.list', { target: ids['bread'] })).items
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
@@ -175,7 +175,7 @@ describe('a phone', () => {
       (page: Page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))),
     ],
   ] as const)
-    it(`keeps edits to a note opened before the node went offline, when it is ${way}`, async () => {
+    it(`keeps offline edits to an open note and sends them later, when the editor is ${way}`, async () => {
       const page = await openHeld(context, node.origin, 2)
       const fetched = new Set<string>()
       page.on('response', (response) => fetched.add(new URL(response.url()).pathname))
@@ -299,7 +299,7 @@ describe('a phone', () => {
     await other.close()
   })
 
-  it('keeps a rejected change with its reason, and sends the others', async () => {
+  it('lists an offline change that the node rejects until it is discarded, and still sends the other changes', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -321,7 +321,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('appends changes from two tabs to a single event chain', async () => {
+  it('shows offline notes from two tabs in both tabs, and sends both to the node once online', async () => {
     const [one, two] = [await openHeld(context, node.origin, 2), await openHeld(context, node.origin, 2)]
     await context.setOffline(true)
     try {
@@ -344,7 +344,7 @@ describe('a phone', () => {
     await Promise.all([one.close(), two.close()])
   })
 
-  it('has its changes accepted even when its clock is ahead', async () => {
+  it('has its offline changes accepted by the node even when its clock is an hour ahead', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {

@@ -44,7 +44,7 @@ beforeAll(async () => {
 }, 180_000)
 afterAll(() => cleanup.disposeAsync())
 
-it('follows, shares, replies and revokes between three nodes, and serves a public post from an edge cache', async () => {
+it('delivers follows, posts and replies between three nodes, and serves a public post from an edge cache', async () => {
   await bo.call('people.follow', { who: cy.address })
   await eventually(async () => expect((await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }]))
   const open = await cy.call('shares.create', { comment: `Public ${MARK}`, policy: { public: true } })

@@ -113,7 +113,7 @@ describe('a tag', () => {
     await expect.poll(cut).toBe('ellipsis')
   })
 
-  it('that the node refuses is reported as refused', async () => {
+  it('that the node refuses on a full disk is removed again, and the error is announced', async () => {
     await page.route(/\/tags/, async (route) => {
       if (route.request().method() === 'GET') return await route.continue()
       await route.fulfill({ status: 507, json: { code: 'storage-full' } })
@@ -185,7 +185,7 @@ describe('a dialog opened from the menu', () => {
 })
 
 describe('a conversation branch', () => {
-  it('reopens at the last reading position rather than at its newest message', async () => {
+  it('shows the previously viewed replies, not the newest ones, when the user switches away and back', async () => {
     await withText('Beans.').waitFor()
     await withText('Loam holds water.').focus()
     await page.keyboard.press('Alt+ArrowLeft')

@@ -141,7 +141,7 @@ describe('the reader', () => {
     await page.getByRole('heading', { level: 1, name: 'What makes a crust thin?' }).waitFor()
   })
 
-  it('keeps working on a machine without a network', async () => {
+  it('still opens a conversation after the browser reports that it is offline', async () => {
     await open('nothing')
     await page.evaluate(() => dispatchEvent(new Event('offline')))
     await page.getByRole('link', { name: /^About bread/ }).click()
@@ -188,7 +188,7 @@ describe('navigation', () => {
     await page.getByText('Version 2 of 2').waitFor({ state: 'attached' })
   })
 
-  it('loses no key press while content is loading', async () => {
+  it('applies navigation keys pressed while messages are loading once they have loaded', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     const release = await delayRequests(page, /\/units\?/)
@@ -200,7 +200,7 @@ describe('navigation', () => {
     await eventually(async () => (await focusedText()).includes(`let five = ${turns * 2 - 1}`), true)
   })
 
-  it('navigates by the outline, which tracks the reading position', async () => {
+  it('highlights the visible question in the outline, and jumps to a question that is clicked there', async () => {
     await open('long')
     await button('Outline and notes').click()
     const outline = page.getByRole('tabpanel', { name: 'Outline' })
@@ -274,7 +274,7 @@ describe('navigation', () => {
     }
   })
 
-  it('keeps the position after a reload, and resets it when opened again', async () => {
+  it('keeps the scroll position after a reload, but starts at the top when the conversation is opened again', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     const list = page.getByRole('group', { name: 'Messages' })
@@ -351,7 +351,7 @@ describe('find in conversation', () => {
     await expect.poll(() => page.evaluate(() => CSS.highlights.has('found-now'))).toBe(false)
   })
 
-  it('still opens after a footnote was opened and closed, as do other shortcuts', async () => {
+  it('still opens with Ctrl+F after a footnote was opened and closed', async () => {
     await open('bread')
     await button('Note 1').click()
     await page.getByRole('dialog', { name: 'Note 1' }).waitFor()
@@ -406,8 +406,8 @@ describe('selected content blocks', () => {
   })
 })
 
-describe('user annotations', () => {
-  it('notes on a unit and a message, tags, a title and a star persist after a reload', async () => {
+describe('annotating and printing in the reader', () => {
+  it('keeps a note, a tag and a star after a reload, and lets the user edit and remove annotations', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
     await withText('Rye takes more').focus()
@@ -448,7 +448,7 @@ describe('user annotations', () => {
     await page.getByRole('heading', { level: 1, name: 'About bread' }).waitFor()
   })
 
-  it('does not take focus back after a note is saved', async () => {
+  it('leaves focus in a menu that the user opened while a note was still being saved', async () => {
     await open('bread')
     await withText('Rye takes more').focus()
     await page.keyboard.press('n')
@@ -467,7 +467,7 @@ describe('user annotations', () => {
     await page.keyboard.press('Escape')
   })
 
-  it('keeps a new field open while the previous field’s note is being saved', async () => {
+  it('keeps a newly opened tag field open when an earlier note finishes saving', async () => {
     await open('bread')
     await withText('Rye takes more').focus()
     await page.keyboard.press('n')
@@ -485,7 +485,7 @@ describe('user annotations', () => {
     await field.waitFor({ state: 'detached' })
   })
 
-  it('prints a fully loaded conversation with the browser’s own print command too', async () => {
+  it('prints a fully loaded conversation with the browser’s print command, and a notice when only part is loaded', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
     const paper = page.locator('[data-print="ready"]')

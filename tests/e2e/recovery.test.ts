@@ -70,7 +70,7 @@ describe('an empty machine', () => {
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
-  it('revokes the machine whose root key was stolen, which rejoins as a new device with the phrase', async () => {
+  it('replaces a stolen root key and revokes the stolen machine, which can rejoin with the recovery phrase', async () => {
     await using here = await empty.serve()
     await using there = await old.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]
@@ -130,7 +130,7 @@ describe('an empty machine', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('keeps all its earlier writes when it pairs with a node that replaced the root key without its knowledge', async () => {
+  it('keeps its conversations and notes when it pairs with a node that has replaced the account’s root key meanwhile', async () => {
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

@@ -97,7 +97,7 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
 }
 
 describe('the command palette', () => {
-  it('jumps from any screen to a search result by keyboard, and returns to the previous place on close', async () => {
+  it('opens a search result by keyboard, and returns focus to the previous element when it is closed', async () => {
     const page = await open('/search')
     await page.getByRole('link', { name: 'People' }).focus()
     await page.keyboard.press('/')
@@ -164,7 +164,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('also acts on an Enter key pressed while it is loading', async () => {
+  it('opens the first result when a query and Enter were typed before the palette had loaded', async () => {
     const page = await here.context.newPage()
     const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -179,7 +179,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('applies the Enter key to the results of the latest input', async () => {
+  it('waits for the latest query’s results when Enter is pressed early, instead of opening a stale result', async () => {
     const page = await open('/search')
     await sayToPalette(page, 'beans')
     const palette = page.getByRole('dialog', { name: 'Search and commands' })
@@ -256,7 +256,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('moves the focus past the last loaded result once more results arrive, when the user kept pressing keys', async () => {
+  it('applies “next result” key presses made past the last loaded result once the next page arrives', async () => {
     const page = await open('/search')
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()
@@ -280,7 +280,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('does not take focus back after it has moved elsewhere', async () => {
+  it('keeps focus in the search field after Escape, even when an earlier move to a result completes later', async () => {
     const page = await open('/search')
     const { release } = await toEndWithoutFrames(page)
     await page.keyboard.press('Escape')
@@ -300,7 +300,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('narrows the results by filters, and reports what the filters hide', async () => {
+  it('narrows the results by filters, and shows how many results the filters hide', async () => {
     const page = await open('/search')
     await field(page).fill('trellis')
     await page.getByText('3 results').waitFor()

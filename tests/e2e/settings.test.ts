@@ -45,7 +45,7 @@ const open = async (section: string): Promise<void> => {
 const root = (attribute: string): Promise<string | null> => page.locator('html').getAttribute(attribute)
 
 describe('settings', () => {
-  it('show the node’s address, library size and warnings, with a button for the remedy', async () => {
+  it('show the node’s address, the number of conversations, and a warning with a “Show recovery phrase” button', async () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
     await page.getByRole('button', { name: 'Show recovery phrase' }).waitFor()
@@ -197,7 +197,7 @@ describe('settings', () => {
     await page.setViewportSize({ width: 1280, height: 800 })
   })
 
-  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('pass the axe accessibility checks: %s', async (path) => {
+  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('have no axe accessibility violations at %s', async (path) => {
     await pushRoute(page, path)
     await page.locator('h1').first().waitFor()
     await expect.poll(() => page.getByText('Loading …').count()).toBe(0)

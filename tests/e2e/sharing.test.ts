@@ -103,7 +103,7 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   expect(traffic).not.toMatch(/Lisbon|Questions to|Take the tram|Travellers/)
 })
 
-it('delays a share until consent is given, and removes it when consent is withdrawn', async () => {
+it('delivers a post only after the person it mentions consents, and removes it when they withdraw consent', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = await compose(`Planned with @${cy.address}`, 'Travellers')
@@ -176,7 +176,7 @@ it('keeps a draft across Escape and a reload, and posts a picture with its descr
   await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')
 })
 
-it('returns to the same place in a long feed, and says why a revoked post is gone', async () => {
+it('restores the feed’s scroll position on going back, and says so when the open post is revoked by its author', async () => {
   const ids: string[] = []
   for (let n = 0; n < 30; n++)
     ids.push((await cy.call('shares.create', { comment: `Number ${n}.`, policy: { public: true } })).id)

@@ -23,7 +23,7 @@ afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
 describe('one browser', () => {
-  it('imports ten exports at once, and stays usable meanwhile', async () => {
+  it('queues ten exports that are chosen at once, and imports all of them', async () => {
     const exports = Array.from({ length: 10 }, (_, seed) => writeExport(here.machine.folder, 'grok', { seed, conversations: 30 }))
     await goTo(first, 'Import')
     const [chooser] = await Promise.all([
@@ -35,7 +35,7 @@ describe('one browser', () => {
     await first.getByRole('main').getByText('30 conversations new or updated').nth(9).waitFor()
   })
 
-  it('keeps ten tabs open, each showing changes made in another', async () => {
+  it('shows a change made in one of ten open tabs in all the others, also after the first tab is closed', async () => {
     const pages = [first]
     for (let more = 0; more < 9; more++) pages.push(await here.context.newPage())
     for (const page of pages) {

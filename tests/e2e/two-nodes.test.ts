@@ -87,7 +87,7 @@ describe('a second node', () => {
     expect((await b.json('status.get')).nodes).toMatchObject([{ url: there.origin, state: 'live', trouble: null }])
   })
 
-  it('receives and sends new changes', async () => {
+  it('receives the first node’s new imports, and sends back its own notes, tags and deletions', async () => {
     const { path } = writeExport(first.folder, 'chatgpt', { seed: 22, conversations: 3 })
     // One conversation is damaged, so the exit code is 3.
     expect((await first.vivim(['import', path])).code).toBe(3)
@@ -127,7 +127,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('resumes after either node was down', async () => {
+  it('catches up on missed changes after either node was stopped and restarted', async () => {
     await there.stop()
     await b.json('notes.create', { text: 'while the first was gone' })
     await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('trouble')
@@ -145,7 +145,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('is not paired twice, and stops syncing on request', async () => {
+  it('refuses to add the same node twice, and can remove that node and add it again', async () => {
     const { code } = await pairing()
     const again = await second.vivim(['device', 'add-node', there.origin, '--code', code])
     expect([again.code, again.stderr]).toEqual([1, expect.stringContaining('already')])
@@ -156,7 +156,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
   })
 
-  it('resumes an interrupted pairing', async () => {
+  it('resumes a pairing that was interrupted while copying the data, although the pairing link is used up', async () => {
     const { link, confirm } = await pairing()
     const directory = join(first.folder, 'cut-off')
     const cut = new AbortController()
@@ -189,7 +189,7 @@ describe('a second node', () => {
     expect(items.find(({ name }: { name: string }) => name === 'cut off').state).toBe('active')
   })
 
-  it('can pair after recovering the account from its phrase', async () => {
+  it('pairs and syncs with the first node after it has recovered the account from the recovery phrase', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -208,7 +208,7 @@ describe('a second node', () => {
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(Array(4).fill('active'))
   })
 
-  it('reports when it was revoked', async () => {
+  it('shows a “revoked” sync error after the first node revokes it', async () => {
     const { items } = await a.json('devices.list')
     const own = (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current).did
     expect(items.map(({ did }: { did: string }) => did)).toContain(own)
@@ -216,7 +216,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('asks what to do with the changes written since its revocation before it switches to a new key', async () => {
+  it('requires --changes to pair again when it wrote changes after its revocation, and syncs them with “bring”', async () => {
     // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did
@@ -231,7 +231,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('becomes a new device when it is paired again', async () => {
+  it('gets a new device key and syncs again when it is paired after a revocation', async () => {
     const own = async () => (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current)
     const before = await own()
     await followNode(second, first, there.origin)
@@ -244,7 +244,7 @@ describe('a second node', () => {
     expect((await contentOf(a)).notes.join()).toContain('back again')
   })
 
-  it('receives no further data from a node that has revoked it', async () => {
+  it('sends no further data to the first node after revoking that node’s device', async () => {
     const words = join(first.folder, 'words')
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])

@@ -50,7 +50,7 @@ describe('a watched folder', () => {
     expect(await titles()).toEqual([])
   })
 
-  it('imports existing, new and growing files, and can be undone', async () => {
+  it('imports its existing and new session files, and one of those imports can be undone', async () => {
     expect(await json('watch', 'add', 'claude-code')).toMatchObject({ path: join(project, '..'), kind: 'sessions' })
     expect(await until(titles, (now) => now.length === 1)).toEqual(['Warp the loom'])
     await writeFile(join(project, 's2.jsonl'), session('s2', 'Weft and shed'))

@@ -7,7 +7,7 @@ import { launchApp } from './launch-app.ts'
 
 beforeAll(() => void vi.stubEnv('VIVIM_DESKTOP', 'trial'))
 
-it('drives windows, menus, dialogs, the tray and shortcuts, and quits the app', async (test) => {
+it('the Electron test launcher controls the app’s windows, menus, dialogs and tray, and quits the app', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp({ languages: ['de-DE'], storage: 'gnome_libsecret', script: 'globalThis.planted = 1' })
   const { drive } = app

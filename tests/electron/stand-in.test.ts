@@ -128,12 +128,12 @@ describe('a window', () => {
     await expect.poll(() => received('aborted')).toHaveLength(1)
   })
 
-  it('asks the app before any permission is granted', async () => {
+  it('grants or denies a permission as the app’s permission handlers decide', async () => {
     expect(await app.drive.askPermission(1, 'notifications')).toEqual({ request: true, check: false })
     expect(await app.drive.askPermission(1, 'geolocation')).toEqual({ request: false, check: false })
   })
 
-  it('has a context menu', async () => {
+  it('shows the app’s context menu on right click, and runs the clicked item', async () => {
     await page.locator('#name').selectText()
     await page.locator('#name').click({ button: 'right' })
     await expect.poll(() => received('context-menu')).toHaveLength(1)
@@ -221,7 +221,7 @@ describe('Electron features outside the page', () => {
     await expect(drive.clickMenu(['File', 'Old'])).rejects.toThrow('The menu has no “File → Old”: New, Quit')
   })
 
-  it('a utility process receives early messages, and its exit is reported', async () => {
+  it('a utility process receives a message sent before it started, and the app gets its exit code when it is killed', async () => {
     await expect.poll(() => received('child')).toEqual([{ got: { early: true }, args: ['one'], at: new Date(7) }])
     const pid = (await app.drive.utilities())[0]?.pid ?? 0
     process.kill(pid, 'SIGKILL')

@@ -67,8 +67,8 @@ const boundNames = (name: ts.BindingName): string[] =>
     ? [name.text]
     : name.elements.flatMap((element) => (ts.isBindingElement(element) ? boundNames(element.name) : []))
 
-describe('uses of time, randomness, environment and network', () => {
-  it('are detected in a sample source', () => {
+describe('direct uses of the clock, randomness, environment variables and the network', () => {
+  it('are each found with their line number in a sample source file', () => {
     const text = [
       'const a = Date.now() + Math.random()',
       'new Date()',

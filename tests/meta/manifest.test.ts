@@ -40,7 +40,7 @@ it('locks the optional packages of every platform, so that a clean install is ac
   expect(missing).toEqual([])
 })
 
-it('runs every npm script through the same launcher', () => {
+it('runs every npm script through resources/scripts/run.mjs', () => {
   for (const [name, script] of Object.entries(manifest.scripts)) expect(script).toBe(`node resources/scripts/run.mjs ${name}`)
 })
 

@@ -89,8 +89,8 @@ function usedInCode(): { exact: Set<string>; patterns: RegExp[] } {
   return { exact, patterns }
 }
 
-describe('the message catalogues', () => {
-  it('hold every message once, sorted, under its screen’s name', () => {
+describe('the UI translation files', () => {
+  it('define each key once, in sorted order, in the file named after the key’s prefix', () => {
     const seen = new Map<string, string>()
     for (const path of globSync('renderer/messages/*/*.json', { cwd: root })) {
       const keys = Object.keys(JSON.parse(readFileSync(join(root, path), 'utf8')))
@@ -115,7 +115,7 @@ describe('the message catalogues', () => {
     expect(unused).toEqual([])
   })
 
-  it('have a message for every error code in the catalogue, and for no other', () => {
+  it('have a message for every API error code, and none for an unknown code', () => {
     const output = Object.keys(english).filter((id) => id.startsWith('error.'))
     expect(output.sort()).toEqual(
       Object.keys(catalogue)
@@ -124,7 +124,7 @@ describe('the message catalogues', () => {
     )
   })
 
-  it('have a message for every import reason and for no other, with all its parameters', () => {
+  it('have an English message with the same parameters for every import error reason, and none for an unknown reason', () => {
     const prefix = 'imports.reason.'
     const output = Object.keys(english).filter((id) => id.startsWith(prefix))
     expect(output.sort()).toEqual(
@@ -136,7 +136,7 @@ describe('the message catalogues', () => {
       expect(needsOf(english[prefix + code] ?? '', 'en'), code).toEqual(needsOf(sentence, 'en'))
   })
 
-  it.each(languages)('are complete and well formed: %s', async (language) => {
+  it.each(languages)('have every English key, with the same placeholders, in the language %s', async (language) => {
     const messages: Readonly<Record<string, string>> = await loadMessages(language)
     expect(Object.keys(messages).sort()).toEqual(Object.keys(english).sort())
     for (const [id, message] of Object.entries(messages)) {
@@ -146,7 +146,7 @@ describe('the message catalogues', () => {
     }
   })
 
-  it('stay well formed in the pseudo-locale', () => {
+  it('keep each message’s placeholders when it is pseudo-localized', () => {
     for (const [id, message] of Object.entries(english))
       expect(needsOf(pseudo(message), 'en'), id).toEqual(needsOf(message, 'en'))
   })

@@ -20,12 +20,12 @@ function literalSpreads(path: string, text: string): string[] {
   return found
 }
 
-it('finds a spread object literal, and allows conditional and indexed spreads', () => {
+it('the style check flags a spread of an object literal, but not a conditional or indexed spread', () => {
   const sample = ['x = { ...{ a, b } }', 'x = { ...(a && { a }), ...{ a: {} }[key] }', 'x = <A {...{ a }} />'].join('\n')
   expect(literalSpreads('a.tsx', sample)).toEqual(['a.tsx:1', 'a.tsx:3'])
 })
 
-it('finds no spread object literal in the project', () => {
+it('no source file spreads an object literal, as in { ...{ a, b } }', () => {
   const paths = globSync('{node-core,main,preload,renderer,resources,tests}/**/*.{ts,tsx}', { cwd: root })
   expect(paths.flatMap((path) => literalSpreads(path, readFileSync(join(root, path), 'utf8')))).toEqual([])
 })

@@ -9,12 +9,12 @@ it('puts every test file in exactly one suite', () => {
   expect([...filesOf('quick'), ...filesOf('full')].sort()).toEqual([...new Set(filesOf())].sort())
 })
 
-it('assigns new files by their folder', () => {
+it('assigns a test file to the quick or the full suite by its folder', () => {
   for (const folder of ['node-core/new', 'tests/social', 'tests/compat']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('quick')
   for (const folder of ['tests/e2e', 'tests/network', 'tests/new']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('full')
 })
 
-it('picks the same sample of items on every run, in order', () => {
+it('sampled() picks the same items from a list on every call, in their original order', () => {
   const items = Array.from({ length: 50 }, (_, index) => index)
   const chosen = sampled(items, 5)
   expect(chosen).toHaveLength(sized(5, 50))

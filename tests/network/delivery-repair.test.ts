@@ -165,7 +165,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await bo.texts(chat)).toEqual(['before'])
   })
 
-  it('delays a circle post after a restore while members are unreachable, and sends it when the user chooses to', async () => {
+  it('holds back a circle post after a backup restore while members are unreachable, until the user sends it anyway', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(owner)
@@ -246,7 +246,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await requests()).not.toContain('Share 0')
   })
 
-  it('reports a clock that is two hours fast, and delivers once it is corrected', async () => {
+  it('shows in the delivery status that the sender’s clock is two hours fast, and delivers once it is corrected', async () => {
     let ahead = 0
     const clock = { ...systemClock, now: () => systemClock.now() + ahead }
     const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })
@@ -266,7 +266,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
 
   // Only HTTPS has a handshake.
   if (!hasMailbox)
-    it('warns when the clock of the only contact goes back two hours after a handshake', async () => {
+    it('shows a two-hour clock difference in the delivery status when the only contact’s clock is set back', async () => {
       let behind = 0
       const clock = { ...systemClock, now: () => systemClock.now() - behind }
       const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })

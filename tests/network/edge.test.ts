@@ -46,7 +46,7 @@ async function read(url: string, init: RequestInit = {}) {
   return { status, headers, cache: headers.get('cache-status'), text: await response.text() }
 }
 
-it('serves verified posts and media, drops a revoked post, and keeps the rest while the origin is offline', async () => {
+it('an edge cache serves public posts and media while the origin is offline, but not a revoked post', async () => {
   await using machine = await newMachine()
   const edge = await serveRole(machine, 'edge', ['--origin', alice.url])
   const revoked = await publish(alice, 'Withdrawn', { public: true }, { items })
@@ -85,7 +85,7 @@ it('serves verified posts and media, drops a revoked post, and keeps the rest wh
   expect((await read(`${edge.url}/@alice/${revoked}`)).status).toBe(404)
 })
 
-it('runs an edge cache together with a relay, and reports a missing origin or an incompatible role', async () => {
+it('runs the edge and relay roles in one process, but refuses edge without --origin or combined with pds', async () => {
   await using machine = await newMachine()
   const both = await serveRole(machine, 'relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
   expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])
@@ -122,7 +122,7 @@ describe('an edge cache behind a tunnel', () => {
     }
   }
 
-  it('serves a stale copy for the configured time, and never past a post’s expiry', async () => {
+  it('serves a stale copy while the origin is down, for the configured hours and never past a post’s expiry', async () => {
     await using edge = await tunnelled({ edgeStaleHours: 5 })
     const lasting = `/@alice/${await publish(alice, 'Lasting')}`
     const brief = `/@alice/${await publish(alice, 'Brief', { public: true, expires: Date.now() + HOUR })}`
@@ -185,7 +185,7 @@ describe('an edge cache behind a tunnel', () => {
     expect(edge.tunnel.seen.filter((line) => !line.startsWith('/edge/') || line.includes('private-'))).toEqual([])
   })
 
-  it('loads a page once for concurrent readers, evicts the least recent, and limits its requests to the origin', async () => {
+  it('fetches a page once for concurrent readers, evicts the least recently used page, and rate-limits cache misses', async () => {
     await using edge = await tunnelled({ edgeCacheBytes: 65_536 })
     const paths: string[] = []
     for (let n = 0; n < 8; n++) paths.push(`/@alice/${await publish(alice, `Post ${n} ${'tide '.repeat(990)}`)}`)

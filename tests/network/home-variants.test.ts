@@ -38,22 +38,25 @@ async function expectShare(author: NodeOnHost, reader: NodeOnHost, circle: strin
   await patiently(async () => JSON.stringify(await reader.call('posts.open', { post })).length).toBeGreaterThan(count * 45_000)
 }
 
-it.for(['cone', 'symmetric'] as const)('shares between two %s NATs, and again after both addresses change', async (nat) => {
-  await using internet = newInternet()
-  await using network = await publicNetwork(internet)
-  const homes = [internet.home(nat), internet.home(nat)] as const
-  await using ada = await network.connected(homes[0].host(), 'ada')
-  await using bo = await network.connected(homes[1].host(), 'bo')
-  const circle = await befriend(ada, bo)
-  for (const count of [2, 24]) {
-    await expectShare(ada, bo, circle, count)
-  }
-  expect(await ada.peer(bo.peerId)).toMatchObject({ path: nat === 'cone' ? 'direct' : 'relay' })
+it.for(['cone', 'symmetric'] as const)(
+  'delivers shares between two nodes behind %s NATs, also after both public addresses change',
+  async (nat) => {
+    await using internet = newInternet()
+    await using network = await publicNetwork(internet)
+    const homes = [internet.home(nat), internet.home(nat)] as const
+    await using ada = await network.connected(homes[0].host(), 'ada')
+    await using bo = await network.connected(homes[1].host(), 'bo')
+    const circle = await befriend(ada, bo)
+    for (const count of [2, 24]) {
+      await expectShare(ada, bo, circle, count)
+    }
+    expect(await ada.peer(bo.peerId)).toMatchObject({ path: nat === 'cone' ? 'direct' : 'relay' })
 
-  for (const home of homes) home.renumber()
-  await expectShare(ada, bo, circle, 24)
-  await expectShare(bo, ada, circle, 2)
-})
+    for (const home of homes) home.renumber()
+    await expectShare(ada, bo, circle, 24)
+    await expectShare(bo, ada, circle, 2)
+  },
+)
 
 it('keeps three relay reservations, and loses no message when the relay in use freezes', async () => {
   await using internet = newInternet()
@@ -71,7 +74,7 @@ it('keeps three relay reservations, and loses no message when the relay in use f
   await expectShare(ada, bo, circle, 24)
 })
 
-it('lets a publicly reachable node relay and store messages, but only for its friends', async () => {
+it('lets a public node act as relay and mailbox for its friends, but refuses someone who only follows it', async () => {
   await using internet = newInternet()
   const flags = ['--network', 'internet']
   const host = internet.publicHost()
@@ -118,7 +121,7 @@ it('treats a global IPv6 address as reachable only after an inbound connection o
   expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: true })
 })
 
-it('does not dial a contact’s address in its own subnet once the node hosts another account', async () => {
+it('stops dialing LAN addresses from invites once the node hosts other users’ accounts', async () => {
   await using internet = newInternet()
   const home = internet.home()
   // Without a mode there is no mDNS, so only the invite names the address.

@@ -110,7 +110,7 @@ it('serves the app, the API, an upload and the event stream over HTTP/3', async 
   expect([...protocols]).toEqual(['h3'])
 })
 
-it('answers reads in 0-RTT early data, and refuses writes', async (test) => {
+it('answers a read sent as 0-RTT early data, but answers 425 to a write', async (test) => {
   requiresPrograms(test, 'gtlsclient')
   const { machine, host, port } = await site(test)
   const body = join(machine.folder, 'body.json')

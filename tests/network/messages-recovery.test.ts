@@ -53,7 +53,7 @@ async function exchange(from: ChatNode, to: ChatNode, text: string): Promise<voi
   for (const chat of chats) await to.seesLast(chat, text)
 }
 
-it('reads and writes a chat from a second node that has no MLS encryption state', async () => {
+it('reads and sends chat messages from an account’s second node, which holds no chat encryption state', async () => {
   await expect.poll(async () => (await bo.call('chats.list', {})).items.length, soon).toBe(2)
   await exchange(bo, server, 'to the server')
   await exchange(server, bo, 'from the server')
@@ -63,7 +63,7 @@ it('reads and writes a chat from a second node that has no MLS encryption state'
   expect([await sessions(laptop), await sessions(server)]).toEqual([4, 0])
 })
 
-it('rejoins a chat each time the account’s home node changes', async () => {
+it('keeps exchanging chat messages each time the account’s delivery moves between its laptop and its server', async () => {
   for (const [home, former] of [
     [server, laptop],
     [laptop, server],

@@ -45,7 +45,7 @@ async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
 }
 
-it('connects two nodes behind NATs through a relay, upgrades to a direct connection, and uses the mailbox when one is offline', async () => {
+it('connects two nodes behind NATs by relay and then directly, and stores messages at the relay while one is offline', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -106,7 +106,7 @@ it('discovers another node on the LAN, but only after networking is turned on', 
   await eventually(() => laptop.sockets().filter((line) => !lingering.test(line))).toEqual([])
 })
 
-it('connects with every transport over IPv4 and IPv6, restarting the peer each time', async () => {
+it('connects to a relay on each of its seven listen addresses, over IPv4 and IPv6', async () => {
   await using internet = newInternet()
   await using relay = await relayOn(internet.publicHost())
   const host = internet.publicHost()
@@ -122,7 +122,7 @@ it('connects with every transport over IPv4 and IPv6, restarting the peer each t
   }
 })
 
-it('finds one of 20 nodes by DID alone', async () => {
+it('finds an account by its DID alone in a DHT of 20 nodes, and exchanges a share with it', async () => {
   await using internet = newInternet()
   await using others = new AsyncDisposableStack()
   const host = internet.publicHost()

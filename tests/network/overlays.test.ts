@@ -42,7 +42,7 @@ async function watchForLeaks(host: Host, relays: string): Promise<() => Promise<
   return async () => /counter packets (\d+)/.exec(await run(host.place(['nft', 'list', 'table', 'inet', 'leaks'])))?.[1]
 }
 
-it('shares between onion services, and in Tor-only mode sends nothing else, even once Tor has stopped', async (test) => {
+it('delivers a share between onion services, and in Tor-only mode sends no packet outside Tor, even when Tor dies', async (test) => {
   requiresPrograms(test, 'tor', 'tor-gencert')
   await using internet = newInternet()
   const [relays, outsider] = [internet.publicHost(), internet.publicHost()]
@@ -85,7 +85,7 @@ it('shares between onion services, and in Tor-only mode sends nothing else, even
   expect(await leaked()).not.toBe('0')
 })
 
-it('keeps its I2P address, and sends I2P requests only to i2pd', async (test) => {
+it('keeps the same I2P address when its tunnel restarts, and routes requests for .i2p hosts through I2P', async (test) => {
   requiresPrograms(test, 'i2pd')
   await using internet = newInternet()
   await using node = await nodeOn(internet.publicHost(), 'alice', [])

@@ -51,7 +51,7 @@ it('transfers large frames when Node lacks ChaCha20-Poly1305, as in Electron', a
   expect(await callRpc(b, a.target, echo, randomBytes(5000))).toHaveLength(5000)
 })
 
-it('keeps a connection after its dial’s timeout has passed', async () => {
+it('keeps an established connection usable after its dial timeout fires', async () => {
   const deadline = new AbortController()
   using _timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(deadline.signal)
   const stream = await client.open(server.target, echo.protocol)
@@ -61,7 +61,7 @@ it('keeps a connection after its dial’s timeout has passed', async () => {
 })
 
 describe('peer requests', () => {
-  it('release their streams when they end', async () => {
+  it('succeed 150 times in a row without running out of streams', async () => {
     for (let call = 0; call < 150; call++) expect(await callRpc(client, server.target, echo, randomBytes(1))).toHaveLength(1)
   })
 
@@ -71,7 +71,7 @@ describe('peer requests', () => {
     await expect(client.connect({ id: other.id, addresses })).rejects.toMatchObject({ code: 'peer-unreachable' })
   })
 
-  it('pass on an error’s code without its detail', async () => {
+  it('give the caller a handler’s error code, but not the error’s detail text', async () => {
     const refuse = defineRpc('refuse', z.null(), z.null())
     await serveRpc(server, refuse, () => Promise.reject(new VivimError('forbidden', 'private reason')))
     await expect(callRpc(client, server.target, refuse, null)).rejects.toMatchObject({ code: 'forbidden', detail: '' })
@@ -82,20 +82,20 @@ describe('peer requests', () => {
     ['bytes that are not CBOR', Buffer.from('00000002ffff', 'hex'), 'bad-request'],
     ['an empty frame', Buffer.alloc(4), 'bad-request'],
     ['a value of the wrong type', frame('text'), 'bad-request'],
-  ])('reject %s', async (_name, sent, code) => {
+  ])('fail with an error code when the request is %s', async (_name, sent, code) => {
     const stream = await client.open(server.target, echo.protocol)
     stream.write(sent)
     await expect(readReply(stream, bytes, 100)).rejects.toMatchObject({ code })
   })
 
-  it('give up on a stream that stalls within a frame', async () => {
+  it('fail with “peer-stalled” when the sender stops in the middle of a frame', async () => {
     await server.handle('/stall', (stream) => stream.write(frame('text').subarray(0, 6)))
     await expect(readFrame(await client.open(server.target, '/stall'), z.string(), 100, 50)).rejects.toMatchObject({
       code: 'peer-stalled',
     })
   })
 
-  it('limit one peer’s idle streams and keep serving others', async () => {
+  it('are limited to 32 idle streams per peer, while other peers are still served', async () => {
     const streams: (Duplex | undefined)[] = []
     for (let count = 0; count < 40; count++) streams.push(await client.open(server.target, echo.protocol).catch(() => undefined))
     await eventually(() => streams.filter((stream) => stream?.destroyed === false).length).toBe(32)
@@ -123,7 +123,7 @@ describe('files transferred between peers', () => {
     await expect(buffer(fetchBlob(client, blob, [server.target]))).rejects.toMatchObject({ code: 'blob-mismatch' })
   })
 
-  it('are not sent faster than they are read', async () => {
+  it('are sent with backpressure: the sender stays less than 4 MiB ahead of a paused reader', async () => {
     let sent = 0
     await serveBlobs(server, async () =>
       (function* () {

@@ -23,7 +23,7 @@ async function join(machine: Machine, first: NodeOnHost, by: 'link' | 'peerLink'
 it.for([
   ['that have no URL', 'peerLink'],
   ['whose URL stopped working', 'link'],
-] as const)('syncs live between nodes %s', { timeout: 120_000 }, async ([, by], test) => {
+] as const)('syncs changes live over libp2p between two nodes %s', { timeout: 120_000 }, async ([, by], test) => {
   await requires(test, 'network')
   await using internet = newInternet()
   const host = internet.publicHost()

@@ -5,7 +5,7 @@ import { newInternet } from '../kit/network/internet.ts'
 import { eventually, kuboOn, nodeOn } from '../kit/network/peers.ts'
 import { requires } from '../kit/requires.ts'
 
-it('uses the API through a WebTransport relay once the node’s HTTP address is gone', async (test) => {
+it('a paired browser reaches the node’s API through a WebTransport relay after the node’s HTTP port changes', async (test) => {
   for (const requirement of ['network', 'nat', 'kubo', 'chromium'] as const) await requires(test, requirement)
   await using stack = new AsyncDisposableStack()
   const internet = stack.use(newInternet())

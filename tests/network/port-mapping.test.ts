@@ -13,7 +13,7 @@ beforeEach(async (test) => {
   requiresPrograms(test, 'miniupnpd')
 })
 
-it.for([1, 2] as const)('sends an IGDv%i router the same number of requests in every hour', async (version) => {
+it.for([1, 2] as const)('keeps port mappings on a UPnP IGDv%i router with a constant 66 requests an hour', async (version) => {
   await using internet = newInternet()
   const home = internet.home()
   const host = home.host()
@@ -34,26 +34,29 @@ it.for([1, 2] as const)('sends an IGDv%i router the same number of requests in e
   expect(router.rules()).not.toContain('19000')
 })
 
-it.for([1, 2] as const)('becomes reachable behind an IGDv%i router, and follows its new address', async (version, test) => {
-  if (!soak) leaveOut(test, 'runs in the soak suite')
-  await using internet = newInternet()
-  const home = internet.home()
-  const laptop = home.host()
-  await using router = await upnpOn(home, version)
-  await using ada = await nodeOn(laptop, 'ada', ['--network', 'internet'])
-  await using bo = await nodeOn(internet.home().host(), 'bo', ['--network', 'internet'])
-  const status = () => ada.call('network.status', {})
-  await eventually(status).toMatchObject({ reachability: 'public', reach: 'internet' })
-  expect(await bo.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })
+it.for([1, 2] as const)(
+  'becomes publicly reachable through a UPnP IGDv%i router, also after the router’s public address changes',
+  async (version, test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
+    await using internet = newInternet()
+    const home = internet.home()
+    const laptop = home.host()
+    await using router = await upnpOn(home, version)
+    await using ada = await nodeOn(laptop, 'ada', ['--network', 'internet'])
+    await using bo = await nodeOn(internet.home().host(), 'bo', ['--network', 'internet'])
+    const status = () => ada.call('network.status', {})
+    await eventually(status).toMatchObject({ reachability: 'public', reach: 'internet' })
+    expect(await bo.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })
 
-  const address = home.renumber()
-  const hosts = async () => new Set((await status()).addresses.map((one) => one.split('/')[2]))
-  await expect.poll(hosts, { timeout: 120_000, interval: 500 }).toEqual(new Set([laptop.address, address]))
-  const { link } = await ada.call('invites.create', {})
-  expect(await bo.call('invites.accept', { text: link })).toMatchObject({ state: 'connected' })
-  expect((await bo.peer(ada.peerId))?.address).toContain(address)
+    const address = home.renumber()
+    const hosts = async () => new Set((await status()).addresses.map((one) => one.split('/')[2]))
+    await expect.poll(hosts, { timeout: 120_000, interval: 500 }).toEqual(new Set([laptop.address, address]))
+    const { link } = await ada.call('invites.create', {})
+    expect(await bo.call('invites.accept', { text: link })).toMatchObject({ state: 'connected' })
+    expect((await bo.peer(ada.peerId))?.address).toContain(address)
 
-  await ada.call('network.configure', { portMapping: false })
-  expect(await status()).toMatchObject({ reach: 'lan' })
-  expect(router.rules()).not.toContain(laptop.address)
-})
+    await ada.call('network.configure', { portMapping: false })
+    expect(await status()).toMatchObject({ reach: 'lan' })
+    expect(router.rules()).not.toContain(laptop.address)
+  },
+)

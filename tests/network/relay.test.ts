@@ -47,7 +47,7 @@ it('limits a relay mailbox per sender, per mailbox and in total, and frees space
   await eventually(() => send(other, owner)).toBe('stored')
 })
 
-it('keeps a relay’s mailboxes across a restart without learning the accounts, and loses nothing when one is full', async () => {
+it('a relay keeps stored messages across a restart without account ids, and senders retry when a mailbox is full', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
   await using alice = await peerNode('alice')
   await using bob = await peerNode('bob', { relays: [relay.address] })
@@ -80,7 +80,7 @@ it('keeps a relay’s mailboxes across a restart without learning the accounts, 
   await eventually(invitations).toBe(5)
 })
 
-it('does not download a refused message again each time a new one arrives', async () => {
+it('does not download a rejected message from the relay’s mailbox again each time a new one arrives', async () => {
   await using relay = await loopbackRelay()
   await using bob = await peerNode('bob', { relays: [relay.address] })
   await using stranger = await barePeer()
@@ -166,7 +166,7 @@ it('does not let a stale, altered or foreign DHT record replace the current one'
   for (const value of [current, stale, altered, await cardOf(mallory)]) expect(await storedAfter(value)).toEqual(current)
 })
 
-it('opens no connection when networking is off, and reports a listen address that is in use', async () => {
+it('opens no connection when networking is off, and has the status “failed” when its listen address is in use', async () => {
   await using relay = await loopbackRelay()
   await using off = await peerNode('alice', { network: 'off', relays: [relay.address], bootstrap: [relay.address] })
   expect(await off.call('network.status', {})).toMatchObject({ state: 'off', chosen: true, peers: 0, addresses: [] })

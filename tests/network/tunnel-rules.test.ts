@@ -69,7 +69,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('uses a temporary tunnel address for federation only on request, and a permanent one even while the tunnel is stopped', async () => {
+it('publishes a temporary tunnel address as the public URL only on request, and keeps a permanent one on restart', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })
@@ -117,7 +117,7 @@ it('refuses invalid tunnel options and requests from other accounts, and changes
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
 })
 
-it('reports why a tunnel fails when the relay refuses the node or does not offer tunnels', async () => {
+it('shows the reason in the tunnel status when the relay refuses the node or does not offer tunnels', async () => {
   const ingress = { ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0 }
   await using closed = await loopbackRelay({ ...ingress, relayAllow: [`12D3KooW${'A'.repeat(44)}`] })
   await using plain = await loopbackRelay()

@@ -26,37 +26,40 @@ afterAll(async () => {
   expect(ada.errors).toEqual([])
 })
 
-it.each(['JSONSerializer', 'MsgpackSerializer'])('serves WAMP to the autobahn client with its %s', async (name) => {
-  const serializer = new autobahn.serializer[name]()
-  const connection = new autobahn.Connection({
-    url,
-    realm: 'vivim',
-    authmethods: ['ticket'],
-    authid: 'test',
-    max_retries: 0,
-    onchallenge: () => token,
-    serializers: [serializer],
-    protocols: [`wamp.2.${serializer.SERIALIZER_ID}`],
-  })
-  const closed = new Promise((resolve) => Object.assign(connection, { onclose: resolve }))
-  await new Promise((onopen) => Object.assign(connection, { onopen }).open())
-  const { session } = connection
-  const events: unknown[] = []
-  const subscription = await session.subscribe('vivim.activity', ([data]: unknown[]) => events.push(data))
-  const id = await publish(ada, name)
-  await expect.poll(() => events.at(-1)).toMatchObject({ type: 'Create', actor: ada.did, object: { id, content: name } })
+it.each(['JSONSerializer', 'MsgpackSerializer'])(
+  'answers WAMP calls and subscriptions from the autobahn client using %s',
+  async (name) => {
+    const serializer = new autobahn.serializer[name]()
+    const connection = new autobahn.Connection({
+      url,
+      realm: 'vivim',
+      authmethods: ['ticket'],
+      authid: 'test',
+      max_retries: 0,
+      onchallenge: () => token,
+      serializers: [serializer],
+      protocols: [`wamp.2.${serializer.SERIALIZER_ID}`],
+    })
+    const closed = new Promise((resolve) => Object.assign(connection, { onclose: resolve }))
+    await new Promise((onopen) => Object.assign(connection, { onopen }).open())
+    const { session } = connection
+    const events: unknown[] = []
+    const subscription = await session.subscribe('vivim.activity', ([data]: unknown[]) => events.push(data))
+    const id = await publish(ada, name)
+    await expect.poll(() => events.at(-1)).toMatchObject({ type: 'Create', actor: ada.did, object: { id, content: name } })
 
-  const [item] = (await session.call('vivim.feed.list', [], { limit: 1 })).items
-  expect(item).toMatchObject({ id, published: (await ada.call('feed.thread', { id })).post.published })
-  expect(await session.call('vivim.conversations.list')).toMatchObject({ items: [] })
-  await expect(session.call('vivim.tokens.list')).rejects.toMatchObject({ error: 'wamp.error.not_authorized' })
-  await session.unsubscribe(subscription)
-  connection.close()
-  expect(await closed).toBe('closed')
-})
+    const [item] = (await session.call('vivim.feed.list', [], { limit: 1 })).items
+    expect(item).toMatchObject({ id, published: (await ada.call('feed.thread', { id })).post.published })
+    expect(await session.call('vivim.conversations.list')).toMatchObject({ items: [] })
+    await expect(session.call('vivim.tokens.list')).rejects.toMatchObject({ error: 'wamp.error.not_authorized' })
+    await session.unsubscribe(subscription)
+    connection.close()
+    expect(await closed).toBe('closed')
+  },
+)
 
 it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))(
-  'serves WAMP to the wampy client with its %s',
+  'answers WAMP calls and subscriptions from the wampy client using %s',
   async (_, Serializer) => {
     const wampy = new Wampy(url, {
       realm: 'vivim',
@@ -107,7 +110,7 @@ it.each<[string, unknown[][], string]>([
   await client.closed
 })
 
-it('refuses foreign origins, other subprotocols and oversized frames', async () => {
+it('refuses a WAMP connection from a foreign origin or with an unknown subprotocol, and closes on a frame over 1 MiB', async () => {
   await expect(rawClient({ headers: { origin: 'https://example.org' } })).rejects.toMatchObject({ code: 'foreign-origin' })
   await expect(rawClient({ protocol: 'wamp.2.cbor' })).rejects.toMatchObject({ code: 'bad-request' })
   using client = await rawClient()
@@ -115,7 +118,7 @@ it('refuses foreign origins, other subprotocols and oversized frames', async () 
   expect((await client.closed).code).toBe(1009)
 })
 
-it('applies the token’s scopes, resumes a topic, and ends the session when the token is revoked', async () => {
+it('limits a WAMP session to its token’s scopes, replays missed events, and closes when the token is revoked', async () => {
   const created = await ada.call('tokens.create', { name: 'reader', scopes: ['read'] })
   using client = await rawClient({ token: created.token })
   expect((await client.send(1, 'vivim', {}))[0]).toBe(2)

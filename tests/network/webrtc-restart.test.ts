@@ -5,7 +5,7 @@ import { newInternet } from '../kit/network/internet.ts'
 import { requires } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 
-it('survives restarts of the peer during webrtc-direct handshakes', { timeout: 300_000 }, async (test) => {
+it('does not crash when a peer restarts repeatedly during webrtc-direct handshakes', { timeout: 300_000 }, async (test) => {
   await requires(test, 'network')
   await using internet = newInternet()
   const child = internet

@@ -81,7 +81,7 @@ it('sets the Electron fuses that restrict the binary to its own code', () => {
   })
 })
 
-it('checks every Electron fuse in a binary', async () => {
+it('the fuse check reports every Electron fuse that has the wrong value in a binary', async () => {
   const electron = join(folder, 'electron')
   blankElectron(electron, '0.0.0')
   // The blank binary has every fuse the wrong way round; the settings of the signature are none.

@@ -19,7 +19,7 @@ const put = (...names: string[]) =>
   })
 const installed = { version: '1.0.0', arch: 'x64' } as const
 
-it('offers each system and processor its own file, and publishes a stable release on both channels', () => {
+it('writes stable and beta update manifests for a stable release, with the right file for each system and processor', () => {
   const linux = put('VIVIM-2.0.0-linux-x86_64.AppImage', 'VIVIM-2.0.0-linux-arm64.AppImage', 'VIVIM-2.0.0-linux-amd64.deb')
   const windows = put('VIVIM-2.0.0-win-x64.exe', 'VIVIM-2.0.0-portable-x64.exe')
   const mac = put('VIVIM-2.0.0-mac-universal.zip', 'VIVIM-2.0.0-mac-universal.dmg')

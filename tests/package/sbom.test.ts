@@ -34,7 +34,7 @@ it('lists Electron and every system’s native code, each package with a strong 
   }
 })
 
-it('is reproducible, and records the dependency graph', () => {
+it('generates the same bill of materials twice, with a dependency graph that covers every npm package', () => {
   expect(JSON.stringify(billOfMaterials({ electron: true }))).toBe(JSON.stringify(bill))
   const refs = new Set([bill.metadata.component['bom-ref'], ...purls])
   expect(bill.dependencies.filter(({ ref, dependsOn }) => !refs.has(ref) || dependsOn.some((need) => !refs.has(need)))).toEqual(

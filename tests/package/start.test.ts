@@ -8,12 +8,15 @@ it('explains that it falls back to the browser when the system blocks user names
   expect(sandboxProblem('missing/electron', false)).toBeUndefined()
 })
 
-it.each([[[1, 0]], [[1, 1, 1]], [[130]]])('stops trying to download Electron after the exit codes %j', async (codes) => {
-  const left = [...codes]
-  const download = vi.fn(async () => left.shift() ?? 1)
-  await withRetries(download)
-  expect(download).toHaveBeenCalledTimes(codes.length)
-})
+it.each([[[1, 0]], [[1, 1, 1]], [[130]]])(
+  'makes no further attempt to download Electron after attempts that exit with the codes %j',
+  async (codes) => {
+    const left = [...codes]
+    const download = vi.fn(async () => left.shift() ?? 1)
+    await withRetries(download)
+    expect(download).toHaveBeenCalledTimes(codes.length)
+  },
+)
 
 it.each(['LocalNetwork', 'Camera', 'Microphone'])('declares a macOS permission usage description for %s', (resource) => {
   expect(configuration({ app: '', output: '', electronVersion: '' }).mac?.extendInfo).toHaveProperty(

@@ -405,90 +405,93 @@ describe('access control', () => {
     expect(Object.keys(table).sort()).toEqual(Object.keys(api).sort())
   })
 
-  it.each(Object.entries<Method>(api))('allows only the listed kinds of caller to call %s', async (name, method) => {
-    const { path, options } = requestFor(name, method)
-    const who = table[name]
-    const [a, b] = server.accounts
-    if (!a || !b) throw new Error('two accounts are needed')
-    const reachedBy = async (answer: Promise<{ status: number; text: string }>) => {
-      const { status, text } = await answer
-      if (status !== 200) return status
-      const reached = JSON.parse(text.slice(text.indexOf('{'))) as { account: string | null }
-      return reached.account
-    }
-    const session = async (account: typeof a, granted: readonly Capability[]) =>
-      reachedBy(server.ask(path, { ...options, token: (await server.signIn(account, granted)).accessToken }))
-    const aboutNode = method.scope === 'node'
+  it.each(Object.entries<Method>(api))(
+    'lets only the callers named in the access table call %s, and only for their own account',
+    async (name, method) => {
+      const { path, options } = requestFor(name, method)
+      const who = table[name]
+      const [a, b] = server.accounts
+      if (!a || !b) throw new Error('two accounts are needed')
+      const reachedBy = async (answer: Promise<{ status: number; text: string }>) => {
+        const { status, text } = await answer
+        if (status !== 200) return status
+        const reached = JSON.parse(text.slice(text.indexOf('{'))) as { account: string | null }
+        return reached.account
+      }
+      const session = async (account: typeof a, granted: readonly Capability[]) =>
+        reachedBy(server.ask(path, { ...options, token: (await server.signIn(account, granted)).accessToken }))
+      const aboutNode = method.scope === 'node'
 
-    // Nobody, and somebody with a token that is none.
-    const open = who === 'anyone'
-    expect(await reachedBy(server.ask(path, options))).toBe(open ? null : 401)
-    expect(await reachedBy(server.ask(path, { ...options, token: 'a.b.c' }))).toBe(open ? null : 401)
+      // Nobody, and somebody with a token that is none.
+      const open = who === 'anyone'
+      expect(await reachedBy(server.ask(path, options))).toBe(open ? null : 401)
+      expect(await reachedBy(server.ask(path, { ...options, token: 'a.b.c' }))).toBe(open ? null : 401)
 
-    // A session of A reaches A, one of B reaches B, and nothing in the request can change that.
-    const header = { ...options.headers, 'vivim-account': b }
-    for (const account of [a, b]) {
-      const full = await session(account, capabilities)
-      expect(full).toBe(who === 'own user' ? 403 : open ? null : account)
-    }
-    const { accessToken } = await server.signIn(a)
-    expect(await reachedBy(server.ask(path, { ...options, token: accessToken, headers: header }))).toBe(
-      who === 'own user' ? 403 : open ? null : a,
-    )
+      // A session of A reaches A, one of B reaches B, and nothing in the request can change that.
+      const header = { ...options.headers, 'vivim-account': b }
+      for (const account of [a, b]) {
+        const full = await session(account, capabilities)
+        expect(full).toBe(who === 'own user' ? 403 : open ? null : account)
+      }
+      const { accessToken } = await server.signIn(a)
+      expect(await reachedBy(server.ask(path, { ...options, token: accessToken, headers: header }))).toBe(
+        who === 'own user' ? 403 : open ? null : a,
+      )
 
-    // With each capability alone, and with none.
-    for (const granted of [[], ...capabilities.map((one) => [one])] as Capability[][]) {
-      const may = open || who === 'any session' || granted.some((one) => one === who)
-      expect(await session(a, granted), `with ${granted}`).toBe(may ? (open ? null : a) : 403)
-    }
+      // With each capability alone, and with none.
+      for (const granted of [[], ...capabilities.map((one) => [one])] as Capability[][]) {
+        const may = open || who === 'any session' || granted.some((one) => one === who)
+        expect(await session(a, granted), `with ${granted}`).toBe(may ? (open ? null : a) : 403)
+      }
 
-    // A device, by what its grant gives at this moment: taken back, it is nobody, with a token in time or not.
-    const key = generateKeyPairSync('ed25519').privateKey
-    const device = await server.signInDevice(a, ['read', 'write', 'share'], key)
-    const asDevice = () => reachedBy(server.ask(path, { ...options, headers: header, token: device.accessToken }))
-    const deviceMay = who === 'any session' || who === 'read' || who === 'write' || who === 'share'
-    const refused = open ? null : 403
-    expect(await asDevice()).toBe(deviceMay ? a : refused)
-    server.grants.set(device.device, [])
-    expect(await asDevice()).toBe(who === 'any session' ? a : refused)
-    server.grants.delete(device.device)
-    expect(await asDevice()).toBe(open ? null : 401)
+      // A device, by what its grant gives at this moment: taken back, it is nobody, with a token in time or not.
+      const key = generateKeyPairSync('ed25519').privateKey
+      const device = await server.signInDevice(a, ['read', 'write', 'share'], key)
+      const asDevice = () => reachedBy(server.ask(path, { ...options, headers: header, token: device.accessToken }))
+      const deviceMay = who === 'any session' || who === 'read' || who === 'write' || who === 'share'
+      const refused = open ? null : 403
+      expect(await asDevice()).toBe(deviceMay ? a : refused)
+      server.grants.set(device.device, [])
+      expect(await asDevice()).toBe(who === 'any session' ? a : refused)
+      server.grants.delete(device.device)
+      expect(await asDevice()).toBe(open ? null : 401)
 
-    // A session that has ended.
-    const ended = await server.signIn(a)
-    await server.sessions.end(a, ended.session)
-    expect(await reachedBy(server.ask(path, { ...options, token: ended.accessToken }))).toBe(open ? null : 401)
+      // A session that has ended.
+      const ended = await server.signIn(a)
+      await server.sessions.end(a, ended.session)
+      expect(await reachedBy(server.ask(path, { ...options, token: ended.accessToken }))).toBe(open ? null : 401)
 
-    // A token that is too old.
-    const old = await server.signIn(a)
-    server.clock.advance(tokenLifetime)
-    expect(await reachedBy(server.ask(path, { ...options, token: old.accessToken }))).toBe(open ? null : 401)
+      // A token that is too old.
+      const old = await server.signIn(a)
+      server.clock.advance(tokenLifetime)
+      expect(await reachedBy(server.ask(path, { ...options, token: old.accessToken }))).toBe(open ? null : 401)
 
-    // The node's own user, who must say which account where there are several.
-    expect(await reachedBy(server.askLocal(path, { ...options, headers: header }))).toBe(aboutNode ? null : b)
-    expect(await reachedBy(server.askLocal(path, options))).toBe(aboutNode ? null : 400)
-    expect(
-      await reachedBy(
-        server.askLocal(path, { ...options, headers: { ...options.headers, 'vivim-account': server.nodeKey.did } }),
-      ),
-    ).toBe(aboutNode ? null : 404)
+      // The node's own user, who must say which account where there are several.
+      expect(await reachedBy(server.askLocal(path, { ...options, headers: header }))).toBe(aboutNode ? null : b)
+      expect(await reachedBy(server.askLocal(path, options))).toBe(aboutNode ? null : 400)
+      expect(
+        await reachedBy(
+          server.askLocal(path, { ...options, headers: { ...options.headers, 'vivim-account': server.nodeKey.did } }),
+        ),
+      ).toBe(aboutNode ? null : 404)
 
-    // Other verbs on the same address are no way in.
-    const verbs = new Set(
-      Object.values<Method>(api)
-        .filter((other) => addressOf(other).path === addressOf(method).path)
-        .map((other) => addressOf(other).verb as string),
-    )
-    const openAddress = Object.values<Method>(api).some(
-      (other) => other.callers === 'open' && addressOf(other).path === addressOf(method).path,
-    )
-    for (const verb of ['PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'].filter((one) => !verbs.has(one))) {
-      const { status } = await server.ask(path, { method: verb })
-      expect(status, verb).toBe(openAddress ? 405 : 401)
-    }
-  })
+      // Other verbs on the same address are no way in.
+      const verbs = new Set(
+        Object.values<Method>(api)
+          .filter((other) => addressOf(other).path === addressOf(method).path)
+          .map((other) => addressOf(other).verb as string),
+      )
+      const openAddress = Object.values<Method>(api).some(
+        (other) => other.callers === 'open' && addressOf(other).path === addressOf(method).path,
+      )
+      for (const verb of ['PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'].filter((one) => !verbs.has(one))) {
+        const { status } = await server.ask(path, { method: verb })
+        expect(status, verb).toBe(openAddress ? 405 : 401)
+      }
+    },
+  )
 
-  it('allows only the listed kinds of caller to open the WebSocket', async () => {
+  it('lets only a valid session with the read capability use the WebSocket, and only for its own account', async () => {
     const [a, b] = server.accounts
     if (!a || !b) throw new Error('two accounts are needed')
     /** As whom a token is connected; a code where it is not, or may not say anything. */
@@ -528,15 +531,18 @@ describe('access control', () => {
   })
 
   // Public routes give every caller the same response.
-  it.each(Object.entries(openRoutes))('serves %s without a session', async (_name, { path }) => {
-    const [a, b] = server.accounts
-    if (!a || !b) throw new Error('two accounts are needed')
-    const of = path.replace('{did}', a)
-    const tokens = [undefined, 'a.b.c', (await server.signIn(a)).accessToken, (await server.signIn(b)).accessToken]
-    const answers = await Promise.all(tokens.map((token) => server.ask(of, token === undefined ? {} : { token })))
-    // Metrics change with each request.
-    const seen = answers.map(({ status, text }) => ({ status, text: path === openRoutes.metrics.path ? '' : text }))
-    expect(new Set(seen.map((one) => JSON.stringify(one))).size).toBe(1)
-    for (const { text } of answers) expect(text).not.toContain(b)
-  })
+  it.each(Object.entries(openRoutes))(
+    'gives the same response on the public route %s with no token, an invalid token or any account’s token',
+    async (_name, { path }) => {
+      const [a, b] = server.accounts
+      if (!a || !b) throw new Error('two accounts are needed')
+      const of = path.replace('{did}', a)
+      const tokens = [undefined, 'a.b.c', (await server.signIn(a)).accessToken, (await server.signIn(b)).accessToken]
+      const answers = await Promise.all(tokens.map((token) => server.ask(of, token === undefined ? {} : { token })))
+      // Metrics change with each request.
+      const seen = answers.map(({ status, text }) => ({ status, text: path === openRoutes.metrics.path ? '' : text }))
+      expect(new Set(seen.map((one) => JSON.stringify(one))).size).toBe(1)
+      for (const { text } of answers) expect(text).not.toContain(b)
+    },
+  )
 })

@@ -30,8 +30,8 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-describe('accounts of one node', () => {
-  it('have their own rows in every per-account table', () => {
+describe('two accounts on one node', () => {
+  it('are separated by an account column that leads the primary key of every per-account table', () => {
     const db = lookInto(machine.data)
     try {
       const columns = columnsOf(db)
@@ -77,7 +77,7 @@ describe('accounts of one node', () => {
     b = await signInTo(b.account)
   })
 
-  it('are closed individually when their keys are missing, with or without sessions', async () => {
+  it('open independently: one still works, with a warning, when the other’s keys are missing', async () => {
     const before = await contentOf(a)
     await node.stop()
     const db = lookInto(machine.data)

@@ -39,7 +39,7 @@ afterAll(async () => {
   for (const one of [server, hostile, bystander]) one.close()
 })
 
-describe('signatures', () => {
+describe('HTTP signatures on incoming activities', () => {
   it.each<readonly [string, Partial<Signing>]>([
     ['another server’s key', mallory.signing],
     ['the key of another user of the same server', neighbour.signing],
@@ -49,7 +49,7 @@ describe('signatures', () => {
     ['an old date', { date: new Date(Date.now() - 2 * 3_600_000) }],
     ['a future date', { date: new Date(Date.now() + 2 * 3_600_000) }],
     ...['digest', 'date', 'host', '(request-target)'].map((omit) => [`an unsigned ${omit}`, { omit }] as const),
-  ])('refuses %s', async (_name, signing) => {
+  ])('answers 401 to an activity signed with %s', async (_name, signing) => {
     expect(await bob.send(alice, forged(), signing)).toBe(401)
     await expectUnchanged()
   })
@@ -188,7 +188,7 @@ describe('malformed activities', () => {
     await expectUnchanged()
   })
 
-  it('either accepts a mutated activity or returns a specific error', async () => {
+  it('answers every randomly mutated activity with 202 or a 4xx error code, never with a server error', async () => {
     const { id } = await alice.call('shares.create', { comment: 'Target', policy: { public: true } })
     const urls = fc.constantFrom(
       me,

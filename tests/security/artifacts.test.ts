@@ -139,7 +139,7 @@ const everyWayOut = `
 const meet = `(peer) => { peer.createDataChannel('x'); return peer.createOffer().then((offer) => peer.setLocalDescription(offer)) }`
 const servers = `{ iceServers: [{ urls: world.stun }, { urls: world.turn, username: 'secret', credential: 'x' }] }`
 
-describe('a running artifact', () => {
+describe('a running artifact (model-generated HTML in a sandboxed frame)', () => {
   it('cannot reach the network', async () => {
     const { page, output } = await show('live', program(everyWayOut.replaceAll('ORIGIN', JSON.stringify(node.origin))))
     await settled()

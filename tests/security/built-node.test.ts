@@ -101,7 +101,7 @@ describe('the built node', () => {
       expect((await ask(path)).status, path).toBe(200)
   })
 
-  it('survives malformed bodies and non-HTTP input', async () => {
+  it('keeps running, and answers no 5xx, after malformed request bodies and non-HTTP input', async () => {
     const bodies = [
       '{',
       '[]',

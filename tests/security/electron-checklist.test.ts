@@ -30,22 +30,25 @@ describe.each(Object.entries(places))('Electron’s security checklist, applied 
       expect(Object.keys(texts)).toContainEqual(expect.stringMatching(path))
   })
 
-  it.each(points)('$number: $name', ({ wrong, without }) => {
-    expect(wrong(texts)).toEqual([])
-    for (const take of without) {
-      const taken = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, take(text)]))
-      expect(taken, String(take)).not.toEqual(texts)
-      expect(wrong(taken), String(take)).not.toEqual([])
-    }
-  })
+  it.each(points)(
+    'meets recommendation $number ($name), and the check fails when that protection is removed',
+    ({ wrong, without }) => {
+      expect(wrong(texts)).toEqual([])
+      for (const take of without) {
+        const taken = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, take(text)]))
+        expect(taken, String(take)).not.toEqual(texts)
+        expect(wrong(taken), String(take)).not.toEqual([])
+      }
+    },
+  )
 })
 
-it('16: Electron is pinned to an exact version of a maintained release line', () => {
+it('meets recommendation 16: Electron is pinned to an exact version of a maintained release line', () => {
   expect(manifest.devDependencies.electron).toMatch(/^\d+\.\d+\.\d+$/)
   expect(Number(manifest.devDependencies.electron.split('.')[0])).toBeGreaterThanOrEqual(45)
 })
 
-it('19: the fuses have the required settings', () => {
+it('meets recommendation 19: the Electron fuses have the required settings', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableCookieEncryption: true,

@@ -52,7 +52,7 @@ const rowCounts = () =>
     ['event', 'delivery_seen', 'delivery_contact'].map((table) => node.context.reader.get(`SELECT count(*) FROM ${table}`)),
   )
 
-it('handles a message once, even if copies race or arrive after a restart', async () => {
+it('handles an incoming message once, even when duplicates arrive concurrently or after a restart', async () => {
   const message = await envelope(sender, {}, Date.now() - 20 * DAY)
   expect((await Promise.all([post(message), post(message)])).sort()).toEqual(['202', '409 envelope-replayed'])
   await node.stop()
@@ -118,7 +118,7 @@ it('rejects a message with a flipped bit in its envelope, contact card or cipher
   expect(await receive(whole)).toBe('accepted')
 })
 
-it('answers a request once, with a reply that cannot be altered', async () => {
+it('answers an encrypted request with a tamper-proof reply, and rejects a replayed or expired request', async () => {
   const replyKey = Buffer.alloc(32, 1)
   const request = await envelope(sender, { type: echo.type, replyKey })
   const reply = (await node.delivery.receive(bytesOf(request))) ?? new Uint8Array()
@@ -150,7 +150,7 @@ it('accepts or refuses arbitrary signed values, and never has an internal error'
   )
 })
 
-it('applies filters and domain rules, and verifies the host that a contact card claims', async () => {
+it('rejects a message from a filtered sender or a blocked domain, or from a sender who falsely claims an allowed host', async () => {
   const refused = stranger()
   node.delivery.addFilter(({ peer }) => peer !== refused.card.account)
   expect(await post(await envelope(refused))).toBe('403 forbidden')

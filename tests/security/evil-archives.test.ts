@@ -205,8 +205,8 @@ const bad: Bad[] = [
   },
 ]
 
-describe('bad input is rejected over HTTP', () => {
-  it.each(bad)('$what', async ({ name, bytes, code, place }) => {
+describe('importing a bad file over HTTP', () => {
+  it.each(bad)('fails with a specific error and stores nothing for $what', async ({ name, bytes, code, place }) => {
     const answer = await http.ask('imports.upload', { name }, { body: await bytes() })
     const run = (await answer.json()) as { id: string; code?: string; title: string; detail?: string }
     if (run.code !== undefined) {
@@ -221,7 +221,7 @@ describe('bad input is rejected over HTTP', () => {
     await nothingKept()
   })
 
-  it('an upload that its sender aborts', async () => {
+  it('stores nothing when the sender aborts the upload', async () => {
     const broken = new AbortController()
     const body = (async function* () {
       yield (await plantedChatgpt()).subarray(0, 500)
@@ -234,9 +234,9 @@ describe('bad input is rejected over HTTP', () => {
   })
 })
 
-describe('bad input is rejected on the command line', () => {
+describe('importing a bad file on the command line', () => {
   it.each(bad.filter(({ name }) => /^(empty|letter|truncated|bomb|up|link|long)\./.test(name)))(
-    '$what',
+    'exits with 1, names the problem and stores nothing for $what',
     async ({ name, bytes, code, place }) => {
       const path = join(machine.folder, name)
       await writeFile(path, await bytes())
@@ -249,7 +249,7 @@ describe('bad input is rejected on the command line', () => {
     },
   )
 
-  it('a folder with symlinks that lead outside it, and a missing file', async () => {
+  it('exits with 1 and stores nothing for a missing file, or a folder with symlinks that lead outside it', async () => {
     const folder = join(machine.folder, 'folder')
     await mkdir(folder)
     await symlink(machine.passphraseFile, join(folder, 'conversations.json'))
@@ -262,7 +262,7 @@ describe('bad input is rejected on the command line', () => {
   })
 })
 
-describe('a fault in a single conversation', () => {
+describe('importing an export with one damaged conversation', () => {
   const second = tree('second', { a: null }, 'a')
   const damaged = (middle: Uint8Array) =>
     Buffer.concat([Buffer.from(`[${JSON.stringify(fine)},`), middle, Buffer.from(`,${JSON.stringify(second)}]`)])
@@ -275,7 +275,7 @@ describe('a fault in a single conversation', () => {
       Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`),
       /deep|nest|level/,
     ],
-  ])('%s is reported by its position, and the other conversations are imported', async (_what, middle, reason) => {
+  ])('lists the conversation with %s as unreadable by its position, and imports the others', async (_what, middle, reason) => {
     const report = await imported(damaged(middle))
     expect(report).toMatchObject({
       state: 'done',
@@ -285,7 +285,7 @@ describe('a fault in a single conversation', () => {
     expect(report.conversations.unreadable[0].reason).toMatch(reason)
   })
 
-  it('broken UTF-8 is reported by its byte offset, and the other conversations are imported', async () => {
+  it('lists the conversation with invalid UTF-8 as unreadable with the byte offset, and imports the others', async () => {
     const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'crème caf@' }))
     bytes[bytes.indexOf('@')] = 0xe9
     const whole = damaged(bytes)
@@ -301,14 +301,14 @@ describe('a fault in a single conversation', () => {
     ])
   })
 
-  it('a cycle is reported by name, and the other conversations are imported', async () => {
+  it('lists the conversation whose messages form a cycle as unreadable, and imports the others', async () => {
     const report = await imported(conversations(tree('beside', { a: null }, 'a'), tree('round', { a: 'c', b: 'a', c: 'b' }, 'c')))
     expect(report).toMatchObject({ state: 'done', conversations: { imported: 1, unreadableTotal: 1 } })
     expect(report.conversations.unreadable[0].ref).toMatch(/conversations\.json #2/)
     expect(report.conversations.unreadable[0].reason).toMatch(/cycle/)
   })
 
-  it('a missing parent is reported, and the messages are kept', async () => {
+  it('warns about a message whose parent is missing, and imports all the messages', async () => {
     const report = await imported(conversations(tree('orphan', { a: null, b: 'gone', c: 'b' }, 'c')))
     expect(report).toMatchObject({ state: 'done', conversations: { imported: 1 }, messages: { total: 3 } })
     expect(report.warnings).toMatchObject([
@@ -320,7 +320,7 @@ describe('a fault in a single conversation', () => {
   })
 })
 
-it('imports a good export afterwards, and has logged only the failed imports', async () => {
+it('still imports a valid export after all the malicious files, and has logged no errors but the failed imports', async () => {
   const run = await http.json('imports.upload', { name: 'good.zip' }, { body: await plantedClaude() })
   expect((await importEnds(http, run.id)).report).toMatchObject({ state: 'done', conversations: { imported: 1 } })
   expect(node.child.exitCode).toBe(null)

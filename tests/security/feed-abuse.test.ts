@@ -84,7 +84,7 @@ it('reveals no post, reply, request, report or event to another account on the s
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 
-it('accepts a limited number of follows, queues further ones up to a limit, and refuses the rest', async () => {
+it('accepts follows up to the hourly limit, turns further ones into follow requests up to a limit, and refuses the rest', async () => {
   const flood = Array.from({ length: followLimits.perHour + requestLimits.perHost + 10 }, (_, n) =>
     receive(alice, actor(n), followMessage, {}),
   )

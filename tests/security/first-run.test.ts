@@ -57,7 +57,7 @@ it('refuses first-run requests from an API token, even with the passphrase', asy
   await expectRefused(session)
 })
 
-it('lists folders, and schedules backups outside the data directory only', async () => {
+it('lists the visible subfolders for choosing a backup folder, and refuses the data directory as that folder', async () => {
   const session = await browserSession(node, { proof: true })
   for (const name of ['Disk', '.hidden']) await mkdir(join(folder, name))
   expect((await session('POST first-run/folders', { path: folder })).folders).toEqual([
@@ -76,7 +76,7 @@ it('clears the warning when the recovery phrase is confirmed, and never shows th
   expect(await session('POST first-run/phrase', {})).toMatchObject({ code: 'phrase-confirmed' })
 })
 
-it('limits guesses of the passphrase', async () => {
+it('answers “too-many-requests” even to the right passphrase after ten wrong guesses', async () => {
   const session = await browserSession(node)
   for (let n = 0; n < 10; n++) await session('POST first-run/proof', { passphrase: 'wrong' })
   expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'too-many-requests' })

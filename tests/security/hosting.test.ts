@@ -34,7 +34,7 @@ describe('sign-up', () => {
     expect(await call('hosting.info', {})).toEqual({ hosting: true })
   })
 
-  it('applies the invite’s quota and note, and signs in again with the phrase', async () => {
+  it('gives the new account the invite’s quota and note, and lets its user sign in again with the recovery phrase', async () => {
     const { code } = await invite({ quota: 5_000_000, note: 'Neighbour' })
     const user = await signUp(node.url, ` ${code.toUpperCase().replaceAll('-', ' ')}`)
     await user.call('library.capture', { text: 'my first chat' })
@@ -224,14 +224,14 @@ describe('account deletion', () => {
     expect((await (await redeem(node.url, link)).call('conversations.list', {})).items).toEqual([])
   })
 
-  it('by the user needs their own recovery phrase', async () => {
+  it('requires the user’s own recovery phrase when the user requests it', async () => {
     const user = await newUser()
     await expect(user.call('hosting.leave', { phrase: newPhrase(randomBytes) })).rejects.toMatchObject(failure('phrase-mismatch'))
     await user.call('hosting.leave', { phrase: user.phrase })
     expect(node.node.accounts).not.toContain(user.did)
   })
 
-  it('finishes after a crash', async () => {
+  it('is completed after a crash interrupts it', async () => {
     const { did } = await newUser()
     await node.context.writer.execute([
       { sql: "UPDATE hosted_account SET state = 'deleting', pending = 1 WHERE did = ?", parameters: [did] },

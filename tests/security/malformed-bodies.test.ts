@@ -43,7 +43,7 @@ const bodied = Object.entries<Method>(api).filter(
 )
 
 describe.each(bodied)('the method %s', (_name, method) => {
-  it.each(bodies)('does not crash when the request body is %s', async (_what, body) => {
+  it.each(bodies)('answers with a status below 500 when the request body is %s', async (_what, body) => {
     const { verb, path } = addressOf(method)
     const message = `${'a'.repeat(26)}`
     const address = path.replaceAll(/\{\w+\}/g, message)

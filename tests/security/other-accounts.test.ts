@@ -299,7 +299,7 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('leave the owner’s data unchanged after all attempts', async () => {
+  it('leave that account’s data unchanged after every attempt to use them', async () => {
     expect(await contentOf(a)).toEqual(before)
     expect((await a.json('imports.list')).items.map(({ state }: { state: string }) => state)).toEqual(['done', 'done'])
     expect((await a.ask('account.get')).status).toBe(200)

@@ -74,7 +74,7 @@ async function codeOf(work: Promise<unknown>): Promise<string | undefined> {
   return undefined
 }
 
-describe('addresses', () => {
+describe('the public IP address check', () => {
   it.each([
     ['loopback', '127.0.0.1', '127.255.0.9', '::1', '::'],
     ['IPv4 in IPv6', '::ffff:127.0.0.1', '::ffff:7f00:1', '::ffff:8.8.8.8', '::7f00:1', '0:0:0:0:0:ffff:7f00:0001'],
@@ -86,10 +86,10 @@ describe('addresses', () => {
     ['Teredo and 6to4', '2001::1', '2001:0:53aa::1', '2002:7f00:1::', '2002:c0a8:101::1', '192.88.99.1'],
     ['documentation', '192.0.2.1', '198.51.100.1', '203.0.113.1', '2001:db8::1', '3fff::1'],
     ['malformed', '', 'localhost', '1.2.3', '127.1', '0x7f.0.0.1', '8.8.8.8 '],
-  ])('that are %s are refused', (_, ...addresses) => {
+  ])('rejects addresses that are %s', (_, ...addresses) => {
     for (const address of addresses) expect(isPublicAddress(address), address).toBe(false)
   })
-  it('on the public internet are accepted', () => {
+  it('accepts addresses on the public internet', () => {
     for (const address of ['8.8.8.8', '1.1.1.1', '172.32.0.1', '100.128.0.1', '2606:4700::1111', '2a00:1450:4001::200e'])
       expect(isPublicAddress(address), address).toBe(true)
   })
@@ -149,7 +149,7 @@ describe('a request to a third-party address', () => {
     expect(asked.length).toBe(6)
   })
 
-  it('reuses its connection, and follows no redirect with a body', async () => {
+  it('reuses one connection for repeated requests, and does not follow a redirect when the request has a body', async () => {
     answers.set('/moved', { status: 307, headers: { location: '/one' } })
     const web = webOf({ 'good.example': [PUBLIC] })
     for (let n = 0; n < 3; n++)
@@ -158,7 +158,7 @@ describe('a request to a third-party address', () => {
     web.close()
   })
 
-  it('reaches only loopback, and no other private address, with the loopback option', async () => {
+  it('may go to a loopback URL when loopback is allowed, but still to no other private address', async () => {
     const web = webOf({ 'good.example': [PUBLIC], 'rebound.example': ['127.0.0.2'] }, true)
     expect(await codeOf(web.check(`http://127.0.0.1:${port}/`))).toBeUndefined()
     expect(await codeOf(get(web, 'http://good.example/'))).toBe('bad-request')
@@ -222,7 +222,7 @@ describe('a DID', () => {
     expect(keysIn(await resolveDid(web, self, signal), 'authentication')).toEqual([])
   })
 
-  it('lets a node check whether its public address reaches it', async () => {
+  it('served at a node’s public URL tells the node whether that URL reaches itself, another node or nothing', async () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })

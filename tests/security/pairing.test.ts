@@ -30,7 +30,7 @@ async function paired(name: string) {
 const asDevice = (session: { accessToken: string }) => ({ headers: { authorization: `Bearer ${session.accessToken}` } })
 
 describe('a pairing', () => {
-  it('gives the new device no access before confirmation, and only device rights afterwards', async () => {
+  it('gives the new device no access before confirmation, and only read, write and share rights afterwards', async () => {
     const { pairing, link, code } = await owner.json('pairings.create')
     expect(code).toMatch(/^[a-z2-7]{8}$/)
     const phone = plainDevice(owner, 'Pocket phone')
@@ -106,7 +106,7 @@ describe('a pairing', () => {
     await owner.json('pairings.cancel', { pairing })
   })
 
-  it('refuses claims that are forged, cut short or malformed, and stays open', async () => {
+  it('refuses forged or malformed requests to join, and still accepts a valid one afterwards', async () => {
     const { pairing, link } = await owner.json('pairings.create')
     const secret = secretOf(link)
     const phone = plainDevice(owner)
@@ -135,7 +135,7 @@ describe('a pairing', () => {
     await listening
   })
 
-  it('ends a revoked device’s token, streams and key immediately', async () => {
+  it('invalidates a device’s tokens, closes its streams and refuses its key as soon as it is revoked', async () => {
     const { device, session } = await paired('Lost phone')
     const stream = (async () => {
       const last: { event: string; code?: string }[] = []

@@ -121,7 +121,7 @@ describe('unique marker words placed in content', () => {
     expect((await http.json('search.find', { q: made[20], prefix: false })).total).toBeGreaterThan(0)
   })
 
-  it('can be submitted through every route other than imports, in preparation for the leak scans', async () => {
+  it('are submitted in notes, tags, titles, searches and file names, as setup for the leak scans that follow', async () => {
     const [hit] = (await http.json('search.find', { q: plantsOf('chatgpt')['code'], prefix: false })).items
     const conversation = hit.conversation.id
     await http.json('notes.create', { target: conversation, text: `I think ${word('note')}` })
@@ -300,7 +300,7 @@ describe('unique marker words placed in content', () => {
     expect((await blobFiles(machine.data)).length).toBe(files - 1)
   })
 
-  it('include sign-in secrets and the passphrase, which appear in no data file', async () => {
+  it('such as sign-in secrets and the passphrase appear in no data file', async () => {
     for (const entry of await readdir(machine.folder, { withFileTypes: true, recursive: true })) {
       if (!entry.isFile() || entry.parentPath.includes('profile')) continue
       const bytes = await readFile(join(entry.parentPath, entry.name))

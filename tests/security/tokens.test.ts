@@ -43,7 +43,7 @@ describe('the HTTP server', () => {
     expect((await server.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
   })
 
-  it('accepts a link or a challenge only once, and only for its own purpose', async () => {
+  it('accepts a sign-in link and a signed renewal challenge only once, and refuses a signature for another node', async () => {
     const { sessions, nodeKey } = server
     await using real = await startHttpServer({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })
@@ -65,7 +65,7 @@ describe('the HTTP server', () => {
     expect((await post('/api/v1/auth/renew', good)).json()).toMatchObject({ code: 'unauthenticated' })
   })
 
-  it('accepts a device only with its own key, and a refresh token only once', async () => {
+  it('signs a device in only with a signature from its own key, and accepts a refresh token only once', async () => {
     const { sessions, nodeKey, grants } = server
     await using real = await startHttpServer({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })

@@ -197,7 +197,7 @@ describe('the updater', () => {
     expect(readFileSync(image).equals(beta)).toBe(true)
   })
 
-  it('reports an unresponsive server, and accepts a valid response the next time', async () => {
+  it('fails with “unreachable” when the server lacks the manifest or the file, and updates once it has both', async () => {
     delete answers[`/${name}`]
     await expect(update()).rejects.toMatchObject({ why: 'unreachable' })
     delete answers['/stable-linux.json']

@@ -14,7 +14,7 @@ const found = async (account: Did, q: string) => (await node.client(account).cal
 const blobFiles = async () =>
   (await readdir(join(node.data, 'blobs'), { recursive: true, withFileTypes: true })).filter((one) => one.isFile()).length
 
-it('closes an account, and opens it again with its data and sessions', async () => {
+it('refuses requests to a closed account, and restores its data and sessions when it is reopened', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await write(did, 'before closing')
@@ -41,7 +41,7 @@ it('closes an account, and opens it again with its data and sessions', async () 
   expect(node.errors).toEqual([])
 })
 
-it('stops serving as an account’s home node after the account is closed, even if it is looked up during the close', async () => {
+it('no longer treats a closed account as served by this node, even when it was looked up while closing', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await node.client(did).call('profile.set', { handle: 'closing' })
@@ -75,7 +75,7 @@ it('removes every row and file of a deleted account, and never reuses its numeri
   expect(node.errors).toEqual([])
 })
 
-it.for([8192, MAX_ACCOUNT])('stores, finds and erases the content of account number %i', async (number) => {
+it.for([8192, MAX_ACCOUNT])('writes, searches and deletes notes in an account with the high numeric id %i', async (number) => {
   const { host, writer } = node.context
   await writer.execute([{ sql: 'INSERT INTO removed_account (id) VALUES (?)', parameters: [number - 1] }])
   const { did, id } = await host.create()

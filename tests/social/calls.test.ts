@@ -158,7 +158,7 @@ it('accepts a call from someone the user wrote to, but not from someone who only
   expect([await codeOf(ring(cy, ada)), await codeOf(ring(ada, cy))]).toEqual(['forbidden', 'accepted'])
 })
 
-it('fails at once if the other node is down, and names no STUN or TURN server by default', async () => {
+it('fails a call with “peer-unreachable” when the other node is down, and configures no STUN or TURN server by default', async () => {
   await bo.stop()
   expect(await codeOf(ring(cy, bo))).toBe('peer-unreachable')
   expect(await cy.call('calls.ice-servers', {})).toEqual({ iceServers: [], iceTransportPolicy: 'all' })

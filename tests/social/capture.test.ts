@@ -38,19 +38,22 @@ async function importFile(name: string, content: string) {
 }
 
 describe('a conversation captured from a website', () => {
-  it.each(siteNames)('on %s keeps its branches, and is extended by a second capture', async (site) => {
-    const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
-    expect(first).toMatchObject({ messages: 5, incomplete: false })
-    const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
-    const unchanged = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
-    expect([second.id, unchanged.id]).toEqual([first.id, first.id])
-    expect(await texts(second.id)).toEqual(expected(site, 6))
-    expect(await node.call('conversations.get', { conversation: first.id as ConversationId })).toMatchObject({
-      source: site,
-      messages: 7,
-      branches: 1,
-    })
-  })
+  it.each(siteNames)(
+    'on %s keeps its branches, and gains the new messages without a duplicate when it is captured again',
+    async (site) => {
+      const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
+      expect(first).toMatchObject({ messages: 5, incomplete: false })
+      const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+      const unchanged = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+      expect([second.id, unchanged.id]).toEqual([first.id, first.id])
+      expect(await texts(second.id)).toEqual(expected(site, 6))
+      expect(await node.call('conversations.get', { conversation: first.id as ConversationId })).toMatchObject({
+        source: site,
+        messages: 7,
+        branches: 1,
+      })
+    },
+  )
 
   it('keeps its files and is not duplicated when the provider’s full export is imported later', async () => {
     const entry = { ...siteReplies.claude(4), uuid: 'exported' }
@@ -64,7 +67,7 @@ describe('a conversation captured from a website', () => {
     expect((await units(id))[0]?.file?.blob).toBeDefined()
   })
 
-  it('on Gemini merges with a later Google Takeout import', async () => {
+  it('on Gemini is not duplicated by a later Google Takeout import', async () => {
     await capture({
       site: 'gemini',
       id: 'takeout1',
@@ -83,7 +86,7 @@ describe('a conversation captured from a website', () => {
     })
   })
 
-  it('on Gemini keeps sources, cards and edited images, without their placeholders', async () => {
+  it('on Gemini keeps its citations and card text, and drops the placeholder URLs of cards and edited images', async () => {
     const source = ['https://example.org/walnuts', 'Walnuts', 'https://example.org/icon']
     const answers = [
       { 1: ['In October.'], 2: [null, [[['In October.'], [1], [source]]]] },
@@ -165,7 +168,7 @@ describe('a conversation captured from a website', () => {
   })
 })
 
-describe('pasting', () => {
+describe('pasting text or a link to import it', () => {
   it.each([
     ['chatgpt', 'https://chatgpt.com/share/share01'],
     ['claude', 'Look at this https://claude.ai/share/share01'],
@@ -173,7 +176,7 @@ describe('pasting', () => {
     ['deepseek', 'https://chat.deepseek.com/share/share01\n'],
     ['grok', 'https://grok.com/share/share01?from=app'],
     ['claude', 'claude.ai/share/share01'],
-  ])('a share link of %s saves its conversation', async (site, link) => {
+  ])('saves the conversation behind a share link of %s', async (site, link) => {
     const { id, incomplete } = await paste(link)
     expect([await texts(id), incomplete]).toEqual([expected(site, 6), false])
     expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({
@@ -182,7 +185,7 @@ describe('pasting', () => {
     })
   })
 
-  it('reports a site’s bot challenge after one request, and reports a deleted share link', async () => {
+  it('fails with “site-challenge” without retrying on a bot check, and with “not-found” for a deleted share link', async () => {
     await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
     Object.assign(sites.state, { mode: 'challenge', requests: [] })
     await expect(paste('https://claude.ai/share/share01')).rejects.toMatchObject({ code: 'site-challenge' })
@@ -197,7 +200,7 @@ describe('pasting', () => {
     expect(sites.state.requests).toEqual([])
   })
 
-  it('splits copied text by speaker, and keeps other text whole', async () => {
+  it('splits a copied chat into messages at “You said:” and “ChatGPT said:”, and keeps other text as one message', async () => {
     expect(await texts((await paste('You said:\nHow far?\nChatGPT said:\nTen miles.')).id)).toEqual(['How far?', 'Ten miles.'])
     const whole = await paste('Only an answer.')
     expect(whole).toMatchObject({ messages: 1, incomplete: true })
@@ -216,7 +219,7 @@ describe('pasting', () => {
     await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
   })
 
-  it('decodes any value embedded in a share page, and stops at a circular reference', () => {
+  it('decodes any JSON value embedded in a ChatGPT share page, and returns undefined for a circular reference', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const data = JSON.parse(JSON.stringify(value))
@@ -248,7 +251,7 @@ describe('a browser extension’s add-only token', () => {
     expect(await status(extension)).toBe(401)
   })
 
-  it('is refused by every other method', async () => {
+  it('is refused by every API method that is not meant for the extension', async () => {
     const { token } = await node.call('tokens.create', { name: 'Adder', scopes: ['add'] })
     const allowed = []
     for (const [name, method] of Object.entries<Method>(api)) {
@@ -268,7 +271,7 @@ describe('a browser extension’s add-only token', () => {
     await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('is required before an extension’s origin is accepted', async () => {
+  it('is the only kind accepted from an extension’s origin: an ordinary API token gets 403', async () => {
     const { token } = await node.call('tokens.create', { name: 'Reader' })
     expect((await send(token, '/api/v1/conversations', { origin: extension })).status).toBe(403)
     expect((await send(token, '/api/v1/extension/token', { origin: extension })).status).toBe(403)

@@ -20,7 +20,7 @@ it('does not resolve a domain to a contact who uses it as a display name', async
   await expect(lookUp('carol.invalid')).rejects.toThrow()
 })
 
-it('names the author in a saved conversation', async () => {
+it('shows the author’s display name in a conversation saved from their post', async () => {
   await bob.call('profile.set', { name: 'Bob' })
   const id = await publish(bob, 'worth keeping')
   await settled(bob, alice)

@@ -19,7 +19,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('delivers messages in order, locally and over HTTP, and lets the recipient answer', async () => {
+it('delivers 40 messages in order to a local and a remote account, and delivers the remote account’s answer', async () => {
   const texts = Array.from({ length: 40 }, (_, n) => `text ${n}`)
   await Promise.all(texts.map((one) => alice.send(one, bob.did, alice.did)))
   await settled(alice)

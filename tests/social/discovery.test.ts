@@ -42,7 +42,7 @@ const codeOf = (work: Promise<unknown>) =>
     ({ code }) => code,
   )
 
-it('neither sends nor serves anything without a public URL or a network mode', async () => {
+it('sends no message and serves no discovery document when the node has neither a public URL nor networking on', async () => {
   node.delivery.setPublicUrl(undefined)
   const { account } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
   const id = await node.send('waits', account)
@@ -95,7 +95,7 @@ it('looks up a DID in a directory service', async () => {
   expect(await node.resolve(card.account)).toEqual({ id: card.account })
 })
 
-it('sends no message to a server that cannot prove that it holds the instance key', async () => {
+it('sends no message to a server that fails to prove in the handshake that it holds the recipient node’s key', async () => {
   const { account, instance } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
   web.responses.set('good.example/.well-known/vivim', { json: { instance, nonce: 'n' } })
   web.responses.set('good.example/.well-known/vivim/handshake', { json: { signature: 'A'.repeat(86) } })
@@ -148,7 +148,7 @@ it('rate-limits each client behind a proxy and each sending host, but not reques
   expect([(await get('192.0.2.1')).status, await accept('https://other.example/users/1')]).toEqual([200, 'ok'])
 })
 
-it('diagnoses each federation fault, and suggests a remedy', async () => {
+it('names the failed check (domain block, connection, certificate, clock, WebFinger, inbox) for a host, with a remedy', async () => {
   const faults = async (host: string) =>
     (await node.call('delivery.diagnose', { host })).checks.filter(({ remedy }) => remedy).map(({ name }) => name)
   await node.call('domains.set', { domain: 'blocked.example', rule: 'block' })

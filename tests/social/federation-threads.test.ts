@@ -26,7 +26,7 @@ afterAll(async () => {
   expect(node.errors).toEqual([])
 })
 
-describe('a forwarded activity', () => {
+describe('an ActivityPub activity forwarded by a third party', () => {
   it('is replaced by the version on its origin server, and deletes a reply only once the origin has deleted it', async () => {
     const root = author.note('Forwarding root')
     await publish(root)
@@ -58,7 +58,7 @@ describe('a forwarded activity', () => {
     expect(await feedText()).toContain('Followers only')
   })
 
-  it('triggers only a bounded number of fetches', async () => {
+  it('causes at most 300 fetches from its origin in a flood, and further ones get 429', async () => {
     const flooder = home.actor('flooder')
     await follow(node, home, flooder)
     const forward = (n: number) =>
@@ -70,7 +70,7 @@ describe('a forwarded activity', () => {
   })
 })
 
-it('shows, edits and removes a group member’s post according to its origin server', async () => {
+it('uses the origin server’s version of a post, edit or deletion that a Fediverse group announces', async () => {
   const page = stranger.note('Group post', { type: 'Page' })
   const announce = (type: string, object: Json) =>
     group.send(node, group.activity('Announce', stranger.activity(type, object), { to: PUBLIC }))
@@ -88,7 +88,7 @@ it('shows, edits and removes a group member’s post according to its origin ser
 })
 
 describe('a reply to an unknown post', () => {
-  it('appears when the post arrives later', async () => {
+  it('appears in the thread once that post arrives', async () => {
     const to = author.document.followers
     const root = author.note('Late root', { to })
     const first = author.note('First', { to, inReplyTo: root.id })
@@ -106,7 +106,7 @@ describe('a reply to an unknown post', () => {
     expect(home.requests.map(({ url }) => url)).not.toContain(chain[1].id)
   })
 
-  it('is counted in the metrics if its parent never arrives, like an unknown activity type', async () => {
+  it('is counted as not shown in the delivery diagnosis, as is an activity of an unknown type', async () => {
     const counts = async () =>
       Object.fromEntries(
         (await node.call('delivery.diagnose', { host: home.host })).notShown?.map((one) => [one.reason, one.count]) ?? [],
@@ -120,7 +120,7 @@ describe('a reply to an unknown post', () => {
 })
 
 describe('an activity that reuses an earlier id', () => {
-  it('counts as a new Follow when signed after the Undo, but a replay of the first request does not', async () => {
+  it('is applied as a new Follow when it was signed after the Undo, while a replay of the first Follow gets 409', async () => {
     const fan = away.actor('fan')
     const activity = fan.activity('Follow', me, { id: `${away.origin}/follows/fan/reader` })
     const undo = fan.activity('Undo', activity, { id: `${activity.id}/undo` })

@@ -122,7 +122,7 @@ describe('a cached feed page', async () => {
     expect(await itemOf(bo, id)).toMatchObject({ author: { name: 'Ada L.' } })
   })
 
-  it('applies a mute that arrives as an event, as from another device', async () => {
+  it('hides a person’s post when the mute is synced from another device', async () => {
     const id = await publish(ada, 'Hello')
     await warm(bo, id)
     const parts = [{ collection: muted.name, key: ada.did, value: true }]
@@ -131,7 +131,7 @@ describe('a cached feed page', async () => {
     await bo.call('people.unmute', { who: ada.did })
   })
 
-  it('is not served to another account on the node, and nothing is served once an account’s keys are dropped', async () => {
+  it('is not served to another account on the node, and a closed account’s feed request fails', async () => {
     const { did } = await bo.context.host.create()
     const other = bo.client(did as Did)
     await warm(bo, await publish(bo, 'Mine'))

@@ -92,7 +92,7 @@ describe('the feed', () => {
 })
 
 describe('threads', () => {
-  it('shows replies and likes to the whole audience, and lets the writer or the author delete a reply', async () => {
+  it('shows replies and likes to the post’s whole audience, and lets only a reply’s writer or the post’s author delete it', async () => {
     const id = await publish(alice, 'Thoughts?', { circles: [circle] })
     await bob.call('feed.like', { id })
     await bob.call('feed.like', { id })
@@ -119,7 +119,7 @@ describe('threads', () => {
     expect(await noticesAbout(alice, id)).toEqual([])
   })
 
-  it('hides a private thread from a mentioned non-member until they join the circle, when it shares its history', async () => {
+  it('hides a circle’s thread from a mentioned non-member until they join a circle whose history is enabled', async () => {
     const small = await circleOf(alice, 'Small', [bob], true)
     const id = await publish(alice, 'Surprise party', { circles: [small] })
     await reply(bob, id, `For @${carol.address}`)
@@ -151,7 +151,7 @@ describe('threads', () => {
     expect(await replyTexts(alice, id)).toEqual([])
   })
 
-  it('relays a Fediverse reply as unverified, and only if it is public', async () => {
+  it('forwards a public Fediverse reply to followers marked as unverified, and does not forward a private one', async () => {
     const id = await publish(alice, 'Hello, Fediverse')
     const actor = `${carol.url}/users/dan`
     for (const text of ['aloud', 'whispered'])
@@ -187,7 +187,7 @@ describe('threads', () => {
 })
 
 describe('actions on a post', () => {
-  it('reshares to followers, until the reshare is undone or the post revoked', async () => {
+  it('shows a reshared post to the resharer’s followers until the reshare is undone or the post is revoked', async () => {
     const id = await publish(alice, 'Pass it on')
     for (const end of [() => bob.call('feed.unreshare', { id }), () => alice.call('shares.revoke', { share: id })]) {
       await bob.call('feed.reshare', { id })
@@ -200,7 +200,7 @@ describe('actions on a post', () => {
     }
   })
 
-  it('shows a quote and tells its author', async () => {
+  it('shows the quoted text and its author in a quote post, and notifies the quoted author', async () => {
     const id = await publish(bob, 'So true', { public: true }, { quote: await publish(alice, 'Quotable'), rule: 'author' })
     expect(await itemAt(carol, id)).toMatchObject({ quoteAuthor: { id: alice.did }, content: { quote: { text: 'Quotable' } } })
     expect(await noticesAbout(alice, id)).toContain('quote')
@@ -219,7 +219,7 @@ describe('actions on a post', () => {
     expect(await shown('a'.repeat(26), carol.did)).toEqual(['Invented', false])
   })
 
-  it('saves a whole long post once, searchable and with its author', async () => {
+  it('saves a long post to the library once on concurrent requests, searchable in full and naming its author', async () => {
     const source = await alice.call('library.capture', {
       title: 'Kettles',
       text: `${'Boil the water. '.repeat(3000)}\n\nsamovar`,
@@ -235,7 +235,7 @@ describe('actions on a post', () => {
     expect((await itemAt(bob, id))?.saved).toBeNull()
   })
 
-  it('enforces the sharing policy on the reader’s node and again on the author’s', async () => {
+  it('refuses likes, replies, reshares and saves that a post forbids, and the author’s node ignores any that are sent', async () => {
     const permissions = { react: false, comment: false, reshare: false, save: false }
     const id = await publish(alice, 'Read only', { public: true, permissions })
     for (const method of ['feed.like', 'feed.reshare', 'feed.save'] as const)

@@ -16,7 +16,7 @@ function separate({ machines }: Trio): void {
   for (const [side, machine] of machines.entries()) machine.side = side
 }
 
-it('delivers a first message without both people being online at once, whichever of them owns the chat, and then uses MLS', async () => {
+it('delivers a chat’s first message and the replies to it when the two people are never online at the same time', async () => {
   await using world = await startTrio()
   const [lowest, middle, highest] = world.machines.toSorted((a, b) => (a.did < b.did ? -1 : 1)) as [Machine, Machine, Machine]
   separate(world)
@@ -53,27 +53,30 @@ it('delivers a new group’s first message the first time the recipient comes on
   expect([await textsOf(bo, chat), await textsOf(cy, chat)]).toEqual([['before Cy', 'to both'], ['to both']])
 })
 
-it.each(['a restore', '45 days'])('cannot decrypt a first message after %s, and asks the sender to resend it', async (loss) => {
-  await using world = await startTrio()
-  const { ada, bo, phrase } = world
-  separate(world)
-  await ada.stop()
-  await world.wait(29 * DAY)
-  const { id: chat } = await bo.call('chats.open', { who: ada.did })
-  await bo.call('chats.send', { chat, text: 'first' })
-  await world.wait(1000)
-  if (loss === 'a restore') await ada.restore(ada.image(), phrase)
-  else {
-    await bo.stop()
-    await world.wait(17 * DAY)
-    await Promise.all([ada.start(), bo.start()])
-  }
-  await world.wait(1000)
-  await visit(world, ada)
-  expect(await textsOf(ada, chat)).toEqual([])
-  for (const machine of [bo, ada, bo, ada]) await visit(world, machine)
-  expect(await textsOf(ada, chat)).toEqual(['first'])
-})
+it.each(['a restore', '45 days'])(
+  'gets a chat’s first message resent by its sender when the recipient cannot decrypt it after %s',
+  async (loss) => {
+    await using world = await startTrio()
+    const { ada, bo, phrase } = world
+    separate(world)
+    await ada.stop()
+    await world.wait(29 * DAY)
+    const { id: chat } = await bo.call('chats.open', { who: ada.did })
+    await bo.call('chats.send', { chat, text: 'first' })
+    await world.wait(1000)
+    if (loss === 'a restore') await ada.restore(ada.image(), phrase)
+    else {
+      await bo.stop()
+      await world.wait(17 * DAY)
+      await Promise.all([ada.start(), bo.start()])
+    }
+    await world.wait(1000)
+    await visit(world, ada)
+    expect(await textsOf(ada, chat)).toEqual([])
+    for (const machine of [bo, ada, bo, ada]) await visit(world, machine)
+    expect(await textsOf(ada, chat)).toEqual(['first'])
+  },
+)
 
 it('keeps a stranger’s first message as a message request, and ignores a replay after it was declined', async () => {
   await using world = await startTrio()

@@ -42,13 +42,13 @@ const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownTo
 /** Without deduplication, a message that was sent again would show. */
 const forgetSeen = () => bob.context.writer.execute([{ sql: 'DELETE FROM delivery_seen', parameters: [] }])
 
-it('writes and serves nothing for an account without a profile', async () => {
+it('writes no social event, serves no discovery document and creates no invite for an account without a profile', async () => {
   expect(await laptop.context.reader.all("SELECT 1 FROM event WHERE type LIKE 'social.%'")).toEqual([])
   expect((await fetch(`${laptop.url}/.well-known/vivim`)).status).toBe(404)
   await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('keeps both encryption keys when two nodes of an account each create one, and redirects senders to the home node', async () => {
+it('keeps both encryption keys when two nodes of an account each create one, and delivers to only one of the nodes', async () => {
   const activate = ({ context, delivery, did }: MessagingNode) =>
     context.records(did).update((batch) => delivery.activate(batch, did))
   await server.stop()
@@ -67,7 +67,7 @@ it('keeps both encryption keys when two nodes of an account each create one, and
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
 })
 
-it('sends a second node’s messages through the home node, and a new home node sends only the messages not yet sent', async () => {
+it('sends queued messages, but none already delivered, when another node takes over an account’s delivery', async () => {
   await laptop.resolve(await bob.invite())
   await laptop.send('history', bob.did)
   expect(await laptop.delivery.request(laptop.did, bob.did, echo, 'asked')).toBe('asked')
@@ -102,7 +102,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await laptop.start()
 })
 
-it('makes a restored node the home node without resending old messages, and locks out the lost node with a new root key', async () => {
+it('sends only unsent messages from a restored node, and contacts reject the lost node once the root key is replaced', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await settled(laptop)

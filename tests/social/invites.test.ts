@@ -76,7 +76,7 @@ it('returns a distinct error for each kind of invalid invite, and changes nothin
   expect((await ada.call('invites.list', {})).items.map(({ state }) => state).sort()).toEqual(['open', 'revoked', 'used'])
 })
 
-it('rejects an invite when the contact card belongs to another account than the link names', async () => {
+it('fails to look up an invite link when its server returns the contact card of a different account', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   const { shortLink: link } = await ada.call('delivery.invite', {})

@@ -31,7 +31,7 @@ async function open() {
   }
 }
 
-it('announces log events and social topics on one stream', async () => {
+it('sends a “changed” event on the same stream for a new notification and for a new note', async () => {
   using live = await open()
   await follow(bob, alice)
   expect(await live.until('"notifications"')).toMatchObject({ event: 'changed' })
@@ -39,7 +39,7 @@ it('announces log events and social topics on one stream', async () => {
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('serves ten note editors on one stream, and cancels all subscriptions with a common prefix in one call', async () => {
+it('serves ten subscriptions to a note on one stream, and cancels those with a common name prefix in one call', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {
@@ -53,7 +53,7 @@ it('serves ten note editors on one stream, and cancels all subscriptions with a 
   await expect(live.subscribe('tab.3', 'notes.follow', { note })).resolves.toEqual({})
 })
 
-it('sends a watched query’s result again when it changes', async () => {
+it('sends a subscribed query’s new result when its data changes', async () => {
   using live = await open()
   await live.subscribe('tokens', 'tokens.list')
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [] } } })
@@ -61,7 +61,7 @@ it('sends a watched query’s result again when it changes', async () => {
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [{ name: 'test' }] } } })
 })
 
-it('refuses write methods, downloads, closed streams and API tokens on the live stream', async () => {
+it('refuses subscriptions to write methods and downloads, on a closed stream, or with an API token', async () => {
   using live = await open()
   for (const name of ['notes.create', 'export.get', 'live.stream'] as const)
     await expect(live.subscribe('a', name)).rejects.toMatchObject({ code: 'bad-request' })
@@ -74,7 +74,7 @@ it('refuses write methods, downloads, closed streams and API tokens on the live 
   expect((await fetch(`${url}/${live.stream}/subscriptions`, { method: 'POST', headers, body })).status).toBe(403)
 })
 
-it('opens the stream with POST, for proxies that buffer GET', async () => {
+it('opens the event stream with a POST request too, for proxies that buffer GET', async () => {
   const { link } = await alice.call('links.create', {})
   const response = await (await redeem(alice.url, link)).send('live.open', {})
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()

@@ -16,7 +16,7 @@ async function restart(node: SocialNode): Promise<void> {
   await node.start()
 }
 
-it('loses no post and bypasses no block or view limit while the records index is being rebuilt', async () => {
+it('refuses requests while the index of social data is being rebuilt, and receives a post sent meanwhile afterwards', async () => {
   await follow(bo, ada)
   await follow(cy, bo)
   const link = `${bo.url}/s/${await publish(bo, 'Once', { link: true, maxViews: 1 })}/package`

@@ -37,7 +37,7 @@ async function wake(node: ChatNode, ...senders: ChatNode[]): Promise<void> {
 describe('a direct chat', () => {
   let chat: string
 
-  it('keeps a limited number of a stranger’s messages as a request, and fetches the rest when the user accepts it', async () => {
+  it('shows only a stranger’s first 20 messages as a message request, and the rest once the user accepts it', async () => {
     chat = (await ada.call('chats.open', { who: bo.address })).id
     const texts = Array.from({ length: 22 }, (_, n) => `hello ${n}`)
     for (const text of texts) await ada.say(chat, text)
@@ -156,7 +156,7 @@ describe('a direct chat', () => {
     expect((await cy.call('safety-numbers.get', { person: bo.did })).number).not.toBe(number)
   })
 
-  it('forgets a declined request, and accepts nothing from a blocked person', async () => {
+  it('deletes the encryption state of a declined message request, and shows no request from a blocked person', async () => {
     const { id } = await cy.call('chats.open', { who: bo.address })
     await cy.say(id, 'buy this')
     await bo.sees(id, 'buy this')
@@ -172,7 +172,7 @@ describe('a direct chat', () => {
     await bo.seesLast(id, 'sorry')
   })
 
-  it('deletes the history for one person only, and the chat keeps working', async () => {
+  it('clears the history of the person who deletes it, and still delivers later messages to them', async () => {
     await bo.call('chats.delete', { chat })
     expect((await bo.call('chats.list', {})).items).toEqual([])
     await expect.poll(() => Date.now(), soon).toBeGreaterThan(Date.now() + 1)
@@ -205,7 +205,7 @@ describe('a group', () => {
     await expect(bo.call('chats.remove', { chat, who: cy.did })).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('catches up when a message arrives before the MLS commit that it depends on', async () => {
+  it('shows all messages in order when one arrives before the membership change (MLS commit) that it depends on', async () => {
     await settled(ada, bo, cy)
     await cy.stop()
     await ada.call('chats.remove', { chat, who: bo.did })

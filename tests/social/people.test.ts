@@ -40,7 +40,7 @@ it('finds a profile by address or invite link, and serves its picture', async ()
   await expect(bob.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('shows a person’s address only if its host confirms it', async () => {
+it('shows a person’s handle@host address only when that host confirms it, and otherwise only the handle', async () => {
   const claim = { handle: 'bob@bank.example', name: '\u202eBob', bio: '', updated: Date.now() + 1000 }
   await send(alice, bob, profileMessage, claim)
   expect(await view(bob, alice)).toMatchObject({ handle: 'bobbank.example', name: 'Bob' })
@@ -65,7 +65,7 @@ it('keeps a stranger’s share out of the event log until it is accepted, and dr
   expect(await feedIds(bob)).toEqual([id])
 })
 
-it('follows, streams the unread count, passes on profile changes, and unfollows', async () => {
+it('notifies a person of a new follower, sends the follower their profile changes, and removes the follower on unfollow', async () => {
   const stop = new AbortController()
   const events = alice.client().events('notifications.stream', {}, stop.signal)[Symbol.asyncIterator]()
   expect((await events.next()).value.data.unread).toBe(0)
@@ -85,7 +85,7 @@ it('follows, streams the unread count, passes on profile changes, and unfollows'
   expect((await alice.call('profile.get', {})).profile?.followers).toBe(0)
 })
 
-it('ignores a follow that arrives after its unfollow, and an unsolicited acceptance', async () => {
+it('ignores a follow that arrives after its unfollow, and an acceptance of a follow that was never requested', async () => {
   const accepted = { status: 202, url: alice.url, headers: {}, body: new Uint8Array() }
   using delayed = vi.spyOn(bob.delivery.http, 'request').mockResolvedValueOnce(accepted)
   await send(bob, alice, followMessage, {})
@@ -141,7 +141,7 @@ it('forwards an abuse report only when the reporter asks for it', async () => {
     ])
 })
 
-it('requires a profile before following, and a handle that is unused on the node', async () => {
+it('refuses a follow from an account without a profile, and a profile whose handle is missing or already taken', async () => {
   const second = alice.client((await alice.call('accounts.create', {})).did)
   await expect(second.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'profile-needed' })
   await expect(second.call('profile.set', { name: 'No handle' })).rejects.toMatchObject({ code: 'bad-request' })

@@ -31,7 +31,7 @@ afterAll(async () => {
 })
 
 describe('discovery', () => {
-  it('finds the actor by address, DID or URL, and nobody else', async () => {
+  it('answers WebFinger queries by address, DID or URL, and 404 for an account that is not on the node', async () => {
     const finger = (resource: string): string => `${alice.url}/.well-known/webfinger?${new URLSearchParams({ resource })}`
     for (const resource of [`acct:${alice.address}`, 'acct:ALICE@127.0.0.1', alice.did, me, `${alice.url}/@alice`])
       expect((await getJson(finger(resource))).links).toContainEqual({ rel: 'self', type: ACTIVITY_JSON, href: me })
@@ -40,7 +40,7 @@ describe('discovery', () => {
     expect((await get(finger(''))).status).toBe(400)
   })
 
-  it('serves the same documents under the API prefix', async () => {
+  it('serves the same DID, actor and outbox documents under /api/v1/federation', async () => {
     for (const path of ['/.well-known/did', `/actor/${alice.did}`, '/outbox'])
       expect(await getJson(`${alice.url}/api/v1/federation${path}`)).toEqual({
         ...(await getJson(alice.url + path)),
@@ -78,7 +78,7 @@ describe('posts', () => {
     expect(await read(`${me}/feed.atom`)).not.toContain('butler')
   })
 
-  it('lets caches keep a page until it changes, and shows only public replies', async () => {
+  it('answers 304 for a post’s page until a public reply arrives, and ignores a private reply', async () => {
     const id = await publish('Cached')
     const { headers } = await get(`/@alice/${id}`)
     expect(headers.get('cache-control')).toBe('public, max-age=60, must-revalidate')

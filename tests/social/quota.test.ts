@@ -111,7 +111,7 @@ it('when over quota, stores no chat messages or renames, but applies a later del
   expect(await ada.call('chats.get', { chat })).toMatchObject({ name: 'Voyage', members: [{ id: bo.did }] })
 })
 
-it('when over quota, applies a withdrawal of consent once, and stores no further answers', async () => {
+it('when over quota, records a person’s withdrawal of consent to a share, but none of their later answers', async () => {
   const share = await publish(ada, 'About Bo', { people: [cy.did] }, { stakeholders: [bo.did], rule: 'unanimous' })
   await bo.call('consents.answer', { share, answer: 'granted' })
   await fillQuota()
@@ -155,7 +155,7 @@ it('when over quota, applies a member’s removal even when the queue of deferre
   await expect.poll(async () => (await ada.call('circles.list', {})).items.map(({ id }) => id), soon).not.toContain(circle)
 })
 
-it('lets an account that is over its quota lock out a device, withdraw an invite, tighten its settings and leave', async () => {
+it('lets an account over its quota revoke a device or an invite, restrict its settings, and leave circles and chats', async () => {
   const [own, joined] = [await circleOf(ada, 'Mine', [bo]), await circleOf(bo, 'Theirs', [ada])]
   const { id: chat } = await ada.call('chats.create', { name: 'Lunch', members: [bo.did, cy.did] })
   await settled(...all)

@@ -59,13 +59,13 @@ it('rejects a post that was altered by the member who forwarded it', async () =>
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('reports a member who lists a post in its reconciliation summary but does not send it', async () => {
+it('records a “summary-invalid” problem for a circle member who claims to have a post but does not send it', async () => {
   await using world = await missPost()
   const { problemsAfter } = world
   expect(await problemsAfter({ items: [], more: false })).toEqual(['summary-invalid'])
 })
 
-it('accepts an unaltered forwarded post, and reports a member who forwards it again', async () => {
+it('accepts a missed post that a circle member forwards, and records “envelope-replayed” when it is forwarded again', async () => {
   await using world = await missPost()
   const { ada, post, page, problemsAfter } = world
   expect(await problemsAfter(page)).toEqual([])
@@ -83,7 +83,7 @@ it('ignores a forwarded copy of a revoked post', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('rejects an oversized reconciliation summary and overlapping tree branches, and keeps delivering', async () => {
+it('rejects a post summary with over 1000 entries and a fetch with overlapping prefixes, and still receives new posts', async () => {
   await using world = await missPost()
   const { ada, faulty, page, answerWith, problemsAfter, publish } = world
   answerWith(

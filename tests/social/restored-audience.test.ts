@@ -6,7 +6,7 @@ import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/fe
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
-it('grants no access after a restore to someone who returns a signed share that was addressed to another person', async () => {
+it('does not add a person to a share’s audience when they send a restored author a copy addressed to someone else', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const backup = ada.image()
@@ -63,7 +63,7 @@ async function circleOfThree({ ada, bo, cy, wait }: Trio): Promise<string> {
 const activeIn = async ({ call }: Trio['ada'], circle: string) =>
   (await call('circles.get', { circle })).members.flatMap(({ person, state }) => (state === 'active' ? person.id : [])).sort()
 
-it('distributes no new circle key when an owner restored from a backup removes a member before the others have responded', async () => {
+it('delays a member’s removal by a circle owner restored from a backup until the other members have responded', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -83,7 +83,7 @@ it('distributes no new circle key when an owner restored from a backup removes a
   expect(await activeIn(bo, circle)).toEqual([ada.did, bo.did].sort())
 })
 
-it('removes a member who had left but is still listed in the owner’s restored backup', async () => {
+it('removes a circle member again who had left but is still listed in the backup that the owner restored', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -98,7 +98,7 @@ it('removes a member who had left but is still listed in the owner’s restored 
   expect(await activeIn(ada, circle)).toEqual([ada.did, bo.did].sort())
 })
 
-it('withholds a restored owner’s delayed post from a removed member, even when only that member’s node knows of the removal', async () => {
+it('does not send a new circle post to a removed member after the owner restores a backup from before the removal', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)

@@ -86,19 +86,22 @@ it('finds a contact by the start of a name', async () => {
   expect(await kinds('lovel', 'people')).toEqual(['person'])
 })
 
-it.each(['rank', 'newest'] as const)('pages through the library and messages together, by %s', async (order) => {
-  const q = `orchid${order}`
-  for (let n = 0; n < 4; n++) {
-    await bo.call('library.capture', { title: 'Plants', text: `${q} ${n}` })
-    await bo.say(chat, `${q} ${n}`)
-  }
-  const found = []
-  let page = await bo.call('search.find', { q, in: 'all', order, limit: 3 })
-  for (found.push(...page.items); page.next; found.push(...page.items))
-    page = await bo.call('search.find', { q, in: 'all', order, limit: 3, cursor: page.next })
-  expect(new Set(found.map(({ social, message }) => social?.id ?? message)).size).toBe(8)
-  expect([found.length, page.total]).toEqual([8, 8])
-})
+it.each(['rank', 'newest'] as const)(
+  'returns each library and chat result exactly once when paging through a search ordered by %s',
+  async (order) => {
+    const q = `orchid${order}`
+    for (let n = 0; n < 4; n++) {
+      await bo.call('library.capture', { title: 'Plants', text: `${q} ${n}` })
+      await bo.say(chat, `${q} ${n}`)
+    }
+    const found = []
+    let page = await bo.call('search.find', { q, in: 'all', order, limit: 3 })
+    for (found.push(...page.items); page.next; found.push(...page.items))
+      page = await bo.call('search.find', { q, in: 'all', order, limit: 3, cursor: page.next })
+    expect(new Set(found.map(({ social, message }) => social?.id ?? message)).size).toBe(8)
+    expect([found.length, page.total]).toEqual([8, 8])
+  },
+)
 
 it('searches only the library, not social content, by default and for AI assistants', async () => {
   await bo.say(chat, 'A secret about quinces')

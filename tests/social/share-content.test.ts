@@ -57,7 +57,7 @@ it('shares agent-injected text on request, but does not attribute it to the user
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('counts the selected parts, and shares agent-injected text that was explicitly selected', async () => {
+it('counts the selected parts in a share preview, and includes agent-injected text that was explicitly selected', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })

@@ -90,7 +90,7 @@ it('keeps a share file with 20 turns of code and maths under 150 kB', async () =
   expect(Buffer.byteLength(await save({ items: long, withName: true }))).toBeLessThan(150_000)
 })
 
-it('shares a sub-agent’s redacted steps with the tool calls, and imports them below their call', async () => {
+it('includes a subagent’s redacted steps in a share file only with tool calls, and keeps them when it is imported', async () => {
   const added = async (node: SocialNode, name: string, text: string) => {
     const before = await conversationsOf(node)
     await importInto(node, name, text)

@@ -132,7 +132,7 @@ it('lets circle admins invite, does not let viewers post, and rotates a circle�
   await expect.poll(async () => (await cy.call('circles.get', { circle })).epoch).toBe(epoch + 1)
 })
 
-it('withdraws the shares of a member who leaves', async () => {
+it('removes a member’s posts from a circle when that member leaves it', async () => {
   const circle = await circleOf(ada, 'Leaving', [bo])
   const id = await publish(bo, 'While a member', { circles: [circle] })
   expect(await has(ada, id)).toBe(true)
@@ -140,7 +140,7 @@ it('withdraws the shares of a member who leaves', async () => {
   await expect.poll(() => has(ada, id)).toBe(false)
 })
 
-it('counts simultaneous views against a share’s view limit', async () => {
+it('serves a link share with a limit of two views to exactly two of five simultaneous requests', async () => {
   const id = await publish(ada, 'Twice', { link: true, maxViews: 2 })
   const responses = await Promise.all(Array.from({ length: 5 }, () => fetch(`${ada.url}/s/${id}/package`)))
   expect(responses.map(({ status }) => status).sort()).toEqual([200, 200, 404, 404, 404])
@@ -189,7 +189,7 @@ it('gives a new follower recent public posts', async () => {
   await expect.poll(() => has(cy, id)).toBe(true)
 })
 
-it('converges on the stricter policy after two devices edit it offline', async () => {
+it('applies the stricter value of each setting on both devices after they edit a share’s policy offline', async () => {
   const share = await publish(ada, 'Two devices', { people: [bo.did] })
   const { pairing, link } = await ada.call('pairings.create', {})
   const deps = {

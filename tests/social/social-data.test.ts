@@ -61,7 +61,7 @@ it('exports social data as readable files, leaving out keys and posts whose poli
   for (const secret of [link?.split('#')[1] ?? '', '"key"', 'Not for keeping']) expect(everything).not.toContain(secret)
 })
 
-it('syncs social data to a second node, whose replies go out through the home node', async () => {
+it('syncs social data to an account’s second node, and delivers a reply that is written there', async () => {
   const { pairing, link } = await bob.call('pairings.create', {})
   const prompts = {
     wait: () => setTimeout(50),

@@ -116,7 +116,7 @@ it('removes the quote of someone else’s post when they redact the quoted text'
   await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
 })
 
-it('stops storing other people’s shares once half the quota is used', async () => {
+it('stops storing other people’s shares once half the account’s quota is used, but still shows them in the feed', async () => {
   await using world = await startChain()
   const { bo, cy, publish, settle } = world
   const { context } = nodeOf(cy)

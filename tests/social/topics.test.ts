@@ -77,7 +77,7 @@ it('sends a subscriber no events of other accounts on the node, and none after i
   expect(await live.next()).toMatchObject({ id: 2 })
 })
 
-it('sends events as DAG-CBOR too', async () => {
+it('exchanges WebSocket messages as DAG-CBOR when the client chooses that subprotocol', async () => {
   using live = await liveOf(ada, [], { protocol: liveProtocols.cbor })
   const received: unknown[] = []
   live.socket.on('message', (bytes: Buffer) => received.push(decode(bytes)))

@@ -66,7 +66,7 @@ it('queues a post’s deliveries to followers in the same commit as the post', a
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('serves a short post’s content from the database, and deletes that row only once the share is revoked', async () => {
+it('keeps a short post’s content through storage cleanup while it is shared, and frees it once it is revoked', async () => {
   const { blobs, reader, records, accountOf, keysOf } = ada.context
   const { id, link } = await post('Only with the link.', { link: true })
   const body = new Uint8Array(await (await fetch(`${ada.url}/s/${id}/package`)).arrayBuffer())

@@ -9,7 +9,7 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { processNode } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
-it('continues pasted text in an agent, shares the session, and lets the agent create only drafts', {
+it('continues an imported text in Claude Code, shares that session, and lets the agent draft a share over MCP', {
   timeout: 180_000,
 }, async (context) => {
   await requires(context, 'posix')

@@ -70,45 +70,49 @@ const ask = (node: ProcessNode, program: Program, answer: string, ...args: strin
 it.for([
   ['codex', 'opencode'],
   ['opencode', 'codex'],
-] as const)('shares a session of %s, which a friend resumes in %s', { timeout: 600_000 }, async ([first, second], context) => {
-  if (!soak) leaveOut(context, 'runs in the soak suite')
-  if (!findProgram('codex') || !findProgram('opencode')) leaveOut(context, 'codex and opencode are not installed')
-  await requires(context, 'network')
-  await using ada = await person('ada')
-  await using bo = await person('bo')
-  await bo.call('people.follow', { who: await ada.invite() })
-  await vi.waitUntil(async () => (await ada.call('people.list', { relation: 'followers' })).items.length > 0, longPoll)
+] as const)(
+  'shares a session of the coding agent %s, which a friend resumes in %s with its earlier messages',
+  { timeout: 600_000 },
+  async ([first, second], context) => {
+    if (!soak) leaveOut(context, 'runs in the soak suite')
+    if (!findProgram('codex') || !findProgram('opencode')) leaveOut(context, 'codex and opencode are not installed')
+    await requires(context, 'network')
+    await using ada = await person('ada')
+    await using bo = await person('bo')
+    await bo.call('people.follow', { who: await ada.invite() })
+    await vi.waitUntil(async () => (await ada.call('people.list', { relation: 'followers' })).items.length > 0, longPoll)
 
-  await ask(ada, first, 'Walnuts ripen in October.', 'When do walnuts ripen?')
-  await ada.machine.done(['share', '--last', '--public', '--yes'])
-  const post = await vi.waitUntil(async () => (await bo.call('feed.list', {})).items[0], longPoll)
+    await ask(ada, first, 'Walnuts ripen in October.', 'When do walnuts ripen?')
+    await ada.machine.done(['share', '--last', '--public', '--yes'])
+    const post = await vi.waitUntil(async () => (await bo.call('feed.list', {})).items[0], longPoll)
 
-  await bo.machine.done(['setup', second, '--yes'])
-  const session = (await bo.machine.done(['continue', post.id, '--in', second, '--json'])).json()
-  if (second === 'opencode') await agent(bo, '', second, 'import', session.path)
-  const resume = [second === 'codex' ? 'resume' : '--session', session.id, 'And hazelnuts?']
-  const request = (await ask(bo, second, 'Hazelnuts ripen in September.', ...resume)).at(-1)
-  const rolesOf = (text: string) =>
-    (request.input ?? request.messages)
-      .filter((one: object) => JSON.stringify(one).includes(text))
-      .map(({ role }: { role: string }) => role)
-  expect(['When do walnuts ripen?', 'Walnuts ripen in October.', 'And hazelnuts?'].map(rolesOf)).toEqual([
-    ['user'],
-    ['assistant'],
-    ['user'],
-  ])
-  for (const added of ['draft_session_share', ...(second === 'codex' ? ['vivim-share'] : [])])
-    expect(JSON.stringify(request)).toContain(added)
+    await bo.machine.done(['setup', second, '--yes'])
+    const session = (await bo.machine.done(['continue', post.id, '--in', second, '--json'])).json()
+    if (second === 'opencode') await agent(bo, '', second, 'import', session.path)
+    const resume = [second === 'codex' ? 'resume' : '--session', session.id, 'And hazelnuts?']
+    const request = (await ask(bo, second, 'Hazelnuts ripen in September.', ...resume)).at(-1)
+    const rolesOf = (text: string) =>
+      (request.input ?? request.messages)
+        .filter((one: object) => JSON.stringify(one).includes(text))
+        .map(({ role }: { role: string }) => role)
+    expect(['When do walnuts ripen?', 'Walnuts ripen in October.', 'And hazelnuts?'].map(rolesOf)).toEqual([
+      ['user'],
+      ['assistant'],
+      ['user'],
+    ])
+    for (const added of ['draft_session_share', ...(second === 'codex' ? ['vivim-share'] : [])])
+      expect(JSON.stringify(request)).toContain(added)
 
-  const { content } = (await bo.machine.done(['share', '--last', '--preview', '--json'])).json()
-  expect(content.quote).toMatchObject({ id: post.id, author: ada.did })
-  expect(content.units.map(({ text }: { text: string }) => text.replaceAll('"', '').trim())).toEqual([
-    'When do walnuts ripen?',
-    'Walnuts ripen in October.',
-    'And hazelnuts?',
-    'Hazelnuts ripen in September.',
-  ])
-  if (second !== 'opencode') return
-  await ask(bo, second, 'call:vivim_draft_session_share', '--session', session.id, '--command', 'vivim-share')
-  expect((await bo.call('shares.list', {})).items).toMatchObject([{ state: 'draft' }])
-})
+    const { content } = (await bo.machine.done(['share', '--last', '--preview', '--json'])).json()
+    expect(content.quote).toMatchObject({ id: post.id, author: ada.did })
+    expect(content.units.map(({ text }: { text: string }) => text.replaceAll('"', '').trim())).toEqual([
+      'When do walnuts ripen?',
+      'Walnuts ripen in October.',
+      'And hazelnuts?',
+      'Hazelnuts ripen in September.',
+    ])
+    if (second !== 'opencode') return
+    await ask(bo, second, 'call:vivim_draft_session_share', '--session', session.id, '--command', 'vivim-share')
+    expect((await bo.call('shares.list', {})).items).toMatchObject([{ state: 'draft' }])
+  },
+)

@@ -39,7 +39,7 @@ interface ComposeService {
   volumes?: { type: string; source: string }[]
 }
 
-describe('Compose', () => {
+describe('the Docker Compose deployment', () => {
   const variables = { VIVIM_DOMAIN: 'vivim.example.org', DATABASE_PASSWORD: 'one', ADMIN_PASSWORD: 'two' }
   const config = async (file: string, env: Record<string, string>): Promise<Record<string, ComposeService>> => {
     const { stdout } = await run('docker-compose', ['--file', file, 'config', '--format', 'json'], {
@@ -52,17 +52,20 @@ describe('Compose', () => {
   it.for([
     { file: 'compose.yaml', nodes: 2, published: ['caddy'] },
     { file: 'cluster/compose.yaml', nodes: 3, published: ['haproxy'] },
-  ])('$file is valid, and publishes only its proxy', async ({ file, nodes, published }, context) => {
-    requiresPrograms(context, 'docker-compose')
-    const services = Object.entries(await config(join(deploy, file), variables))
-    const own = services.filter(([, { image }]) => image === 'vivim')
-    expect(own).toHaveLength(nodes)
-    for (const [, { environment }] of own) expectValidSettings(environment)
-    expect(services.filter(([, { ports }]) => ports).map(([name]) => name)).toEqual(published)
-    const mounted = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === 'bind')
-    expect(mounted.filter(({ source }) => !existsSync(source))).toEqual([])
-    await expect(config(join(deploy, file), {})).rejects.toThrow(/Set [A-Z_]+/)
-  })
+  ])(
+    '$file has valid node settings, and publishes ports only for its reverse proxy',
+    async ({ file, nodes, published }, context) => {
+      requiresPrograms(context, 'docker-compose')
+      const services = Object.entries(await config(join(deploy, file), variables))
+      const own = services.filter(([, { image }]) => image === 'vivim')
+      expect(own).toHaveLength(nodes)
+      for (const [, { environment }] of own) expectValidSettings(environment)
+      expect(services.filter(([, { ports }]) => ports).map(([name]) => name)).toEqual(published)
+      const mounted = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === 'bind')
+      expect(mounted.filter(({ source }) => !existsSync(source))).toEqual([])
+      await expect(config(join(deploy, file), {})).rejects.toThrow(/Set [A-Z_]+/)
+    },
+  )
 
   it('sets environment variables that make the HAProxy configuration valid', async (context) => {
     requiresPrograms(context, 'docker-compose', 'haproxy', 'openssl')

@@ -102,7 +102,7 @@ it('rejects a forged error, and a response that belongs to another request', asy
   await expect(createEncryptedFetch(forging, instance)('/api/v1/devices')).rejects.toBeInstanceOf(TypeError)
 })
 
-it('uploads a form after renewing a refused token, and downloads a file', async () => {
+it('uploads a file after renewing an expired token, and downloads an export, through encrypted requests', async () => {
   const text = randomBytes(3 << 20)
     .toString('base64')
     .replaceAll('+', ' ')

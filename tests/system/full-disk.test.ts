@@ -10,7 +10,7 @@ import { signIn } from '../kit/nodes/plain-http.ts'
 import { leaveOut } from '../kit/requires.ts'
 import { newKey } from '../kit/social/strangers.ts'
 
-it('reads, exports, backs up, revokes, blocks and deletes on a full disk, running or stopped', async (test) => {
+it('still reads, exports, backs up, revokes shares, blocks and deletes when the disk is full', async (test) => {
   await using machine = await newMachine()
   const disk = join(machine.folder, 'disk')
   const backups = join(machine.folder, 'backups')

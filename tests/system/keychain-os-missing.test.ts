@@ -24,8 +24,8 @@ const chooseBus = (address: string): void => {
 
 beforeEach((context) => requires(context, 'secret-service'))
 
-describe('without a Secret Service', () => {
-  it('fails when the bus has no such service, and when the service or the bus disappears later', async () => {
+describe('the OS keychain without a Secret Service', () => {
+  it('fails as unavailable when D-Bus has no Secret Service, or when the service or the bus disappears later', async () => {
     const bus = await SessionBus.start()
     try {
       chooseBus(bus.address)
@@ -41,7 +41,7 @@ describe('without a Secret Service', () => {
     await expect(open()).rejects.toMatchObject(unavailable)
   })
 
-  it('fails where there is no bus', async () => {
+  it('fails as unavailable when the D-Bus address is missing or invalid', async () => {
     for (const address of ['', 'unix:path=/nonexistent/bus', 'tcp:host=localhost', 'nonsense']) {
       chooseBus(address)
       await expect(open()).rejects.toMatchObject(unavailable)

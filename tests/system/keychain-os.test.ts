@@ -18,7 +18,7 @@ const chooseBus = (address: string): void => {
 
 beforeEach((context) => requires(context, 'secret-service'))
 
-describe('with a Secret Service', () => {
+describe('the OS keychain with a Secret Service', () => {
   let bus: SessionBus | undefined
   const running = async (): Promise<SessionBus> => {
     if (!bus) {
@@ -47,7 +47,7 @@ describe('with a Secret Service', () => {
     expect(await (await open(service)).get('a')).toEqual(secret)
   })
 
-  it('never reports an entry as missing while it is locked', async () => {
+  it('fails as unavailable while the keyring is locked, instead of reporting an entry as missing', async () => {
     const bus = await running()
     const keychain = await open(newService())
     await keychain.set('a', secret)

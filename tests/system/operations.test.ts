@@ -31,7 +31,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine[Symbol.asyncDispose]())
 
-it('logs and counts failures, without content or a sign-in link', async () => {
+it('logs and counts a failed import, backup and sign-in, without logging content or a sign-in link', async () => {
   writeFileSync(join(machine.folder, 'walnut.json'), '{"walnut":1}')
   await machine.vivim(['import', 'walnut.json'])
   await machine.vivim(['backup', machine.data])
@@ -45,7 +45,7 @@ it('logs and counts failures, without content or a sign-in link', async () => {
   expect(output).not.toMatch(/walnut|did:key|#link=/)
 })
 
-it('includes the data directory in suggested commands, and creates no account when asked to show a recovery phrase', async (test) => {
+it('adds --data to suggested commands, and “account phrase” fails on a missing data directory without creating it', async (test) => {
   await requires(test, 'terminal')
   expect((await http.json('status.get')).commandOptions).toBe(` --data ${machine.data}`)
   const awkward = "/srv/it's $HOME"
@@ -62,7 +62,7 @@ it('includes the data directory in suggested commands, and creates no account wh
 it.each([
   { declared: { 'content-length': 300 << 20 }, sent: 1 },
   { declared: {}, sent: (16 << 20) + 1 },
-])('refuses an oversized sync request after $sent bytes', async ({ declared, sent }) => {
+])('answers 413 to an oversized sync request after $sent bytes, without waiting for the rest', async ({ declared, sent }) => {
   const headers = { 'authorization': `Bearer ${http.token}`, 'content-type': 'application/cbor', ...declared }
   const unfinished = request(`${origin}/api/v1/sync`, { method: 'POST', headers })
   unfinished.write(Buffer.alloc(sent))
@@ -71,7 +71,7 @@ it.each([
   expect(response.statusCode).toBe(413)
 })
 
-it('prints no bidirectional overrides, and keeps them in JSON as escapes', async () => {
+it('strips Unicode bidirectional overrides from CLI text output, and escapes them in JSON output', async () => {
   const text = 'invoice \u202egpj.exe'
   const { id } = await http.json('library.capture', { text, title: text })
   for (const args of [['list'], ['show', id], ['search', 'invoice']]) {

@@ -14,7 +14,7 @@ async function phraseOption(machine: Machine): Promise<string[]> {
   return ['--phrase-file', path]
 }
 
-it('keeps a node’s unsynced writes from before it learned of its revocation and of a deletion', async () => {
+it('keeps what a revoked node wrote offline, even a note on a since-deleted conversation, when it rejoins by phrase', async () => {
   await using home = await newMachine()
   await using laptop = await newMachine()
   const { origin } = await home.serve()

@@ -81,7 +81,7 @@ it('stays subscribed to a topic that is left and immediately joined again', asyn
     .toBe(1)
 })
 
-it('stops waiting for a Redis server that hangs, and uses it again afterwards', async () => {
+it('returns no rate-limit count while Redis hangs, and counts again once it resumes', async () => {
   const { rateCounters } = await open()
   redis.service.pause()
   expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()

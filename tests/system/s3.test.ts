@@ -64,7 +64,7 @@ it('stores no plaintext, detects a modified object and repairs it on the next pu
   expect(await readAll(blobs.read(alice, id))).toEqual(bytes)
 })
 
-it('refuses a deletion that arrives after the account’s lease has ended, and accepts one that arrives before', async () => {
+it('refuses to delete an S3 object after the process’s lease on the account has expired, but deletes one before that', async () => {
   let lease = async () => 600_000
   const blobs = open({ lease: () => lease() })
   const put = async (byte: number) => (await blobs.put(alice, inPieces(Uint8Array.of(byte)))).id
@@ -80,7 +80,7 @@ it('refuses a deletion that arrives after the account’s lease has ended, and a
   expect(await blobs.size(alice, second)).toBe(1)
 })
 
-it('reports wrong credentials as an outage, not as a missing blob', async () => {
+it('fails with “unavailable” on wrong S3 credentials, instead of treating the blob as missing', async () => {
   const { id } = await open().put(alice, inPieces(Uint8Array.of(1)))
   const refused = open({ secretAccessKey: 'wrong' })
   await expect(refused.size(alice, id)).rejects.toMatchObject({ code: 'unavailable' })

@@ -65,7 +65,7 @@ it('imports an export from a path with spaces and accents, and finds its words',
   expect(await hits('écureuil')).toBeGreaterThan(0)
 })
 
-it('imports an agent’s session as it grows, and shares it from its folder', async () => {
+it('imports a Claude Code session as its file grows, and shares it with “share --last”', async () => {
   const file = windows.pathOf(`.claude\\projects\\${profile.replaceAll(/[^a-zA-Z0-9]/g, '-')}\\session.jsonl`)
   // Editors built on VS Code write the drive letter in lower case.
   const session = { type: 'user', sessionId: 'session', cwd: profile.replace('C:', 'c:'), timestamp: '2026-01-01T00:00:00Z' }
@@ -149,7 +149,7 @@ it('keeps its library after a kill, and stops cleanly on Ctrl-C', async () => {
   expect(await readdir(windows.pathOf(`${data}\\run`))).not.toContain('pipe')
 })
 
-it('starts without WebRTC, and reports that, if localhost does not resolve', async () => {
+it('starts without WebRTC and says so in its network diagnosis when localhost does not resolve', async () => {
   // Z: is the root of Wine's own Debian, in this test's overlay.
   await windows.script(`require('node:fs').writeFileSync('Z:/etc/hosts', '')`)
   serving = await windows.serve(flags)

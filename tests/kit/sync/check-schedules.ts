@@ -58,20 +58,23 @@ export function schedulesTest(half: 0 | 1): void {
   const first = Number(process.env['SYNC_SEED'] ?? 1)
   const seeds = Array.from({ length: schedules }, (_, n) => first + n).filter((seed) => seed % 2 === half)
   const block = 250
-  describe.skipIf(seeds.length === 0)(`${seeds.length} schedules from seed ${seeds[0] ?? first}`, () => {
-    let family: SimulatedDevices
-    beforeAll(async () => {
-      family = await simulatedDevices(4)
-    })
-    afterAll(async () => {
-      await family[Symbol.asyncDispose]()
-    })
-    it.each(Array.from({ length: Math.ceil(seeds.length / block) }, (_, n) => n))(
-      'converge, block %i',
-      async (n) => {
-        for (const seed of seeds.slice(n * block, (n + 1) * block)) await checkSchedule(family, seed)
-      },
-      600_000,
-    )
-  })
+  describe.skipIf(seeds.length === 0)(
+    `${seeds.length} random sequences of writes and syncs from seed ${seeds[0] ?? first}`,
+    () => {
+      let family: SimulatedDevices
+      beforeAll(async () => {
+        family = await simulatedDevices(4)
+      })
+      afterAll(async () => {
+        await family[Symbol.asyncDispose]()
+      })
+      it.each(Array.from({ length: Math.ceil(seeds.length / block) }, (_, n) => n))(
+        'leave all devices with the same data and lose no acknowledged write (batch %i)',
+        async (n) => {
+          for (const seed of seeds.slice(n * block, (n + 1) * block)) await checkSchedule(family, seed)
+        },
+        600_000,
+      )
+    },
+  )
 }
