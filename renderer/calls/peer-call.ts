@@ -9,6 +9,7 @@ import {
 } from '../../node-core/contract/api/calls.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
+import { createLock } from '../../node-core/util/lock.ts'
 import type { Call } from '../client.ts'
 import { receiveFile, safeFileName, sendFile, type TransferListener } from './file-transfer.ts'
 
@@ -50,8 +51,8 @@ export class PeerCall {
   /** Whether this tab has sent its offer or answer. */
   #described = false
   /** Signals leave one at a time, so that candidates never overtake the description. */
-  #sending: Promise<unknown> = Promise.resolve()
-  #switching: Promise<void> = Promise.resolve()
+  readonly #sending = createLock()
+  readonly #switching = createLock()
   readonly #localCandidates: Candidate[] = []
   readonly #remoteCandidates: Candidate[] = []
   #timer: ReturnType<typeof setTimeout>
@@ -109,7 +110,7 @@ export class PeerCall {
     if (this.state.phase === 'ended') return
     this.#close(outcome)
     // The other side also notices the closed connection, or its ringing times out.
-    void this.#sending.then(() => this.#call(calls['calls.end'], { id: this.state.id, reason })).catch(() => {})
+    this.#sending(() => this.#call(calls['calls.end'], { id: this.state.id, reason })).catch(() => {})
   }
 
   setMuted(muted: boolean): void {
@@ -120,7 +121,7 @@ export class PeerCall {
 
   /** Turning the camera off releases the device, so that its light goes out. */
   setCamera(on: boolean): Promise<void> {
-    this.#switching = this.#switching.then(async () => {
+    return this.#switching(async () => {
       stop(this.state.camera)
       const camera = on ? await capture({ video: { facingMode: 'user' } }) : undefined
       if (this.state.phase === 'ended') return stop(camera)
@@ -128,7 +129,6 @@ export class PeerCall {
       this.#report()
       await this.#attachTracks().catch(() => this.end('failed'))
     })
-    return this.#switching
   }
 
   #update(change: Partial<CallState>): void {
@@ -226,12 +226,11 @@ export class PeerCall {
   async #describe(connection: RTCPeerConnection, send: (sdp: string) => Promise<unknown>): Promise<void> {
     await this.#attachTracks()
     const description = this.state.outgoing ? await connection.createOffer() : await connection.createAnswer()
-    const sent = connection.setLocalDescription(description).then(() => {
+    await this.#sending(async () => {
+      await connection.setLocalDescription(description)
       this.#described = true
-      return this.#ended() ? undefined : send(description.sdp ?? '')
+      if (!this.#ended()) await send(description.sdp ?? '')
     })
-    this.#sending = sent.catch(() => {})
-    await sent
   }
 
   async #setRemote(connection: RTCPeerConnection, description: RTCSessionDescriptionInit): Promise<void> {
@@ -248,7 +247,7 @@ export class PeerCall {
 
   #sendCandidate({ candidate, sdpMid, sdpMLineIndex, usernameFragment }: RTCIceCandidate): void {
     this.#localCandidates.push({ candidate, sdpMid, sdpMLineIndex, usernameFragment })
-    this.#sending = this.#sending.then(async () => {
+    void this.#sending(async () => {
       const ice = this.#localCandidates.splice(0, MAX_CANDIDATES_PER_SIGNAL)
       if (ice.length > 0 && !this.#ended()) await this.#call(calls['calls.ice'], { id: this.state.id, ice }).catch(() => {})
     })
