@@ -116,4 +116,8 @@ describe('the command-line help', () => {
     const text = overview(topics)
     for (const { name } of commands) expect(text).toContain(`  ${name}`)
   })
+
+  it('lists only the everyday commands first', () => {
+    expect(topics[0]?.commands.map(({ name }) => name).join(' ')).toBe('serve import search share connect invite follow feed')
+  })
 })

@@ -41,12 +41,18 @@ import { messageCommands } from './social/messages.ts'
 import { peopleCommands } from './social/people.ts'
 import { shareCommands } from './social/shares.ts'
 
+const EVERYDAY = new Set(['share', 'connect', 'invite', 'follow', 'feed'])
+const isEveryday = ({ name }: Command): boolean => EVERYDAY.has(name)
+const others = (group: readonly Command[]): Command[] => group.filter((command) => !isEveryday(command))
+const everyday = [...shareCommands, ...inviteCommands, ...feedCommands].filter(isEveryday)
+
 export const topics: readonly Topic[] = [
+  { title: 'Start here', commands: [serveCommand, importCommand, searchCommand, ...everyday] },
+  { title: 'Shares and posts', commands: others([...shareCommands, ...feedCommands]) },
   {
-    title: 'Start here',
-    commands: [serveCommand, importCommand, searchCommand, ...shareCommands, ...inviteCommands, ...feedCommands],
+    title: 'Friends, circles and messages',
+    commands: [...others(inviteCommands), ...peopleCommands, ...circleCommands, ...messageCommands],
   },
-  { title: 'Friends, circles and messages', commands: [...peopleCommands, ...circleCommands, ...messageCommands] },
   {
     title: 'Your library',
     commands: [
