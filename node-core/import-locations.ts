@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
-import type { FolderSuggestion } from './contract/api/watching.ts'
+import type { FolderSuggestion } from './contract/api/library/watching.ts'
 
 export type ImportLocations = Readonly<Record<FolderSuggestion['program'], readonly string[]>>
 type Environment = Readonly<Record<string, string | undefined>>

@@ -1,6 +1,6 @@
 /** Fetches the node state needed for notifications, using the windows' session. */
 import { backups } from '../../node-core/contract/api/backups.ts'
-import { imports } from '../../node-core/contract/api/imports.ts'
+import { imports } from '../../node-core/contract/api/library/imports.ts'
 import { nodes } from '../../node-core/contract/api/nodes.ts'
 import { pairings } from '../../node-core/contract/api/pairings.ts'
 import { store } from '../../node-core/contract/api/store.ts'

@@ -1,6 +1,6 @@
 /** Wires up the library: conversations, search, files and storage checks. */
 
-import type { search } from '../contract/api/search.ts'
+import type { search } from '../contract/api/library/search.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Handlers } from '../contract/method.ts'
 import { doctorHandlers } from '../features/admin/doctor.ts'

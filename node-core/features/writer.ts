@@ -2,10 +2,10 @@
 import type { KeyObject } from 'node:crypto'
 import type { EventType } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
-import type { EventOrigin, Outcome } from '../log/accept.ts'
-import type { IncomingEvent } from '../log/accept-check.ts'
+import type { EventOrigin, Outcome } from '../log/accept/accept.ts'
+import type { IncomingEvent } from '../log/accept/check.ts'
 import type { Appended, Change } from '../log/append.ts'
-import type { SealedChunk } from '../log/chunk.ts'
+import type { SealedChunk } from '../log/encoding/chunk.ts'
 import type { Query, Statement, StatementResult, StorageStats } from '../ports/storage.ts'
 import type { OpenAccount } from './identity/index.ts'
 

@@ -13,9 +13,9 @@ import {
   successionSchema,
 } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
-import { digestOf } from './cid.ts'
-import { encode } from './dag-cbor.ts'
-import type { SignedEnvelope } from './envelope.ts'
+import { digestOf } from './encoding/cid.ts'
+import { encode } from './encoding/dag-cbor.ts'
+import type { SignedEnvelope } from './encoding/envelope.ts'
 
 /** A revocation cutoff. Events below `seq` are valid; at `seq` only the event `id` is (none if null). */
 export interface Cutoff {

@@ -12,8 +12,8 @@ import {
   recordAuthorityEvent,
   rootsOf,
 } from './authority.ts'
-import { digestOf, eventIdOf } from './cid.ts'
-import { compareHlc, type Envelope, type Hlc, type SignedEnvelope, verifyEnvelope } from './envelope.ts'
+import { digestOf, eventIdOf } from './encoding/cid.ts'
+import { compareHlc, type Envelope, type Hlc, type SignedEnvelope, verifyEnvelope } from './encoding/envelope.ts'
 
 /** The head of a device's chain, or of one segment of a forked chain. */
 export interface ChainHead {

@@ -6,7 +6,7 @@ import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
 import { rootOf } from '../../tests/kit/sync/synced-stores.ts'
 import { didOf } from '../crypto/ed25519.ts'
-import type { EventOrigin } from './accept.ts'
+import type { EventOrigin } from './accept/accept.ts'
 import { endOfChain, isForked } from './forks.ts'
 import { verifyLog } from './verify.ts'
 

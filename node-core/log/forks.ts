@@ -4,7 +4,7 @@ import { forkSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import type { StoredDevice } from './accept-chains.ts'
+import type { StoredDevice } from './accept/chains.ts'
 import type { Cutoff } from './authority.ts'
 import { readAuthorityEvents } from './stored-authority.ts'
 

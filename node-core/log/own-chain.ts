@@ -4,7 +4,7 @@ import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { compareHlc, type Head, type Hlc } from './envelope.ts'
+import { compareHlc, type Head, type Hlc } from './encoding/envelope.ts'
 
 /** The keys needed to sign and encrypt an account's events. */
 export interface Signer {

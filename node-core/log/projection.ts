@@ -1,7 +1,7 @@
 /** The projection interface and its view of events. */
 import type { Did } from '../contract/ids.ts'
 import type { Transaction } from '../ports/storage.ts'
-import type { Hlc } from './envelope.ts'
+import type { Hlc } from './encoding/envelope.ts'
 
 /** One part of a stored event's payload. */
 export interface StoredPart {

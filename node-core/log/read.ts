@@ -3,8 +3,8 @@ import { authorityTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
-import { decodeChunk, openChunk } from './chunk.ts'
 import { chunkKeyRange } from './chunk-place.ts'
+import { decodeChunk, openChunk } from './encoding/chunk.ts'
 import type { StoredEvent, StoredPart } from './projection.ts'
 
 interface Row {

@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { eventsOf, secondNode } from '../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
-import type { IncomingEvent } from './accept-check.ts'
-import { isSigned, limits, parseEnvelope } from './envelope.ts'
+import type { IncomingEvent } from './accept/check.ts'
+import { isSigned, limits, parseEnvelope } from './encoding/envelope.ts'
 import { verifyLog } from './verify.ts'
 
 let store: TestStore

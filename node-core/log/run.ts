@@ -4,9 +4,9 @@
  * Invariant: a device's last event in each {@link endOfPeriod period} keeps its signature, so a log truncated there is still
  * verifiable.
  */
-import type { ReadyEvent } from './accept-check.ts'
+import type { ReadyEvent } from './accept/check.ts'
 import { hexOf } from './chain.ts'
-import { limits, verifyEnvelopeAsync } from './envelope.ts'
+import { limits, verifyEnvelopeAsync } from './encoding/envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 
 /** The last millisecond of the epoch-aligned five-minute period containing a time. */

@@ -4,10 +4,10 @@
  */
 import type { Sealer } from '../ports/sealer.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { eventsAt, loadChains, type StoredChains, type StoredDevice, segmentsOf } from './accept-chains.ts'
+import { eventsAt, loadChains, type StoredChains, type StoredDevice, segmentsOf } from './accept/chains.ts'
 import { chunkKeyRange } from './chunk-place.ts'
 import { updateDigestIndex } from './digest-index.ts'
-import type { SignedEnvelope } from './envelope.ts'
+import type { SignedEnvelope } from './encoding/envelope.ts'
 
 interface EventRow {
   id: Uint8Array

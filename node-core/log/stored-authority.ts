@@ -4,10 +4,10 @@ import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction } from '../ports/storage.ts'
 import { type Authority, cutoffOf, newAuthority, recordAuthorityEvent } from './authority.ts'
-import { decodeChunk, openChunk } from './chunk.ts'
 import { chunkKeyOf } from './chunk-place.ts'
 import { positionByEventId, updateDigestIndex } from './digest-index.ts'
-import { type Envelope, parseEnvelope } from './envelope.ts'
+import { decodeChunk, openChunk } from './encoding/chunk.ts'
+import { type Envelope, parseEnvelope } from './encoding/envelope.ts'
 
 /** An authority event with its decoded payload. */
 export interface AuthorityEvent {

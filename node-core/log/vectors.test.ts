@@ -11,9 +11,9 @@ import { signGrant, verifyGrant } from '../crypto/grants.ts'
 import { deriveSeed, seedOf } from '../crypto/phrase.ts'
 import { x25519Of } from '../crypto/x25519.ts'
 import { advanceChain, checkNext, emptyChains } from './chain.ts'
-import { chunkOf, decodeChunk, encodeValue } from './chunk.ts'
-import { digestOf, digestOfEventId, eventIdOf } from './cid.ts'
-import { type Hlc, parseEnvelope, signEnvelope, verifyEnvelope } from './envelope.ts'
+import { chunkOf, decodeChunk, encodeValue } from './encoding/chunk.ts'
+import { digestOf, digestOfEventId, eventIdOf } from './encoding/cid.ts'
+import { type Hlc, parseEnvelope, signEnvelope, verifyEnvelope } from './encoding/envelope.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'))

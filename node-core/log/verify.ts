@@ -9,10 +9,10 @@ import type { Sealer } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
 import { isEventValid } from './authority.ts'
 import { advanceChain, type Chains, checkNext, emptyChains, hexOf } from './chain.ts'
-import { decodeChunk, openChunk } from './chunk.ts'
 import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
-import { eventIdOf } from './cid.ts'
-import { parseEnvelope, type SignedEnvelope } from './envelope.ts'
+import { decodeChunk, openChunk } from './encoding/chunk.ts'
+import { eventIdOf } from './encoding/cid.ts'
+import { parseEnvelope, type SignedEnvelope } from './encoding/envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 
 /** The verification result. At most 1,000 problems are kept. */

@@ -1,6 +1,6 @@
 import { DomUtils, parseDocument } from 'htmlparser2'
 import { expect, it } from 'vitest'
-import { unitKinds } from '../contract/api/conversations.ts'
+import { unitKinds } from '../contract/api/library/conversations.ts'
 import type { PostUnit } from '../contract/social/post.ts'
 import type { RenderJob } from './job.ts'
 import { createPageThread } from './render-page.ts'

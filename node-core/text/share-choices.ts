@@ -1,7 +1,7 @@
 /** Which units of a conversation a share leaves out unless they are asked for. */
 import type { z } from 'zod'
-import type { unit } from '../contract/api/conversations.ts'
-import type { ShareSource } from '../contract/api/shares.ts'
+import type { unit } from '../contract/api/library/conversations.ts'
+import type { ShareSource } from '../contract/api/social/shares.ts'
 
 type Unit = z.output<typeof unit>
 

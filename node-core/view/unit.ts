@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { unit } from '../contract/api/conversations.ts'
+import type { unit } from '../contract/api/library/conversations.ts'
 
 /** A unit as returned by `conversations.units` and `units.get`. */
 export type Unit = z.output<typeof unit>

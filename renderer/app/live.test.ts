@@ -1,6 +1,6 @@
 import { QueryClient } from '@tanstack/react-query'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { chats } from '../../node-core/contract/api/chats.ts'
+import { chats } from '../../node-core/contract/api/social/chats.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Client } from '../client.ts'
 import { createInvalidator } from '../queries/topics.ts'

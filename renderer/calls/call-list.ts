@@ -1,5 +1,5 @@
 /** The calls and transfers of this tab. There is one call at a time, and any number of transfers. */
-import type { CallKind, Signal } from '../../node-core/contract/api/calls.ts'
+import type { CallKind, Signal } from '../../node-core/contract/api/social/calls.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import { type CallState, PeerCall } from './peer-call.ts'

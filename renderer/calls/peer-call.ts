@@ -6,7 +6,7 @@ import {
   MAX_CANDIDATES_PER_SIGNAL,
   RING_MS,
   type Signal,
-} from '../../node-core/contract/api/calls.ts'
+} from '../../node-core/contract/api/social/calls.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { createLock } from '../../node-core/util/lock.ts'

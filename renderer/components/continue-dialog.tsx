@@ -1,6 +1,6 @@
 /** Continues a conversation in a web chat or an agent program. */
 import { useMutation, useQuery } from '@tanstack/react-query'
-import { agents, type ContinuingProgram, continuingPrograms } from '../../node-core/contract/api/agents.ts'
+import { agents, type ContinuingProgram, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
 import type { MessageId } from '../../node-core/contract/ids.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useText } from '../app/language/language.tsx'

@@ -1,5 +1,5 @@
 import { useText } from '../app/language/language.tsx'
-import { useSample } from '../queries/sample.ts'
+import { useSample } from '../queries/library/sample.ts'
 import { Button } from './button.tsx'
 import { ErrorNotice } from './notice.tsx'
 import css from './sample-offer.module.css'

@@ -1,5 +1,5 @@
 /** Saves the tab that the popup names. The work runs here, so that closing the popup does not interrupt it. */
-import type { Captured } from '../../node-core/contract/api/capture.ts'
+import type { Captured } from '../../node-core/contract/api/library/capture.ts'
 import { browser } from './browser.ts'
 import type { TabResult } from './content.ts'
 import { downloadFiles } from './files.ts'

@@ -1,7 +1,7 @@
 /** The offline conversation cache: storage, lookup and eviction. */
 import type { z } from 'zod'
-import type { conversations, unit } from '../../node-core/contract/api/conversations.ts'
-import type { notes } from '../../node-core/contract/api/notes.ts'
+import type { conversations, unit } from '../../node-core/contract/api/library/conversations.ts'
+import type { notes } from '../../node-core/contract/api/library/notes.ts'
 import type { ConversationId, MessageId, NoteId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import type { CacheRow, Database, PieceRow } from './database.ts'

@@ -1,5 +1,5 @@
 /** Cached notes as editable documents. */
-import { type liveNotes, OFFLINE_PEER } from '../../node-core/contract/api/live-notes.ts'
+import { type liveNotes, OFFLINE_PEER } from '../../node-core/contract/api/library/live-notes.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { splitTextUpdate } from '../../node-core/text/split.ts'

@@ -1,6 +1,6 @@
 import 'fake-indexeddb/auto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { notes } from '../../node-core/contract/api/notes.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
 import { sync } from '../../node-core/contract/api/sync.ts'
 import type { EventType } from '../../node-core/contract/events.ts'
 import { fromBase32, type NoteId, toBase32 } from '../../node-core/contract/ids.ts'

@@ -2,7 +2,7 @@
  * Applies deletions to this device's stored events (docs/protocol.md, Sync). Content is erased. Signed envelopes remain, so the
  * chain can be resent to a node that lost it.
  */
-import { notes } from '../../node-core/contract/api/notes.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
 import type { SignedEvent } from '../../node-core/contract/api/sync.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Call } from '../client.ts'

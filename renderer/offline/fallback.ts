@@ -1,7 +1,7 @@
 /** Wraps the client to use the offline cache while the node is unreachable. */
 import type { z } from 'zod'
+import { liveNotes } from '../../node-core/contract/api/library/live-notes.ts'
 import { type LiveEvent, live } from '../../node-core/contract/api/live.ts'
-import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { NoteId } from '../../node-core/contract/ids.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'

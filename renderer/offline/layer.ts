@@ -5,7 +5,7 @@
 import { decode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { accounts } from '../../node-core/contract/api/account.ts'
-import { conversations } from '../../node-core/contract/api/conversations.ts'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, Did } from '../../node-core/contract/ids.ts'
 import type { Method } from '../../node-core/contract/method.ts'

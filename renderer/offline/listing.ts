@@ -1,6 +1,6 @@
 /** Offline equivalents of the node's listing, filtering and facet counts. */
 import type { z } from 'zod'
-import type { conversations } from '../../node-core/contract/api/conversations.ts'
+import type { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import type { Head } from './cache.ts'

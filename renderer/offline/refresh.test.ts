@@ -1,8 +1,8 @@
 /** A phone's page that holds conversations of a node, with the page's own exchange and the node's own log. */
 import 'fake-indexeddb/auto'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { conversations } from '../../node-core/contract/api/conversations.ts'
-import { notes } from '../../node-core/contract/api/notes.ts'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
 import { sync } from '../../node-core/contract/api/sync.ts'
 import { fromBase32 } from '../../node-core/contract/ids.ts'
 import type { Method } from '../../node-core/contract/method.ts'

@@ -1,12 +1,12 @@
 /** Fills the cache with starred, recently read and newest conversations, within its size limit. */
-import { conversations } from '../../node-core/contract/api/conversations.ts'
-import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
-import { notes } from '../../node-core/contract/api/notes.ts'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
+import { liveNotes } from '../../node-core/contract/api/library/live-notes.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 import type { Call, Client } from '../client.ts'
-import type { Summary } from '../queries/listing.ts'
+import type { Summary } from '../queries/library/listing.ts'
 import {
   type CachedConversation,
   type CacheKey,

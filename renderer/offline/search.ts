@@ -1,6 +1,6 @@
 /** Offline search of titles, messages and notes. */
 import type { z } from 'zod'
-import type { search } from '../../node-core/contract/api/search.ts'
+import type { search } from '../../node-core/contract/api/library/search.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { type Head, type Note, type OfflineCache, standaloneKey, type Unit } from './cache.ts'
 import { findMatches, type Mark, type Query, queryOf, snippetOf } from './find.ts'

@@ -1,9 +1,9 @@
 /** Offline writes: queues signed events and updates the cache immediately. */
 import type { z } from 'zod'
-import { conversations } from '../../node-core/contract/api/conversations.ts'
-import { liveNotes } from '../../node-core/contract/api/live-notes.ts'
-import { notes } from '../../node-core/contract/api/notes.ts'
-import { snippets } from '../../node-core/contract/api/snippets.ts'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
+import { liveNotes } from '../../node-core/contract/api/library/live-notes.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
+import { snippets } from '../../node-core/contract/api/library/snippets.ts'
 import type { EventTarget } from '../../node-core/contract/events.ts'
 import {
   type ConversationId,

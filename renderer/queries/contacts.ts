@@ -1,4 +1,4 @@
-import { type PersonDetails, people } from '../../node-core/contract/api/people.ts'
+import { type PersonDetails, people } from '../../node-core/contract/api/social/people.ts'
 import { useRead } from './api.ts'
 
 /** The first 200 people whom the user follows, then the first 200 followers. */

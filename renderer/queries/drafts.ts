@@ -1,6 +1,6 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useRef, useState } from 'react'
-import { drafts } from '../../node-core/contract/api/drafts.ts'
+import { drafts } from '../../node-core/contract/api/social/drafts.ts'
 import { useClient } from '../app/client-context.tsx'
 
 const SAVE_DELAY_MS = 300

@@ -1,6 +1,6 @@
 /** Pages of the feed that keep their posts, so that a reload changes counts and removes posts but never moves the rest. */
 import { useQuery } from '@tanstack/react-query'
-import { type FeedItem, feed } from '../../node-core/contract/api/feed.ts'
+import { type FeedItem, feed } from '../../node-core/contract/api/social/feed.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
 import { useClient } from '../app/client-context.tsx'
 import { keyOf } from './topics.ts'

@@ -1,6 +1,6 @@
 /** Which queries a change invalidates. A query's key starts with its resource, or with `social` and its resource. */
 import type { QueryClient, QueryKey } from '@tanstack/react-query'
-import type { RefreshTopic } from '../../node-core/contract/api/notifications.ts'
+import type { RefreshTopic } from '../../node-core/contract/api/social/notifications.ts'
 import { apiRoot, type Method } from '../../node-core/contract/method.ts'
 
 /** By the first part of a log event's type. */

@@ -1,5 +1,5 @@
 /** Shows Web Push notifications, and opens the app when one is pressed. */
-import { pushPayload } from '../../node-core/contract/api/push.ts'
+import { pushPayload } from '../../node-core/contract/api/social/push.ts'
 
 function payloadOf(data: PushMessageData | null) {
   try {

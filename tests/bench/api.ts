@@ -155,7 +155,7 @@ async function withNode<T>(work: (node: Served, load: Load) => Promise<T>): Prom
 }
 
 async function bareServer(pages: readonly [string, Buffer][]): Promise<{ origin: string; pid: number; stop(): void }> {
-  const child: ChildProcess = fork(join(import.meta.dirname, 'kit/bare-fastify.child.ts'), {
+  const child: ChildProcess = fork(join(import.meta.dirname, 'kit/baselines/bare-fastify.child.ts'), {
     serialization: 'advanced',
     execArgv: [],
   })

@@ -7,10 +7,10 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Change } from '../../node-core/log/append.ts'
+import { plainAppends } from './kit/baselines/plain-append.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, percentile, printFigures, rounded } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
-import { plainAppends } from './kit/plain-append.ts'
 import { openWriting } from './kit/writing.ts'
 
 const target = 0.6

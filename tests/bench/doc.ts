@@ -152,7 +152,9 @@ async function rates() {
   const limit: number[] = []
   const spent = { ours: [] as number[], limit: [] as number[] }
   const node = await serve(join(folder, 'live'))
-  const peer = fork(join(import.meta.dirname, 'kit/hocuspocus.child.ts'), { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+  const peer = fork(join(import.meta.dirname, 'kit/baselines/hocuspocus.child.ts'), {
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  })
   const [port] = (await once(peer, 'message')) as [number]
   const measure = async (pid: number, work: () => Promise<number>): Promise<[rate: number, microseconds: number]> => {
     const before = processorTime(pid)

@@ -18,7 +18,7 @@ const CONNECTIONS = 16
 await using cleanup = new AsyncDisposableStack()
 const origin = cleanup.use(await socialNode({ handle: 'author' }))
 const edge = await serveRole(cleanup.use(await newMachine()), 'edge', ['--origin', origin.url])
-const bare = fork(join(import.meta.dirname, 'kit/bare-fastify.child.ts'), { serialization: 'advanced', execArgv: [] })
+const bare = fork(join(import.meta.dirname, 'kit/baselines/bare-fastify.child.ts'), { serialization: 'advanced', execArgv: [] })
 cleanup.defer(() => bare.disconnect())
 
 const ids: string[] = []

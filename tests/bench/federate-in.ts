@@ -90,7 +90,7 @@ for (const piece of [
 Object.assign(process.env, { VIVIM_ALLOW_LOOPBACK_PEERS: 'true' })
 const folder = await runFolder('federate-in')
 const node = await serve(folder)
-const fedify = fork(join(import.meta.dirname, 'kit/fedify-inbox.child.ts'))
+const fedify = fork(join(import.meta.dirname, 'kit/baselines/fedify-inbox.child.ts'))
 try {
   const [fedifyOrigin] = await once(fedify, 'message')
   async function call(method: string, path: string, input?: object): Promise<Json> {

@@ -5,12 +5,12 @@
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { plainImport } from './kit/baselines/plain-import.ts'
 import { seededChoices } from './kit/chance.ts'
 import { generatedExport, runFolder } from './kit/exports.ts'
 import { mebibytes, median, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { conversationIds, importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
-import { plainImport } from './kit/plain-import.ts'
 import { serve } from './kit/served.ts'
 
 /** V8's longest string, which limits the baseline import. */

@@ -6,12 +6,12 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { seededChoices } from './kit/chance.ts'
 import { runFolder } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, type Request } from './kit/load.ts'
 import { readOptions } from './kit/options.ts'
-import { pdsVersion, startPds } from './kit/pds.ts'
 import { memoryOf, serve } from './kit/served.ts'
 
 const clients = 16

@@ -4,9 +4,9 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
+import { openFts5 } from './kit/baselines/fts5.ts'
 import { type GeneratedExport, generatedExport } from './kit/exports.ts'
 import { mebibytes, median, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
-import { openFts5 } from './kit/fts5.ts'
 import { readOptions } from './kit/options.ts'
 import { serve } from './kit/served.ts'
 import { quiet, storedNode } from './kit/stored.ts'

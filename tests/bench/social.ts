@@ -9,11 +9,11 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
+import { freePort, type Pds, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, openLoad, type Request } from './kit/load.ts'
 import { readOptions } from './kit/options.ts'
-import { freePort, type Pds, pdsVersion, startPds } from './kit/pds.ts'
 import { memoryOf, type Served, serve } from './kit/served.ts'
 
 const CLIENTS = 16

@@ -6,11 +6,11 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type OutboundDeps, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
-import type { IncomingEvent } from '../../node-core/log/accept-check.ts'
+import type { IncomingEvent } from '../../node-core/log/accept/check.ts'
+import { plainSync } from './kit/baselines/plain-sync.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
-import { plainSync } from './kit/plain-sync.ts'
 import { type SyncSource, startSource } from './kit/sync-source.ts'
 import { openSyncing } from './kit/syncing.ts'
 

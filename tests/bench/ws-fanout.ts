@@ -83,7 +83,7 @@ async function withNode<T>(folder: string, work: (node: Served, url: string, soc
 
 async function measureRates(node: Served, url: string, sockets: WebSocket[]) {
   const template = (await node.local('POST', '/api/v1/presence', {})).body.toString()
-  const child = fork(join(import.meta.dirname, 'kit/bare-ws.child.ts'), [template])
+  const child = fork(join(import.meta.dirname, 'kit/baselines/bare-ws.child.ts'), [template])
   try {
     const [port] = await once(child, 'message')
     const ours = await fanOut(url, await newToken(node), ['presence'], sockets)

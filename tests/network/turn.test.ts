@@ -1,7 +1,7 @@
 /** Where a node gets its TURN credentials. tests/network/calls.test.ts uses such credentials with coturn. */
 import { createHmac } from 'node:crypto'
 import { expect, it } from 'vitest'
-import type { IceServer } from '../../node-core/contract/api/calls.ts'
+import type { IceServer } from '../../node-core/contract/api/social/calls.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'

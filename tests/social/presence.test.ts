@@ -1,7 +1,7 @@
 /** Presence between three nodes. Ada's circles: Work with Bo, and Family with Bo and Cy. */
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
-import { PRESENCE_EXPIRY_MS } from '../../node-core/contract/api/presence.ts'
+import { PRESENCE_EXPIRY_MS } from '../../node-core/contract/api/social/presence.ts'
 import { announce } from '../../node-core/features/presence/messages.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, logLength } from '../kit/social/feed.ts'

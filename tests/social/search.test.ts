@@ -1,6 +1,6 @@
 /** Search beyond the library. Bo follows Ada. */
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import type { SearchScope } from '../../node-core/contract/api/search.ts'
+import type { SearchScope } from '../../node-core/contract/api/library/search.ts'
 import { settled } from '../kit/nodes/social-node.ts'
 import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
 

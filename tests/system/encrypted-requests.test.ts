@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { Readable } from 'node:stream'
 import { encode } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { imports } from '../../node-core/contract/api/imports.ts'
+import { imports } from '../../node-core/contract/api/library/imports.ts'
 import { encryptedPath } from '../../node-core/contract/http/encrypted-requests.ts'
 import {
   browserProtocol,

@@ -1,5 +1,5 @@
 /** Wires up help between friends: this node as their relay and mailbox, and their offers to it. */
-import type { helpOffers } from '../../contract/api/invites.ts'
+import type { helpOffers } from '../../contract/api/social/invites.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { People } from '../../features/people/index.ts'

@@ -1,5 +1,5 @@
 /** Wires up invites and their public page. */
-import type { circles as circleMethods } from '../../contract/api/circles.ts'
+import type { circles as circleMethods } from '../../contract/api/social/circles.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { Hosting } from '../../features/hosting/hosting.ts'

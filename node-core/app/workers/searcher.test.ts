@@ -2,7 +2,7 @@ import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { openStore, temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { search } from '../../contract/api/search.ts'
+import { search } from '../../contract/api/library/search.ts'
 import { facetLookup } from '../../features/library/facets/facet-index.ts'
 import { createSearcher, type Searcher } from './searcher.ts'
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import type { AgentClient } from '../../contract/api/agents.ts'
+import type { AgentClient } from '../../contract/api/library/agents.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import type { AgentHost } from '../../features/agents/host.ts'

@@ -1,5 +1,5 @@
 /** An import's report as text. */
-import type { ImportReport } from '../../contract/api/imports.ts'
+import type { ImportReport } from '../../contract/api/library/imports.ts'
 import { duration, escapeControls, number, oneLine, pluralize } from './format.ts'
 import type { Terminal } from './terminal.ts'
 

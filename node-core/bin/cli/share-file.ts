@@ -1,7 +1,7 @@
 /** `vivim share --file`. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import type { ShareSource } from '../../contract/api/shares.ts'
+import type { ShareSource } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../contract/social/share-file.ts'
 import type { NodeClient } from '../client/client.ts'

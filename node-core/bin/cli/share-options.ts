@@ -1,5 +1,5 @@
 /** The content and policy options of `vivim share`. */
-import { type PolicyInput, type ShareSource, shareSource } from '../../contract/api/shares.ts'
+import { type PolicyInput, type ShareSource, shareSource } from '../../contract/api/social/shares.ts'
 import { actions, consentRule } from '../../contract/social/policy.ts'
 import type { NodeClient } from '../client/client.ts'
 import { duration, durationOf } from './durations.ts'

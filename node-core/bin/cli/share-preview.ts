@@ -1,5 +1,5 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
-import type { SharePreview } from '../../contract/api/shares.ts'
+import type { SharePreview } from '../../contract/api/social/shares.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
 import { escapeControls, oneLine, pluralize, truncate } from './format.ts'
 

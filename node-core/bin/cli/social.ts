@@ -1,7 +1,7 @@
 /** Options and output that the social commands share. */
 
-import type { DeliveryState } from '../../contract/api/delivery.ts'
 import { cursor } from '../../contract/api/fields.ts'
+import type { DeliveryState } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'

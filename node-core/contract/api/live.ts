@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
 import { nothing } from './fields.ts'
-import { refreshTopic } from './notifications.ts'
+import { refreshTopic } from './social/notifications.ts'
 import { store } from './store.ts'
 
 export const MAX_SUBSCRIPTIONS = 200

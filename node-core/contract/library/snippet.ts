@@ -1,6 +1,6 @@
 /** A snippet is user-written text, stored as a conversation with one message. */
 
-import type { snippets } from '../api/snippets.ts'
+import type { snippets } from '../api/library/snippets.ts'
 import type { PartOf } from '../events.ts'
 import { fromBase32 } from '../ids.ts'
 import type { Input } from '../method.ts'

@@ -1,6 +1,6 @@
 /** Finds a sub-agent's own steps. Importers store them as a folded branch below the call that started it. */
 import type { z } from 'zod'
-import type { conversations, unit } from '../api/conversations.ts'
+import type { conversations, unit } from '../api/library/conversations.ts'
 import type { MessageId } from '../ids.ts'
 import type { Output } from '../method.ts'
 

@@ -1,7 +1,7 @@
 /** A post: shared content as its recipients get it. */
 import { z } from 'zod'
-import { unitKinds } from '../api/conversations.ts'
 import { blobId, count, role, time } from '../api/fields.ts'
+import { unitKinds } from '../api/library/conversations.ts'
 import { entityPattern } from '../ids.ts'
 import { actorId } from './person.ts'
 import { circleId, permissions } from './policy.ts'

@@ -2,8 +2,8 @@
  * The journal lists post ids in order of arrival, and streams read it after a wake-up. It is in the database, so a client
  * can resume on any process. Content is read from the feed each time, so a revoked post is never replayed.
  */
-import type { ActivityEvent, activities } from '../../contract/api/activities.ts'
-import type { FeedItem } from '../../contract/api/feed.ts'
+import type { ActivityEvent, activities } from '../../contract/api/social/activities.ts'
+import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createCache } from '../cache/index.ts'
 import type { ContextWith, Feature } from '../feature.ts'

@@ -3,7 +3,7 @@
 import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
-import { limits } from '../../log/envelope.ts'
+import { limits } from '../../log/encoding/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'

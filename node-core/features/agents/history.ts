@@ -2,7 +2,7 @@
  * Turns a conversation into history for another assistant.
  * Invariant: the conversation is untrusted, so the result holds only user and assistant text, and no tool call.
  */
-import type { Continuation } from '../../contract/api/agents.ts'
+import type { Continuation } from '../../contract/api/library/agents.ts'
 import type { Message, Part } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'

@@ -1,7 +1,7 @@
 /** Writes history as a new session file of an agent program. It starts nothing and never replaces a file. */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { Continuation, ContinuingProgram } from '../../contract/api/agents.ts'
+import type { Continuation, ContinuingProgram } from '../../contract/api/library/agents.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { AgentHost } from './host.ts'
 import { claudeProjectOf } from './last-session.ts'

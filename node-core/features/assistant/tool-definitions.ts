@@ -1,7 +1,7 @@
 /** The MCP tools as a model sees them. */
 import { z } from 'zod'
 import { conversationId, cursor, targetId, title, unitId } from '../../contract/api/fields.ts'
-import { MAX_SNIPPET_LENGTH } from '../../contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
 
 export const toolDefinitions = {
   search: {

@@ -2,7 +2,7 @@
 import { openRandomAccess } from '../../adapters/random-access-file.ts'
 import type { Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
-import { digestStream } from '../../log/cid.ts'
+import { digestStream } from '../../log/encoding/cid.ts'
 import { accountMagic, type BackupRecord, LENGTH_BYTES, parseRecord } from './account-format.ts'
 import { damaged } from './format.ts'
 import { asDamage, type BackupProgress, openFrames, recoveryKeyOf } from './open.ts'

@@ -1,8 +1,8 @@
 /** Relays signals between an account's devices and the other person's node, and decides who may ring. */
 
-import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/calls.ts'
-import type { ChatMessage } from '../../contract/api/chats.ts'
-import type { PresenceEvent } from '../../contract/api/presence.ts'
+import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/social/calls.ts'
+import type { ChatMessage } from '../../contract/api/social/chats.ts'
+import type { PresenceEvent } from '../../contract/api/social/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'

@@ -1,7 +1,7 @@
 /** Signals between accounts. They are requests: a call needs both nodes to be up, so nothing is queued. */
 import { z } from 'zod'
-import { callId, callKind, candidates, endReason, offeredFile, sdp } from '../../contract/api/calls.ts'
 import { did } from '../../contract/api/fields.ts'
+import { callId, callKind, candidates, endReason, offeredFile, sdp } from '../../contract/api/social/calls.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 
 /** Binds a DTLS certificate to an account, for one side of one call. */

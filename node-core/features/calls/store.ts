@@ -1,6 +1,6 @@
 /** The state of calls and the recent signals of each account, in the presence store. */
 
-import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/calls.ts'
+import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/social/calls.ts'
 import type { Json } from '../../contract/content.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EventSource } from '../../util/async-queue.ts'

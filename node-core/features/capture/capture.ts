@@ -1,6 +1,6 @@
 /** Saves single conversations as imports, so that the import limits, reports and undo apply to them. */
 import { text as readText } from 'node:stream/consumers'
-import type { Captured, capture } from '../../contract/api/capture.ts'
+import type { Captured, capture } from '../../contract/api/library/capture.ts'
 import { captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'

@@ -1,6 +1,6 @@
 /** Assembles the circles feature. */
-import type { anonymousPosts } from '../../contract/api/anonymous-posts.ts'
-import type { circles as methods } from '../../contract/api/circles.ts'
+import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.ts'
+import type { circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'

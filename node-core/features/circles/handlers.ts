@@ -1,5 +1,5 @@
-/** Handlers for `contract/api/circles.ts`. */
-import type { Circle, CircleDetail, circles as methods } from '../../contract/api/circles.ts'
+/** Handlers for `contract/api/social/circles.ts`. */
+import type { Circle, CircleDetail, circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'

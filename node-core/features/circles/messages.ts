@@ -1,7 +1,7 @@
 /** Messages between a circle's owner and its members. Delivery encrypts each to its recipient with HPKE. */
 import { z } from 'zod'
-import { assignableRole } from '../../contract/api/circles.ts'
 import { count } from '../../contract/api/fields.ts'
+import { assignableRole } from '../../contract/api/social/circles.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'

@@ -1,7 +1,7 @@
 /** A circle's replicated state, its merge, and the rules for changing members. Pure. */
 import { z } from 'zod'
-import { assignableRole, circleSettings } from '../../contract/api/circles.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
+import { assignableRole, circleSettings } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type CircleAction, circleId, circleRoles, outranks, rolePermissions } from '../../contract/social/policy.ts'

@@ -2,7 +2,7 @@
 import { forkSchema, type Grant, grantSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Authority, cutoffForGrant, cutoffOf, isEventValid } from '../../log/authority.ts'
-import { compareHlc, type Hlc } from '../../log/envelope.ts'
+import { compareHlc, type Hlc } from '../../log/encoding/envelope.ts'
 import { type AuthorityEvent, authorityFrom } from '../../log/stored-authority.ts'
 
 export interface Device {

@@ -1,4 +1,4 @@
-import type { drafts } from '../../contract/api/drafts.ts'
+import type { drafts } from '../../contract/api/social/drafts.ts'
 import { createCache } from '../cache/index.ts'
 import type { ContextWith, Feature } from '../feature.ts'
 

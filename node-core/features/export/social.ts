@@ -1,9 +1,9 @@
 /** The `social/` folder of an export. It is built from API responses, so it holds no keys. */
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import type { circles } from '../../contract/api/circles.ts'
-import type { people } from '../../contract/api/people.ts'
-import type { shares } from '../../contract/api/shares.ts'
+import type { circles } from '../../contract/api/social/circles.ts'
+import type { people } from '../../contract/api/social/people.ts'
+import type { shares } from '../../contract/api/social/shares.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { Encoded, type Handlers } from '../../contract/method.ts'
 import type { Feed } from '../feed/index.ts'

@@ -1,6 +1,6 @@
 /** Assembles the feed feature. */
 
-import type { feed } from '../../contract/api/feed.ts'
+import type { feed } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'

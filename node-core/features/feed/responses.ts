@@ -1,7 +1,7 @@
 /** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
 import { z } from 'zod'
-import type { FeedItem } from '../../contract/api/feed.ts'
 import { time } from '../../contract/api/fields.ts'
+import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'

@@ -1,7 +1,7 @@
 /** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
 import { z } from 'zod'
-import { type Retention, retention } from '../../contract/api/feed.ts'
 import { time } from '../../contract/api/fields.ts'
+import { type Retention, retention } from '../../contract/api/social/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'

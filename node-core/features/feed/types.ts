@@ -1,5 +1,5 @@
 /** The feed's interface for federation. */
-import type { FeedItem, Reply } from '../../contract/api/feed.ts'
+import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { SearchSource } from '../social-search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'

@@ -1,5 +1,5 @@
 /** Builds feed pages and threads for the API. Each step reads for all posts at once, so a page takes a fixed number of queries. */
-import type { FeedItem, Reply } from '../../contract/api/feed.ts'
+import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'

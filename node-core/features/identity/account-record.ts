@@ -9,9 +9,9 @@ import { verifyGrant, verifySuccession } from '../../crypto/grants.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import { type Authority, cutoffForGrant, newAuthority, recordAuthorityEvent } from '../../log/authority.ts'
 import { isWithinGrant } from '../../log/chain.ts'
-import { decodeChunk } from '../../log/chunk.ts'
-import { digestOf } from '../../log/cid.ts'
-import { limits, parseEnvelope, verifyEnvelope } from '../../log/envelope.ts'
+import { decodeChunk } from '../../log/encoding/chunk.ts'
+import { digestOf } from '../../log/encoding/cid.ts'
+import { limits, parseEnvelope, verifyEnvelope } from '../../log/encoding/envelope.ts'
 
 /** Signs a record and returns the bytes to publish. */
 export const signRecord = (record: Omit<AccountRecord, 'sig'>, device: KeyObject): Uint8Array =>

@@ -1,10 +1,10 @@
 /** An account's first event. Derived from the recovery phrase alone, so every node recreates the same one. */
 import { createHash, type KeyObject } from 'node:crypto'
 import { didOf } from '../../crypto/ed25519.ts'
-import type { IncomingEvent } from '../../log/accept-check.ts'
-import { chunkOf, encodeValue } from '../../log/chunk.ts'
-import { digestOf } from '../../log/cid.ts'
-import { signEnvelope } from '../../log/envelope.ts'
+import type { IncomingEvent } from '../../log/accept/check.ts'
+import { chunkOf, encodeValue } from '../../log/encoding/chunk.ts'
+import { digestOf } from '../../log/encoding/cid.ts'
+import { signEnvelope } from '../../log/encoding/envelope.ts'
 
 /**
  * Signs the genesis event, which commits to `successor`, the digest of the successor public key. Its timestamp is zero and

@@ -6,7 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf, publicBytesOf } from '../../crypto/ed25519.ts'
 import { signSuccession } from '../../crypto/grants.ts'
 import { deriveSeed, parsePhrase, seedOf } from '../../crypto/phrase.ts'
-import { digestOf } from '../../log/cid.ts'
+import { digestOf } from '../../log/encoding/cid.ts'
 
 export interface RootKey {
   did: Did

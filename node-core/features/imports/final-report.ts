@@ -1,5 +1,5 @@
 /** Builds an import's final report and trims it to fit in an event. */
-import type { ImportReport } from '../../contract/api/imports.ts'
+import type { ImportReport } from '../../contract/api/library/imports.ts'
 import { type ImportId, toBase32 } from '../../contract/ids.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
 import type { IntakeCounts } from '../../ports/intake.ts'

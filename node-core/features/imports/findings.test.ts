@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ImportReport } from '../../contract/api/imports.ts'
+import type { ImportReport } from '../../contract/api/library/imports.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
 import { findingOf, upgradeStoredReport } from './findings.ts'

@@ -1,5 +1,5 @@
 /** Builds import report findings: a location, a reason code and an English message. */
-import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
+import type { ImportFinding, ImportReport } from '../../contract/api/library/imports.ts'
 import { type ImportFault, wordsOf } from '../../contract/library/import-reasons.ts'
 
 /** Maximum length of a location, in characters. */

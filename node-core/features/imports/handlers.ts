@@ -1,6 +1,6 @@
-/** Handlers for `contract/api/imports.ts`. */
+/** Handlers for `contract/api/library/imports.ts`. */
 import { basename, isAbsolute } from 'node:path'
-import type { imports } from '../../contract/api/imports.ts'
+import type { imports } from '../../contract/api/library/imports.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Cursor, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,5 +1,5 @@
 /** Stores import records, one row each. Identifying details are encrypted. */
-import { type ImportFinding, type ImportReport, importStates } from '../../contract/api/imports.ts'
+import { type ImportFinding, type ImportReport, importStates } from '../../contract/api/library/imports.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'

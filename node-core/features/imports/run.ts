@@ -1,5 +1,5 @@
 /** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
-import type { ImportFinding, ImportReport } from '../../contract/api/imports.ts'
+import type { ImportFinding, ImportReport } from '../../contract/api/library/imports.ts'
 import { type Conversation, documentKindOf } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ImportReason } from '../../contract/library/import-reasons.ts'

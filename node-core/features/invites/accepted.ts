@@ -1,7 +1,7 @@
 /** The invited person's side. An accepted invite is stored first, so that connecting resumes when the inviter comes online. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
-import { type FriendConnection, inviteFailures, type invites } from '../../contract/api/invites.ts'
+import { type FriendConnection, inviteFailures, type invites } from '../../contract/api/social/invites.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'

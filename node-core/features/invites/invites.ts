@@ -1,6 +1,6 @@
 /** Assembles invites. See docs/invites.md. */
-import type { inviteLinks } from '../../contract/api/delivery.ts'
-import type { invites } from '../../contract/api/invites.ts'
+import type { inviteLinks } from '../../contract/api/social/delivery.ts'
+import type { invites } from '../../contract/api/social/invites.ts'
 import type { ContextWith, Feature } from '../feature.ts'
 import { acceptInvites } from './accepted.ts'
 import type { InvitesDeps } from './deps.ts'

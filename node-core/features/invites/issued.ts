@@ -1,9 +1,9 @@
 /** The inviter's side: links, and the one-time invites that were handed out. Only a hash of each secret is stored. */
 import { hash } from 'node:crypto'
 import { z } from 'zod'
-import type { inviteLinks } from '../../contract/api/delivery.ts'
 import { time } from '../../contract/api/fields.ts'
-import type { FriendInvite, invites } from '../../contract/api/invites.ts'
+import type { inviteLinks } from '../../contract/api/social/delivery.ts'
+import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

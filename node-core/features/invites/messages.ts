@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { inviteFailures } from '../../contract/api/invites.ts'
+import { inviteFailures } from '../../contract/api/social/invites.ts'
 import { defineRequest } from '../../network/delivery/index.ts'
 import { remoteProfile } from '../people/index.ts'
 

@@ -1,5 +1,5 @@
-/** Handlers for `contract/api/conversations.ts`. */
-import type { conversations } from '../../contract/api/conversations.ts'
+/** Handlers for `contract/api/library/conversations.ts`. */
+import type { conversations } from '../../contract/api/library/conversations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type MessageId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { opened } from '../../../tests/kit/store/exported.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
-import { MAX_SNIPPET_LENGTH } from '../../contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import { exportHandlers } from '../export/export.ts'
 

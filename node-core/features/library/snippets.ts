@@ -1,5 +1,5 @@
 /** Snippets: single-message conversations that the user writes directly. */
-import type { snippets } from '../../contract/api/snippets.ts'
+import type { snippets } from '../../contract/api/library/snippets.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import { snippet, snippetPart } from '../../contract/library/snippet.ts'

@@ -5,7 +5,7 @@ import type { Conversation, Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, fromBase32, messageIdOf, toBase32, unitIdOf } from '../../contract/ids.ts'
 import envelope from '../../contract/vectors/envelope.json' with { type: 'json' }
 import vectors from '../../contract/vectors/ids.json' with { type: 'json' }
-import { chunkOf, decodeChunk } from '../../log/chunk.ts'
+import { chunkOf, decodeChunk } from '../../log/encoding/chunk.ts'
 import { firstClient, initialNoteUpdates } from '../../text/initial-update.ts'
 import { conversationIdFor, messageKeyFor } from './ids.ts'
 import { encodeConversation } from './ingest/encode.ts'

@@ -1,6 +1,6 @@
 /** The multiplexed stream. Subscriptions go through `dispatch`, so each is authorized like its own route. */
 import { type LiveEvent, type live, MAX_SUBSCRIPTIONS } from '../../contract/api/live.ts'
-import type { notifications, RefreshTopic } from '../../contract/api/notifications.ts'
+import type { notifications, RefreshTopic } from '../../contract/api/social/notifications.ts'
 import type { store } from '../../contract/api/store.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'

@@ -1,5 +1,5 @@
 /** Keeps a line for each call in the direct chat. Both accounts write their own, so nothing is sent. */
-import type { ChatMessage } from '../../contract/api/chats.ts'
+import type { ChatMessage } from '../../contract/api/social/chats.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { MessagesDeps } from './deps.ts'

@@ -1,5 +1,5 @@
 /** The methods that react to, edit and delete a message. */
-import type { chats } from '../../contract/api/chats.ts'
+import type { chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

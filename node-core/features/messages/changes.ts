@@ -1,6 +1,6 @@
 /** The rules for replies, reactions, edits and deletions, and the texts that nodes without them show instead. */
 import type { z } from 'zod'
-import { chatLimits } from '../../contract/api/chats.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
 import type { RecordReader } from '../records/index.ts'
 import { messageRecords, type StoredMessage } from './collections.ts'
 import { content } from './wire.ts'

@@ -1,7 +1,7 @@
 /** The records of the messages feature. None of them holds a ratchet secret. */
 import { z } from 'zod'
-import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/chats.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
+import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { defineCollection } from '../records/index.ts'

@@ -1,4 +1,4 @@
-import type { shares } from '../../contract/api/shares.ts'
+import type { shares } from '../../contract/api/social/shares.ts'
 import type { Handler } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { ContextWith } from '../feature.ts'

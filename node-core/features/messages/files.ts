@@ -5,7 +5,7 @@
 
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { chatLimits } from '../../contract/api/chats.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
 import { inertTypes } from '../../contract/api/store.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'

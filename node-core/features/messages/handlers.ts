@@ -1,5 +1,5 @@
 /** The methods that change chats. They work on any of the account's nodes. */
-import { chatLimits, type chats } from '../../contract/api/chats.ts'
+import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Handles other members' messages. A refused message changes no keys, so it cannot break the chat. */
 
-import { chatLimits } from '../../contract/api/chats.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'

@@ -1,6 +1,6 @@
 /** Typing indicators, notifications and the event stream. Typing is never stored or queued. */
 
-import type { chats } from '../../contract/api/chats.ts'
+import type { chats } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'

@@ -1,5 +1,5 @@
 /** Assembles the messages feature. */
-import type { chats } from '../../contract/api/chats.ts'
+import type { chats } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Feature } from '../feature.ts'

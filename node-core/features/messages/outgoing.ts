@@ -1,6 +1,6 @@
 /** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
 
-import { chatLimits } from '../../contract/api/chats.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { toContent } from './changes.ts'

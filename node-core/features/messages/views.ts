@@ -1,5 +1,5 @@
 /** The read methods. */
-import type { Chat, ChatMessage, chats } from '../../contract/api/chats.ts'
+import type { Chat, ChatMessage, chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,7 +1,7 @@
 /** The messages that the members' home nodes exchange. */
 import { z } from 'zod'
-import { chatFile, chatId, chatLimits, reactionEmoji } from '../../contract/api/chats.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
+import { chatFile, chatId, chatLimits, reactionEmoji } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { postContent, symmetricKey } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'

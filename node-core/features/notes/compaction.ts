@@ -1,7 +1,7 @@
 /** Log cleanup for notes: merges many small updates into one, and erases writes made concurrently with a deletion. */
 import { eventTypes } from '../../contract/events.ts'
 import type { Change } from '../../log/append.ts'
-import { decodeChunk, openChunk } from '../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../log/encoding/chunk.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { splitTextUpdate } from '../../text/split.ts'

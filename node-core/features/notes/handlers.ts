@@ -1,6 +1,6 @@
-/** Handlers for `contract/api/notes.ts`. */
+/** Handlers for `contract/api/library/notes.ts`. */
 import { hash } from 'node:crypto'
-import type { notes } from '../../contract/api/notes.ts'
+import type { notes } from '../../contract/api/library/notes.ts'
 import { MAX_TAG_LENGTH } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'

@@ -1,5 +1,5 @@
 /** WebSocket channel for live note editing. One connection can have several notes open. */
-import { noteMessage } from '../../contract/api/live-notes.ts'
+import { noteMessage } from '../../contract/api/library/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'

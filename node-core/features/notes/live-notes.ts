@@ -1,7 +1,7 @@
 /** Manages one room per open note, created for the first client and closed after the last leaves. */
 
 import * as Y from 'yjs'
-import type { liveNotes } from '../../contract/api/live-notes.ts'
+import type { liveNotes } from '../../contract/api/library/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, fromBase32, type NoteId } from '../../contract/ids.ts'
 import type { Call, Handlers, Input } from '../../contract/method.ts'

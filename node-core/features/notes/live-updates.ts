@@ -1,6 +1,6 @@
 /** Validates and encodes Yjs updates for live notes. */
 import * as Y from 'yjs'
-import type { liveNotes } from '../../contract/api/live-notes.ts'
+import type { liveNotes } from '../../contract/api/library/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import { splitTextUpdate } from '../../text/split.ts'

@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { noteId } from '../../contract/api/fields.ts'
-import { liveNotes, type noteMessage } from '../../contract/api/live-notes.ts'
+import { liveNotes, type noteMessage } from '../../contract/api/library/live-notes.ts'
 import { backoff } from '../../contract/backoff.ts'
 import type { NoteId } from '../../contract/ids.ts'
 import type { ReplicationChannel, ReplicationHandler, ReplicationLink } from '../../ports/live.ts'

@@ -1,7 +1,7 @@
 /** Stores notifications in the cache, so that strangers cannot grow the log, and streams refresh hints. */
 
 import { hash } from 'node:crypto'
-import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/notifications.ts'
+import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createCache } from '../cache/index.ts'

@@ -1,4 +1,4 @@
-import type { RefreshTopic } from '../../contract/api/notifications.ts'
+import type { RefreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PubSub } from '../../ports/pubsub.ts'
 

@@ -1,4 +1,4 @@
-import type { Notification, RefreshTopic } from '../../contract/api/notifications.ts'
+import type { Notification, RefreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 

@@ -1,5 +1,5 @@
 /** Summarizes who has a share or a message. */
-import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/delivery.ts'
+import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/social/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Outstanding } from '../../network/delivery/index.ts'
 import type { People } from './types.ts'

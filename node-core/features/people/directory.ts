@@ -1,6 +1,6 @@
 /** Other people's profiles: look-up, caching and background refresh. */
 
-import { MAX_NAME_LENGTH } from '../../contract/api/people.ts'
+import { MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'

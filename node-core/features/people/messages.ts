@@ -1,7 +1,7 @@
 /** The messages that carry profiles, follows, blocks and reports between accounts. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
-import { reportFields } from '../../contract/api/people.ts'
+import { reportFields } from '../../contract/api/social/people.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 

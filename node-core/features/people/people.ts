@@ -1,5 +1,5 @@
 /** Assembles the people feature, and enforces blocks on all delivery traffic. */
-import type { people } from '../../contract/api/people.ts'
+import type { people } from '../../contract/api/social/people.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Feature } from '../feature.ts'
 import type { Collection } from '../records/index.ts'

@@ -1,7 +1,7 @@
 /** The account's own profile. */
 
 import { Readable } from 'node:stream'
-import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/people.ts'
+import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,5 +1,5 @@
 /** Handlers that list and change relationships. */
-import type { PersonDetails, people } from '../../contract/api/people.ts'
+import type { PersonDetails, people } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

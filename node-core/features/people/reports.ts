@@ -1,7 +1,7 @@
 /** Reports of abuse. They are stored for the node's operator, who holds its first account. */
 
 import { hash } from 'node:crypto'
-import type { people, Report } from '../../contract/api/people.ts'
+import type { people, Report } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,7 +1,7 @@
 /** The bounded queue in which strangers' follows and content wait for the user. A full queue refuses; it never evicts. */
 
 import { hash } from 'node:crypto'
-import type { people } from '../../contract/api/people.ts'
+import type { people } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

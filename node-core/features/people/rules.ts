@@ -1,6 +1,6 @@
 /** Pure conversions between the forms of a profile. */
 import { hash } from 'node:crypto'
-import { MAX_BIO_LENGTH, MAX_NAME_LENGTH } from '../../contract/api/people.ts'
+import { MAX_BIO_LENGTH, MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { KnownProfile, OwnProfile, RemoteProfile } from './types.ts'
 

@@ -1,7 +1,7 @@
 /** Presence between accounts. It travels as a request, so it is never queued, retried or written to a log. */
 import { z } from 'zod'
 import { count } from '../../contract/api/fields.ts'
-import { MAX_PRESENCE_CIRCLES, onlineStatus, presenceDevice } from '../../contract/api/presence.ts'
+import { MAX_PRESENCE_CIRCLES, onlineStatus, presenceDevice } from '../../contract/api/social/presence.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { defineRequest } from '../../network/delivery/index.ts'
 

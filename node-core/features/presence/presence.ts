@@ -10,7 +10,7 @@ import {
   type Presence,
   type PresenceEvent,
   type presence,
-} from '../../contract/api/presence.ts'
+} from '../../contract/api/social/presence.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input } from '../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Sends Web Push notifications (RFC 8030, 8291 and 8292). Nothing is sent until a browser has subscribed. */
 import { ECDH, hash } from 'node:crypto'
-import { type PushKind, type PushPayload, type push, pushKind } from '../../contract/api/push.ts'
+import { type PushKind, type PushPayload, type push, pushKind } from '../../contract/api/social/push.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'

@@ -1,6 +1,6 @@
 /** Assembles reconciliation, and decides when to compare with whom. */
 import PQueue from 'p-queue'
-import type { reconcile as methods } from '../../contract/api/reconcile.ts'
+import type { reconcile as methods } from '../../contract/api/social/reconcile.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'

@@ -2,7 +2,7 @@
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import { tagOf } from '../../crypto/seal.ts'
-import { decodeChunk, openChunk } from '../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
 import { selectEach } from '../../util/select-each.ts'

@@ -1,6 +1,6 @@
 /** Answers `search.find` for the library. */
 import { setImmediate } from 'node:timers/promises'
-import type { search } from '../../contract/api/search.ts'
+import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'

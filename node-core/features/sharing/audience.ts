@@ -1,5 +1,5 @@
 /** Turns the names in a request into a policy and a list of stakeholders. May use the network. */
-import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/shares.ts'
+import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions, type Policy } from '../../contract/social/policy.ts'

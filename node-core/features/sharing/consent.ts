@@ -1,6 +1,6 @@
 /** Consent: a stakeholder's requests and answers, and the author's record of them. */
 
-import type { ConsentRequest, shares as methods } from '../../contract/api/shares.ts'
+import type { ConsentRequest, shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Creates and changes the account's shares. What is sent, and when, is up to the publisher. */
 import { isDeepStrictEqual } from 'node:util'
-import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/shares.ts'
+import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ConsentRule, Policy } from '../../contract/social/policy.ts'

@@ -1,6 +1,6 @@
 /** Compares who should have a share with who was sent it, and queues the difference. */
-import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/delivery.ts'
-import type { Share } from '../../contract/api/shares.ts'
+import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/social/delivery.ts'
+import type { Share } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { NONCE_BYTES, sealBox } from '../../contract/social/share-package.ts'

@@ -1,7 +1,7 @@
 /** Handlers for the account's own shares. */
 import { Readable } from 'node:stream'
-import type { shares as methods, Share } from '../../contract/api/shares.ts'
-import { MAX_PICTURE_BYTES } from '../../contract/api/shares.ts'
+import type { shares as methods, Share } from '../../contract/api/social/shares.ts'
+import { MAX_PICTURE_BYTES } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Removes a quote from the account's shares when its source is withdrawn, narrowed, or no longer has the quoted text. */
 import { isDeepStrictEqual } from 'node:util'
-import { widensQuote } from '../../contract/api/shares.ts'
+import { widensQuote } from '../../contract/api/social/shares.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Policy } from '../../contract/social/policy.ts'
 import { type StoredPost, textOf } from '../../contract/social/post.ts'

@@ -1,6 +1,6 @@
 /** Reads the whole content and the files of any post: own, received, or waiting for the account's consent. */
 import { LRUCache } from 'lru-cache'
-import type { shares as methods } from '../../contract/api/shares.ts'
+import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Assembles the sharing feature. See docs/sharing.md. */
 
-import type { shares as methods } from '../../contract/api/shares.ts'
+import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod'
 import { blobId, count, did, time } from '../../contract/api/fields.ts'
-import { shareSource, stakeholderReason } from '../../contract/api/shares.ts'
+import { shareSource, stakeholderReason } from '../../contract/api/social/shares.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
 import { packageRef, postContent, postId, symmetricKey } from '../../contract/social/post.ts'

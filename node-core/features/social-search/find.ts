@@ -1,5 +1,5 @@
 /** Finds one page of posts, replies, chat messages or people. */
-import type { search } from '../../contract/api/search.ts'
+import type { search } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import { matchesText, parseQuery, snippet } from '../search/index.ts'

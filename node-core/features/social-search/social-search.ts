@@ -1,6 +1,6 @@
 /** Extends `search.find` beyond the library, and merges the two kinds of result. */
 import { z } from 'zod'
-import type { SearchScope, search } from '../../contract/api/search.ts'
+import type { SearchScope, search } from '../../contract/api/library/search.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'

@@ -1,5 +1,5 @@
 /** How a feature makes its values searchable. */
-import type { SocialHit } from '../../contract/api/search.ts'
+import type { SocialHit } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Collection, Entry } from '../records/index.ts'
 

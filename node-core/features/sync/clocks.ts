@@ -3,7 +3,7 @@
  * so these are re-signed once two nodes agree on the time.
  */
 import type { ClockReport } from '../../contract/api/sync.ts'
-import { limits } from '../../log/envelope.ts'
+import { limits } from '../../log/encoding/envelope.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Reader } from '../../ports/storage.ts'
 

@@ -1,6 +1,6 @@
 /** Finds where two nodes' copies of a device's chain diverge. */
 import type { ChainId } from '../../contract/ids.ts'
-import { eventIdOf } from '../../log/cid.ts'
+import { eventIdOf } from '../../log/encoding/cid.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { SyncPeer } from './peer.ts'
 import { type LogSnapshot, readId } from './read.ts'

@@ -15,7 +15,7 @@ import {
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
-import { digestOf, digestStream } from '../../log/cid.ts'
+import { digestOf, digestStream } from '../../log/encoding/cid.ts'
 import { selectUsed } from '../../log/quota.ts'
 import { awaitedChunks, awaitedCount, chunkBytes } from '../../log/refill.ts'
 import type { AwaitedFiles, FilePieces } from '../../ports/awaited-files.ts'

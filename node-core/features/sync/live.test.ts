@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import type { IncomingEvent } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept/check.ts'
 
 const conversation = (key: string, text = key) => ({
   source: 'chatgpt' as const,

@@ -1,6 +1,6 @@
 /** Summarizes a node's log as an RFC 6962 Merkle tree hash over the head of every chain and fork branch. */
 import { encode } from '@ipld/dag-cbor'
-import { cidOf, digestOf } from '../../log/cid.ts'
+import { cidOf, digestOf } from '../../log/encoding/cid.ts'
 import type { ChainEnd } from './read.ts'
 
 /** The 32-byte tree hash of the leaves in the given order. */

@@ -1,8 +1,8 @@
 /** Reads stored events in their wire format. */
 import type { SignedEvent } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { openChunk } from '../../log/chunk.ts'
 import { chunkKeyRange } from '../../log/chunk-place.ts'
+import { openChunk } from '../../log/encoding/chunk.ts'
 import type { Sealer } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 

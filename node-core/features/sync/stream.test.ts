@@ -8,7 +8,7 @@ import { eventsOf } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
-import type { IncomingEvent } from '../../log/accept-check.ts'
+import type { IncomingEvent } from '../../log/accept/check.ts'
 
 const conversation = (key: string) => ({
   source: 'chatgpt' as const,

@@ -1,7 +1,7 @@
 /** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
 import { hash } from 'node:crypto'
 import type { auth } from '../../contract/api/auth.ts'
-import type { extensionPairing } from '../../contract/api/capture.ts'
+import type { extensionPairing } from '../../contract/api/library/capture.ts'
 import type { Access, ApiToken, tokens } from '../../contract/api/tokens.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'

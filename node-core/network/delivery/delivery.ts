@@ -1,5 +1,5 @@
 /** Assembles delivery, and holds the node's network settings and extension points. */
-import type { delivery as methods } from '../../contract/api/delivery.ts'
+import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { ContextWith, Feature } from '../../features/feature.ts'

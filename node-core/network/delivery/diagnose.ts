@@ -1,5 +1,5 @@
 /** Explains why federation with a host fails. Sends nothing that changes state there. */
-import type { delivery } from '../../contract/api/delivery.ts'
+import type { delivery } from '../../contract/api/social/delivery.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import type { ContextWith } from '../../features/feature.ts'

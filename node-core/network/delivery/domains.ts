@@ -1,5 +1,5 @@
 /** The node's domain block and allow lists. */
-import type { delivery } from '../../contract/api/delivery.ts'
+import type { delivery } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

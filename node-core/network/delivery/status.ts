@@ -1,5 +1,5 @@
 /** Reports an account's pending and failed deliveries. */
-import type { delivery } from '../../contract/api/delivery.ts'
+import type { delivery } from '../../contract/api/social/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import type { ContextWith } from '../../features/feature.ts'

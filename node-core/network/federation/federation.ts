@@ -1,6 +1,6 @@
 /** Connects the bridge to the node. Its code and libraries are loaded on first use. */
 
-import type { delivery as methods } from '../../contract/api/delivery.ts'
+import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import type { Feature } from '../../features/feature.ts'

@@ -1,5 +1,5 @@
 /** Offers of help from friends. A helping node lists itself among the relays on its card. */
-import type { helpOffers } from '../../contract/api/invites.ts'
+import type { helpOffers } from '../../contract/api/social/invites.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

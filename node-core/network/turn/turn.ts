@@ -1,7 +1,7 @@
 /** No third-party server is used unless the operator configures one. */
 import { createHmac, hash } from 'node:crypto'
 import { z } from 'zod'
-import type { IceServer } from '../../contract/api/calls.ts'
+import type { IceServer } from '../../contract/api/social/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import type { ContextWith } from '../../features/feature.ts'

@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { notifications } from '../../../node-core/contract/api/notifications.ts'
+import { notifications } from '../../../node-core/contract/api/social/notifications.ts'
 import { useProfile, useRead } from '../../queries/social.ts'
 import css from './shell.module.css'
 

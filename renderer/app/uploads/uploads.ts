@@ -2,7 +2,7 @@
  * The upload queue, which survives navigation.
  * Invariant: an upload stays listed until the node has received all of it or the user removes it.
  */
-import { imports } from '../../../node-core/contract/api/imports.ts'
+import { imports } from '../../../node-core/contract/api/library/imports.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'

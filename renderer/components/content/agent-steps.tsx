@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../node-core/contract/library/subagent-steps.ts'
 import { UnitList } from '../../../node-core/view/post.ts'

@@ -1,4 +1,4 @@
-import type { AgentClient } from '../../../node-core/contract/api/agents.ts'
+import type { AgentClient } from '../../../node-core/contract/api/library/agents.ts'
 
 export const agentNames: Readonly<Record<AgentClient, string>> = {
   'codex': 'Codex',

@@ -1,7 +1,7 @@
 import { FileUp, Phone, Video } from 'lucide-react'
 import { useRef, useSyncExternalStore } from 'react'
 import { useIntl } from 'react-intl'
-import { type CallKind, calls, MAX_DIRECT_FILE_BYTES } from '../../../node-core/contract/api/calls.ts'
+import { type CallKind, calls, MAX_DIRECT_FILE_BYTES } from '../../../node-core/contract/api/social/calls.ts'
 import { type Did, didPattern, toBase32 } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { type Presence, presence } from '../../../node-core/contract/api/presence.ts'
+import { type Presence, presence } from '../../../node-core/contract/api/social/presence.ts'
 import { type Did, didPattern } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 

@@ -7,7 +7,7 @@ import { Button } from '../button.tsx'
 import { ErrorNotice } from '../notice.tsx'
 
 /** Loaded on demand, because the library is the first screen. */
-const methods = async () => (await import('../../../node-core/contract/api/shares.ts')).shares
+const methods = async () => (await import('../../../node-core/contract/api/social/shares.ts')).shares
 
 export function LiveShares({ conversations }: { conversations: ConversationId[] }) {
   const text = useText()

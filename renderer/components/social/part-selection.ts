@@ -1,5 +1,5 @@
 /** A share's `items` and `omit` as ticks on the units of one conversation. */
-import type { ShareSource } from '../../../node-core/contract/api/shares.ts'
+import type { ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId, MessageId, UnitId } from '../../../node-core/contract/ids.ts'
 
 export interface Part {

@@ -1,6 +1,6 @@
 import { Combobox, ComboboxItem, ComboboxPopover, useComboboxStore, useStoreState } from '@ariakit/react'
 import { useId } from 'react'
-import { type PersonDetails, people } from '../../../node-core/contract/api/people.ts'
+import { type PersonDetails, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { Client } from '../../client.ts'
 import { useContacts } from '../../queries/contacts.ts'

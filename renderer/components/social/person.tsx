@@ -1,6 +1,6 @@
 import type { CSSProperties, ReactNode } from 'react'
 import { Link } from 'wouter'
-import { people } from '../../../node-core/contract/api/people.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useClient } from '../../app/client-context.tsx'
 import css from './social.module.css'

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { MAX_BIO_LENGTH, MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/people.ts'
+import { MAX_BIO_LENGTH, MAX_NAME_LENGTH, type Profile, people } from '../../../node-core/contract/api/social/people.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'

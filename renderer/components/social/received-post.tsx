@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { shares } from '../../../node-core/contract/api/shares.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'

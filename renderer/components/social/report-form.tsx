@@ -1,4 +1,4 @@
-import { people } from '../../../node-core/contract/api/people.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Checkbox, Fold, Form, TextArea } from './controls.tsx'
 

@@ -1,6 +1,6 @@
 import { Quote, Share2, SquarePen } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
-import type { Share, ShareSource } from '../../../node-core/contract/api/shares.ts'
+import type { Share, ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { Button, type ButtonProps, IconButton } from '../button.tsx'
 
 const ShareDialog = lazy(() => import('./share-dialog.tsx'))

@@ -1,5 +1,10 @@
 /** Checks before sharing: possible secrets, and a quote that would reach new people. */
-import { type PolicyInput, type SharePreview, type ShareSource, widensQuote } from '../../../node-core/contract/api/shares.ts'
+import {
+  type PolicyInput,
+  type SharePreview,
+  type ShareSource,
+  widensQuote,
+} from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'

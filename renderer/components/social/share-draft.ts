@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import { z } from 'zod'
-import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/shares.ts'
+import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
 

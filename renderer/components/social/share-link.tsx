@@ -1,4 +1,4 @@
-import type { Share } from '../../../node-core/contract/api/shares.ts'
+import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useStatus } from '../../queries/status.ts'
 import { CopyButton } from '../copy-button.tsx'

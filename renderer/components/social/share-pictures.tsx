@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query'
 import { ImagePlus, X } from 'lucide-react'
 import { useRef } from 'react'
-import { MAX_PICTURES, type ShareSource, shares } from '../../../node-core/contract/api/shares.ts'
+import { MAX_PICTURES, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { store } from '../../../node-core/contract/api/store.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'

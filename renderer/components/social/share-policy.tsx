@@ -2,9 +2,9 @@
 
 import { Check, CircleDashed, Globe, Link2, type LucideIcon, Plus, UserRound } from 'lucide-react'
 import { useState } from 'react'
-import { circles } from '../../../node-core/contract/api/circles.ts'
-import { people } from '../../../node-core/contract/api/people.ts'
-import type { PolicyInput } from '../../../node-core/contract/api/shares.ts'
+import { circles } from '../../../node-core/contract/api/social/circles.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
+import type { PolicyInput } from '../../../node-core/contract/api/social/shares.ts'
 import { actions, defaultPermissions } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useContacts } from '../../queries/contacts.ts'

@@ -1,5 +1,5 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
-import type { Share } from '../../../node-core/contract/api/shares.ts'
+import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import { PersonRow } from './person.tsx'
 import css from './social.module.css'

@@ -1,7 +1,7 @@
 import { ArrowLeft } from 'lucide-react'
 import { type ReactNode, useLayoutEffect } from 'react'
 import { Link } from 'wouter'
-import { delivery } from '../../../node-core/contract/api/delivery.ts'
+import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
 import back from '../back-link.module.css'

@@ -1,7 +1,7 @@
 /** A note as a collaborative Yjs document. Local edits are sent immediately. */
 
 import * as Y from 'yjs'
-import { liveNotes, OFFLINE_PEER } from '../../../node-core/contract/api/live-notes.ts'
+import { liveNotes, OFFLINE_PEER } from '../../../node-core/contract/api/library/live-notes.ts'
 import { backoff } from '../../../node-core/contract/backoff.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { NoteId } from '../../../node-core/contract/ids.ts'

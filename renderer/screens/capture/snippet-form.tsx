@@ -1,6 +1,6 @@
 import { type FormEvent, type KeyboardEvent, useEffect, useId, useRef } from 'react'
 import { useIntl } from 'react-intl'
-import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../node-core/contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../node-core/contract/api/library/snippets.ts'
 import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import { type ConversationId, toBase32 } from '../../../node-core/contract/ids.ts'
 import { useDraft } from '../../app/drafts-context.tsx'
@@ -11,7 +11,7 @@ import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
-import { useCapture } from '../../queries/snippets.ts'
+import { useCapture } from '../../queries/library/snippets.ts'
 import css from './capture.module.css'
 
 /** Parses comma-separated tags and removes duplicates. */

@@ -1,5 +1,5 @@
 import { Users } from 'lucide-react'
-import type { Chat } from '../../../node-core/contract/api/chats.ts'
+import type { Chat } from '../../../node-core/contract/api/social/chats.ts'
 import { Avatar } from '../../components/social/person.tsx'
 import social from '../../components/social/social.module.css'
 

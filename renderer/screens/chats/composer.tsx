@@ -1,7 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
-import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/chats.ts'
+import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'

@@ -1,6 +1,6 @@
 /** A chat's members, safety numbers and settings. */
 import { useLocation } from 'wouter'
-import { type Chat, chats } from '../../../node-core/contract/api/chats.ts'
+import { type Chat, chats } from '../../../node-core/contract/api/social/chats.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'

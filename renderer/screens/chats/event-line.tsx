@@ -1,7 +1,7 @@
 /** A line in the history that is not a message: a change to the group, or a call. */
 import { Phone, PhoneMissed, Video } from 'lucide-react'
 import { useIntl } from 'react-intl'
-import type { ChatMessage } from '../../../node-core/contract/api/chats.ts'
+import type { ChatMessage } from '../../../node-core/contract/api/social/chats.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import css from './chats.module.css'
 

@@ -2,7 +2,7 @@
 import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider } from '@ariakit/react'
 import { Copy, Ellipsis, Pencil, Reply, Trash2 } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
-import { type ChatMessage, chats } from '../../../node-core/contract/api/chats.ts'
+import { type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { copyText } from '../../components/copy-text.ts'

@@ -1,6 +1,6 @@
 import { Check, CheckCheck, CircleAlert, Clock } from 'lucide-react'
 import { useIntl } from 'react-intl'
-import type { DeliveryState } from '../../../node-core/contract/api/delivery.ts'
+import type { DeliveryState } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 
 /** How far an own message has come. It says nothing about reading. A failure is also spelled out. */

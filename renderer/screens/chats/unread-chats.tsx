@@ -1,4 +1,4 @@
-import { chats } from '../../../node-core/contract/api/chats.ts'
+import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
 import css from './unread-chats.module.css'

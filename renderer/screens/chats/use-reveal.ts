@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import { useLocationProperty } from 'wouter/use-browser-location'
-import type { ChatMessage } from '../../../node-core/contract/api/chats.ts'
+import type { ChatMessage } from '../../../node-core/contract/api/social/chats.ts'
 import type { Pages } from '../../queries/social.ts'
 
 /** The search for a message stops after loading this many. */

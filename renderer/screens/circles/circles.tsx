@@ -1,7 +1,7 @@
 import { Plus } from 'lucide-react'
 import { useState } from 'react'
 import { Link, useLocation } from 'wouter'
-import { type Circle, circles } from '../../../node-core/contract/api/circles.ts'
+import { type Circle, circles } from '../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'

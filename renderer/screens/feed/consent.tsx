@@ -1,4 +1,4 @@
-import { type ConsentRequest, shares } from '../../../node-core/contract/api/shares.ts'
+import { type ConsentRequest, shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton, Fold } from '../../components/social/controls.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Notification } from '../../../node-core/contract/api/notifications.ts'
+import type { Notification } from '../../../node-core/contract/api/social/notifications.ts'
 import { groupNotices, pathOf } from './notice-groups.ts'
 
 const notice = (id: string, kind: Notification['kind'], subject: string, hoursAgo = 0): Notification => {

@@ -1,4 +1,4 @@
-import type { Notification } from '../../../node-core/contract/api/notifications.ts'
+import type { Notification } from '../../../node-core/contract/api/social/notifications.ts'
 
 export const groupedKinds = ['like', 'reshare', 'follow', 'circle-joined'] as const
 const DAY_MS = 86_400_000

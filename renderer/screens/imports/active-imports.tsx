@@ -8,8 +8,8 @@ import { formatBytes } from '../../components/format/bytes.ts'
 import { timeLeft } from '../../components/format/time-left.ts'
 import { ErrorNotice, errorText } from '../../components/notice.tsx'
 import { Progress } from '../../components/progress.tsx'
-import { type ImportProgress, useImportProgress } from '../../queries/import-progress.ts'
-import { type ImportRun, isInProgress, useCancelImport, useImports } from '../../queries/imports.ts'
+import { type ImportProgress, useImportProgress } from '../../queries/library/import-progress.ts'
+import { type ImportRun, isInProgress, useCancelImport, useImports } from '../../queries/library/imports.ts'
 import css from './active-imports.module.css'
 
 /** Renders nothing when idle. */

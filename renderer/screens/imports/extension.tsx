@@ -1,7 +1,7 @@
 /** Offers the browser extension, and confirms its pairing. */
 import { useMutation } from '@tanstack/react-query'
 import { Link } from 'wouter'
-import { extensionPairing } from '../../../node-core/contract/api/capture.ts'
+import { extensionPairing } from '../../../node-core/contract/api/library/capture.ts'
 import { extensionKeyPattern, pairingCodeOf } from '../../../node-core/contract/capture.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'

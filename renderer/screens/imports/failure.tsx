@@ -5,7 +5,7 @@ import { useText } from '../../app/language/language.tsx'
 import { sourceNames } from '../../components/format/source-name.ts'
 import { Notice } from '../../components/notice.tsx'
 import type { MessageId } from '../../messages/shape.ts'
-import type { ImportRun } from '../../queries/imports.ts'
+import type { ImportRun } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
 

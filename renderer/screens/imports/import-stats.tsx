@@ -3,7 +3,7 @@ import { useIntl } from 'react-intl'
 import { useText } from '../../app/language/language.tsx'
 import { formatBytes } from '../../components/format/bytes.ts'
 import type { MessageId } from '../../messages/shape.ts'
-import type { ImportFinding, ImportReport } from '../../queries/imports.ts'
+import type { ImportFinding, ImportReport } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
 

@@ -4,7 +4,7 @@ import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
-import { useImportedConversations } from '../../queries/imports.ts'
+import { useImportedConversations } from '../../queries/library/imports.ts'
 import { presetLibrary } from '../library/library-state.ts'
 import css from './report.module.css'
 

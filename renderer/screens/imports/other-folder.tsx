@@ -3,7 +3,7 @@ import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { FolderField } from '../../components/forms/folder-field.tsx'
-import type { useWatch } from '../../queries/watching.ts'
+import type { useWatch } from '../../queries/library/watching.ts'
 import css from './watched-folders.module.css'
 
 /** A form for watching a custom folder on the node's machine. */

@@ -4,7 +4,7 @@ import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { type ImportRun, isInProgress, useImports } from '../../queries/imports.ts'
+import { type ImportRun, isInProgress, useImports } from '../../queries/library/imports.ts'
 import { formatName } from './format-name.ts'
 import css from './past-imports.module.css'
 

@@ -5,7 +5,7 @@ import { CopyButton } from '../../components/copy-button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
-import { type ImportReport, type ImportRun, useResumeImport, useUndoImport } from '../../queries/imports.ts'
+import { type ImportReport, type ImportRun, useResumeImport, useUndoImport } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 
 /** Actions for a finished import. */

@@ -1,6 +1,6 @@
 import { type Text, useText } from '../../app/language/language.tsx'
 import { Notice } from '../../components/notice.tsx'
-import type { ImportReport, ImportState } from '../../queries/imports.ts'
+import type { ImportReport, ImportState } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 
 /** A prose summary of an import. */

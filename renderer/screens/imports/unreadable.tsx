@@ -1,6 +1,6 @@
 import { useDeferredValue, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
-import type { ImportReport } from '../../queries/imports.ts'
+import type { ImportReport } from '../../queries/library/imports.ts'
 import css from './report.module.css'
 import { useReason } from './use-reason.ts'
 

@@ -1,6 +1,6 @@
 import { knownReason } from '../../../node-core/contract/library/import-reasons.ts'
 import { useText } from '../../app/language/language.tsx'
-import type { ImportFinding } from '../../queries/imports.ts'
+import type { ImportFinding } from '../../queries/library/imports.ts'
 
 export interface LocalizedReason {
   readonly words: string

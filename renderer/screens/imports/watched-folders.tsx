@@ -1,6 +1,6 @@
 import { useId } from 'react'
 import { useIntl } from 'react-intl'
-import { programNames } from '../../../node-core/contract/api/watching.ts'
+import { programNames } from '../../../node-core/contract/api/library/watching.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
@@ -14,7 +14,7 @@ import {
   useWatch,
   useWatchedFolders,
   type WatchedFolder,
-} from '../../queries/watching.ts'
+} from '../../queries/library/watching.ts'
 import { OtherFolder } from './other-folder.tsx'
 import css from './watched-folders.module.css'
 

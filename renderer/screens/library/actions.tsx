@@ -7,7 +7,7 @@ import { lazyComponent } from '../../app/lazy-component.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { LiveShares } from '../../components/social/live-shares.tsx'
-import { cachedSummary, useDelete, useSetFlags } from '../../queries/conversations.ts'
+import { cachedSummary, useDelete, useSetFlags } from '../../queries/library/conversations.ts'
 import type { Entry } from './entries.ts'
 import { forgetOpened } from './recent.ts'
 

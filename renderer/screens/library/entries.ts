@@ -1,7 +1,7 @@
 /** List entries, built from conversations or title search hits. */
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import type { Summary } from '../../queries/conversations.ts'
-import type { Hit } from '../../queries/search.ts'
+import type { Summary } from '../../queries/library/conversations.ts'
+import type { Hit } from '../../queries/library/search.ts'
 import type { Dated } from './groups.ts'
 
 export interface Entry extends Dated {

@@ -8,7 +8,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { entryKey } from '../../app/entry-state.ts'
 import { recentMap } from '../../app/recent-map.ts'
 import { type Filters, libraryDefaults } from '../../components/filters/filters.ts'
-import type { Order } from '../../queries/conversations.ts'
+import type { Order } from '../../queries/library/conversations.ts'
 
 export interface LibraryState {
   readonly filters: Filters

@@ -4,7 +4,7 @@ import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { type Filters, toggled } from '../../components/filters/filters.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useFacets } from '../../queries/facets.ts'
+import { useFacets } from '../../queries/library/facets.ts'
 import css from './views.module.css'
 
 /** The filter menu can search the rest. */

@@ -1,8 +1,8 @@
 /** The “Add a friend” dialog: send an invite, or paste one. */
 import { useState } from 'react'
 import { Link, useLocation } from 'wouter'
-import { type FriendConnection, invites } from '../../../node-core/contract/api/invites.ts'
-import { people } from '../../../node-core/contract/api/people.ts'
+import { type FriendConnection, invites } from '../../../node-core/contract/api/social/invites.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, type ButtonProps } from '../../components/button.tsx'

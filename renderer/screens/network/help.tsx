@@ -1,6 +1,7 @@
 /** Help between friends: a reachable computer passes on and holds messages for the others. */
-import { helpOffers } from '../../../node-core/contract/api/invites.ts'
+
 import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
+import { helpOffers } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'

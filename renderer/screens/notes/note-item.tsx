@@ -11,9 +11,9 @@ import { NoteEditor } from '../../components/forms/note-editor.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
-import { useSummary } from '../../queries/conversations.ts'
-import { useTitle } from '../../queries/first-words.ts'
-import { type Note, type Target, useDeleteNote } from '../../queries/notes.ts'
+import { useSummary } from '../../queries/library/conversations.ts'
+import { useTitle } from '../../queries/library/first-words.ts'
+import { type Note, type Target, useDeleteNote } from '../../queries/library/notes.ts'
 import css from './notes.module.css'
 
 const hour = 3_600_000

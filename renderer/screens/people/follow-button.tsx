@@ -1,4 +1,4 @@
-import { type PersonDetails, people } from '../../../node-core/contract/api/people.ts'
+import { type PersonDetails, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'

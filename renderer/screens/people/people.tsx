@@ -1,5 +1,5 @@
 import { useLocation, useSearch } from 'wouter'
-import { people } from '../../../node-core/contract/api/people.ts'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'

@@ -1,8 +1,8 @@
 /** Actions available to reader rows. The object is stable, so rows do not re-render. */
 import { createContext, useContext } from 'react'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
-import type { Note, Target } from '../../queries/notes.ts'
-import type { Unit } from '../../queries/units.ts'
+import type { Note, Target } from '../../queries/library/notes.ts'
+import type { Unit } from '../../queries/library/units.ts'
 import type { Fold } from './transcript/rows.ts'
 
 export interface RowActions {

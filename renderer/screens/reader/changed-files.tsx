@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { conversations } from '../../../node-core/contract/api/conversations.ts'
+import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
 import { totalChanges } from '../../../node-core/view/tools/changes.ts'
 import { ChangedFiles as FileList } from '../../../node-core/view/tools/diff.ts'
@@ -9,7 +9,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useConversation } from '../../queries/conversation.ts'
+import { useConversation } from '../../queries/library/conversation.ts'
 import css from './outline.module.css'
 
 const agents: readonly string[] = ['claude-code', 'codex', 'gemini-cli', 'qwen-code', 'opencode', 'cursor', 'vivim']

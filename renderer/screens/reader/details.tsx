@@ -8,8 +8,8 @@ import { useText } from '../../app/language/language.tsx'
 import buttons from '../../components/button.module.css'
 import { sourceNames } from '../../components/format/source-name.ts'
 import dialogs from '../../components/overlays/dialog.module.css'
-import type { Conversation } from '../../queries/conversation.ts'
-import { useImport } from '../../queries/imports.ts'
+import type { Conversation } from '../../queries/library/conversation.ts'
+import { useImport } from '../../queries/library/imports.ts'
 import css from './details.module.css'
 
 /** A dialog with the conversation's source, metadata and branches. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../node-core/contract/ids.ts'
-import type { Unit } from '../../queries/units.ts'
+import type { Unit } from '../../queries/library/units.ts'
 import { fileName } from './file-name.ts'
 import { documentOf, markdownOf, type SelectedUnit } from './markdown-text.ts'
 

@@ -1,5 +1,5 @@
 /** Converts units to Markdown, preserving the original source where it exists. */
-import type { Unit } from '../../queries/units.ts'
+import type { Unit } from '../../queries/library/units.ts'
 import { numberOf } from './transcript/rows.ts'
 
 export interface SelectedUnit {

@@ -1,5 +1,5 @@
 import { NoteEditor } from '../../components/forms/note-editor.tsx'
-import type { Note, Target } from '../../queries/notes.ts'
+import type { Note, Target } from '../../queries/library/notes.ts'
 import { useRowActions } from './actions.ts'
 import { useAnnounce } from './announce.tsx'
 import { useReaderConversation } from './conversation-context.ts'

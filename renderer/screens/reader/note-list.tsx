@@ -1,7 +1,7 @@
 import { useIntl } from 'react-intl'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { type Note, type Target, useNotes } from '../../queries/notes.ts'
+import { type Note, type Target, useNotes } from '../../queries/library/notes.ts'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './note-list.module.css'
 

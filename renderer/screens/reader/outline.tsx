@@ -4,7 +4,7 @@ import type { ConversationId, MessageId } from '../../../node-core/contract/ids.
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { type OutlineEntry, useOutline } from '../../queries/conversation.ts'
+import { type OutlineEntry, useOutline } from '../../queries/library/conversation.ts'
 import css from './outline.module.css'
 import { type TopIndex, useTopIndex } from './transcript/top-index.ts'
 

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { type Note, type Target, useNotes } from '../../queries/notes.ts'
-import { useTags } from '../../queries/tags.ts'
+import { type Note, type Target, useNotes } from '../../queries/library/notes.ts'
+import { useTags } from '../../queries/library/tags.ts'
 
 export interface Annotations {
   notesOn(target: Target): readonly Note[]

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConversationId, NoteId, UnitId } from '../../../node-core/contract/ids.ts'
-import type { Hit } from '../../queries/search.ts'
+import type { Hit } from '../../queries/library/search.ts'
 import { addressOf, groupHits } from './hit-groups.ts'
 
 const hit = (conversation: string | null, kind: Hit['kind'], some: Partial<Hit> = {}): Hit => ({

@@ -1,5 +1,5 @@
 /** Groups hits by conversation, in order of first appearance. */
-import type { Hit } from '../../queries/search.ts'
+import type { Hit } from '../../queries/library/search.ts'
 
 type Marks = Hit['snippet']['marks']
 export interface HitGroup {

@@ -1,6 +1,6 @@
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { useHitCount } from '../../queries/search.ts'
+import { useHitCount } from '../../queries/library/search.ts'
 import css from './search.module.css'
 
 /** The no-results state, with tips and the unfiltered match count. */

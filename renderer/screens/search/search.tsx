@@ -9,7 +9,7 @@ import { countFilters, type Filters, filterInput, searchDefaults } from '../../c
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { maxQueryLength, useHits } from '../../queries/search.ts'
+import { maxQueryLength, useHits } from '../../queries/library/search.ts'
 import { groupHits } from './hit-groups.ts'
 import { NoHits } from './no-hits.tsx'
 import { onPendingQuery, takePendingQuery } from './pending-query.ts'

@@ -1,4 +1,4 @@
-import type { SocialHit } from '../../../node-core/contract/api/search.ts'
+import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
 import { profilePath } from '../../components/social/person.tsx'
 
 /** Where a post, reply, chat message or person opens. */

@@ -7,7 +7,7 @@ import { formatWhen } from '../../components/format/day.ts'
 import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { Avatar } from '../../components/social/person.tsx'
-import type { Hit } from '../../queries/search.ts'
+import type { Hit } from '../../queries/library/search.ts'
 import css from './search.module.css'
 import { socialAddressOf } from './social-address.ts'
 

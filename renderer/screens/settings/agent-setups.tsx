@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { agents, type Setup } from '../../../node-core/contract/api/agents.ts'
+import { agents, type Setup } from '../../../node-core/contract/api/library/agents.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'

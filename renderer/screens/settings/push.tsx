@@ -1,6 +1,6 @@
 /** Web Push settings for this browser. */
 import { useMutation, useQuery } from '@tanstack/react-query'
-import { push } from '../../../node-core/contract/api/push.ts'
+import { push } from '../../../node-core/contract/api/social/push.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { shares } from '../../../node-core/contract/api/shares.ts'
+import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { PageSection } from '../../components/parts.tsx'

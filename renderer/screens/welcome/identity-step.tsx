@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import { Link } from 'wouter'
-import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/people.ts'
+import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Field } from '../../components/social/controls.tsx'

@@ -13,7 +13,7 @@ import { dataKeysOf, phraseOf } from '../../../node-core/features/identity/accou
 import { encodeBundle, keychainEntryName } from '../../../node-core/features/identity/bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from '../../../node-core/features/identity/data-keys.ts'
 import { readLogSnapshot, readMissingEvents } from '../../../node-core/features/sync/read.ts'
-import { digestOf } from '../../../node-core/log/cid.ts'
+import { digestOf } from '../../../node-core/log/encoding/cid.ts'
 import { type FakeClock, seededRandom } from '../clock.ts'
 import { type TestStore, testStore } from '../store/store.ts'
 

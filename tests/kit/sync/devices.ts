@@ -5,9 +5,9 @@ import type { Did } from '../../../node-core/contract/ids.ts'
 import { didOf, privateKeyOf, publicBytesOf } from '../../../node-core/crypto/ed25519.ts'
 import { signGrant, signSuccession } from '../../../node-core/crypto/grants.ts'
 import { advanceChain, type Chains, checkNext, emptyChains } from '../../../node-core/log/chain.ts'
-import { digestOf } from '../../../node-core/log/cid.ts'
-import { encode } from '../../../node-core/log/dag-cbor.ts'
-import { type Head, type SignedEnvelope, signEnvelope } from '../../../node-core/log/envelope.ts'
+import { digestOf } from '../../../node-core/log/encoding/cid.ts'
+import { encode } from '../../../node-core/log/encoding/dag-cbor.ts'
+import { type Head, type SignedEnvelope, signEnvelope } from '../../../node-core/log/encoding/envelope.ts'
 
 /** An event with the value of its one part. */
 export interface Made {

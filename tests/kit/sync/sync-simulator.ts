@@ -15,7 +15,7 @@ import { leftoverTombstones } from '../../../node-core/features/library/deletion
 import { compactNotes, eraseLateNoteWrites } from '../../../node-core/features/notes/compaction.ts'
 import { backfillOnce } from '../../../node-core/features/sync/fill-peer.ts'
 import { type SyncReport, syncOnce, unknownPeer } from '../../../node-core/features/sync/outbound.ts'
-import { limits } from '../../../node-core/log/envelope.ts'
+import { limits } from '../../../node-core/log/encoding/envelope.ts'
 import { isForked } from '../../../node-core/log/forks.ts'
 import type { PeerTransport } from '../../../node-core/ports/peer-transport.ts'
 import { conversationOf } from '../store/histories.ts'

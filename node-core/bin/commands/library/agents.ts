@@ -1,6 +1,6 @@
 /** `vivim setup` and `vivim continue`. Both write files as the user who runs them, not as the node. */
 import { systemRandom } from '../../../adapters/clock.ts'
-import { continuingPrograms, setupTargets } from '../../../contract/api/agents.ts'
+import { continuingPrograms, setupTargets } from '../../../contract/api/library/agents.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { continuationBudgets } from '../../../contract/library/continuation.ts'
 import { type Command, command } from '../../cli/arguments.ts'

@@ -1,5 +1,5 @@
 /** `vivim capture`: saves a text snippet to the library. */
-import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../contract/api/snippets.ts'
+import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../contract/api/library/snippets.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { pipedText } from '../../cli/piped.ts'

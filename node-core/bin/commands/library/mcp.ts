@@ -1,7 +1,7 @@
 /** `vivim mcp`: an MCP server on standard input and output. */
 
 import { finished } from 'node:stream/promises'
-import { agentClients } from '../../../contract/api/agents.ts'
+import { agentClients } from '../../../contract/api/library/agents.ts'
 import type { Access } from '../../../contract/api/tokens.ts'
 import type { ToolName, ToolResult } from '../../../features/assistant/tool-definitions.ts'
 import { createLock } from '../../../util/lock.ts'

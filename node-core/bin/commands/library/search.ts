@@ -1,6 +1,6 @@
 /** `vivim search`: finds messages, titles and notes. */
 import { api } from '../../../contract/api/index.ts'
-import { searchScopes } from '../../../contract/api/search.ts'
+import { searchScopes } from '../../../contract/api/library/search.ts'
 import { parseInput } from '../../../dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'

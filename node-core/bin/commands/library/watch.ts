@@ -1,7 +1,7 @@
 /** `vivim watch`: manages auto-import folders. */
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { type FolderSuggestion, programNames, type WatchedFolder } from '../../../contract/api/watching.ts'
+import { type FolderSuggestion, programNames, type WatchedFolder } from '../../../contract/api/library/watching.ts'
 import { catalogue, VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, oneLine, pluralize } from '../../cli/format.ts'

@@ -1,5 +1,5 @@
 /** `vivim circle post-anonymously`, and the commands that read and delete such posts. */
-import { anonymousText, MAX_ANONYMOUS_LENGTH } from '../../../contract/api/anonymous-posts.ts'
+import { anonymousText, MAX_ANONYMOUS_LENGTH } from '../../../contract/api/social/anonymous-posts.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { pipedText } from '../../cli/piped.ts'

@@ -1,5 +1,5 @@
 /** `vivim circle`. */
-import { assignableRole, type Circle, type CircleDetail } from '../../../contract/api/circles.ts'
+import { assignableRole, type Circle, type CircleDetail } from '../../../contract/api/social/circles.ts'
 import { circleVisibility } from '../../../contract/social/policy.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'

@@ -1,5 +1,5 @@
 /** `vivim home`, `delivery` and `doctor federation`. */
-import type { NotShownReason } from '../../../contract/api/delivery.ts'
+import type { NotShownReason } from '../../../contract/api/social/delivery.ts'
 import { errorOf } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, number, oneLine } from '../../cli/format.ts'

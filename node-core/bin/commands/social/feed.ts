@@ -1,6 +1,6 @@
 /** `vivim feed`, `reply`, `like`, `reshare`, `save` and `notifications`. */
-import type { FeedItem, Reply } from '../../../contract/api/feed.ts'
-import type { Notification } from '../../../contract/api/notifications.ts'
+import type { FeedItem, Reply } from '../../../contract/api/social/feed.ts'
+import type { Notification } from '../../../contract/api/social/notifications.ts'
 import { didPattern } from '../../../contract/ids.ts'
 import { textOf } from '../../../contract/social/post.ts'
 import { command } from '../../cli/arguments.ts'

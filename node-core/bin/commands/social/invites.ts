@@ -1,7 +1,7 @@
 /** `vivim connect`, `invite` and `follow`: from a fresh install to a connected friend. */
 import { did } from '../../../contract/api/fields.ts'
-import type { FriendInvite } from '../../../contract/api/invites.ts'
 import { type NetworkStatus, overInternet } from '../../../contract/api/network.ts'
+import type { FriendInvite } from '../../../contract/api/social/invites.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'

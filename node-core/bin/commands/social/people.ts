@@ -8,7 +8,7 @@ import {
   type Profile,
   type Report,
   type StrangerRequest,
-} from '../../../contract/api/people.ts'
+} from '../../../contract/api/social/people.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { handle } from '../../../contract/social/person.ts'
 import { command } from '../../cli/arguments.ts'

@@ -1,6 +1,6 @@
 /** `vivim share` and `vivim consent`. */
 import { setTimeout } from 'node:timers/promises'
-import type { Share, SharePreview, ShareSource } from '../../../contract/api/shares.ts'
+import type { Share, SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'

@@ -1,5 +1,5 @@
 /** A member's side of anonymous posts: it keeps its credential and the circle's posts, and proves its membership. */
-import type { AnonymousStatus, anonymousPosts as methods } from '../../../contract/api/anonymous-posts.ts'
+import type { AnonymousStatus, anonymousPosts as methods } from '../../../contract/api/social/anonymous-posts.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Cursor, type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'

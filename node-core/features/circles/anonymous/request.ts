@@ -4,8 +4,8 @@
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
-import { anonymousText } from '../../../contract/api/anonymous-posts.ts'
 import { did } from '../../../contract/api/fields.ts'
+import { anonymousText } from '../../../contract/api/social/anonymous-posts.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { circleId } from '../../../contract/social/policy.ts'
 import { openBox, sealBox } from '../../../contract/social/share-package.ts'

@@ -1,7 +1,7 @@
 /** The records and messages of anonymous posts. */
 import { z } from 'zod'
-import { anonymousText } from '../../../contract/api/anonymous-posts.ts'
 import { count, time } from '../../../contract/api/fields.ts'
+import { anonymousText } from '../../../contract/api/social/anonymous-posts.ts'
 import { circleId } from '../../../contract/social/policy.ts'
 import { defineMessage } from '../../../network/delivery/index.ts'
 import { defineCollection, type RecordBatch } from '../../records/index.ts'

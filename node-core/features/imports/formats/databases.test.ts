@@ -9,7 +9,7 @@ import { importInto, shownTurns } from '../../../../tests/kit/store/importing.ts
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
 import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
-import { watchedPrograms } from '../../../contract/api/watching.ts'
+import { watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { openSnapshot } from '../reading/database.ts'
 import { memoryFile } from '../reading/export-file.ts'
 import { type KnownFolders, suggestFolders } from '../watching/suggestions.ts'

@@ -1,7 +1,7 @@
-/** Handlers for `contract/api/watching.ts`. */
+/** Handlers for `contract/api/library/watching.ts`. */
 import { realpath } from 'node:fs/promises'
 import { dirname, isAbsolute, resolve, sep } from 'node:path'
-import type { watching as methods } from '../../../contract/api/watching.ts'
+import type { watching as methods } from '../../../contract/api/library/watching.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'

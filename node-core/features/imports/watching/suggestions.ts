@@ -1,5 +1,5 @@
 /** Suggests local folders to watch. */
-import { type FolderSuggestion, watchedPrograms } from '../../../contract/api/watching.ts'
+import { type FolderSuggestion, watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { scanFolder } from './scan.ts'
 
 /** Each program's possible folders, the most usual first. */

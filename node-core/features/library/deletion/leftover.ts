@@ -2,7 +2,7 @@
 import { eventTypes, type PartOf } from '../../../contract/events.ts'
 import { toBase32 } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
-import { decodeChunk, openChunk } from '../../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import { contributionOf } from '../store/content.ts'

@@ -1,5 +1,5 @@
 /** Counts the conversations matching each filter value. */
-import type { conversations } from '../../../contract/api/conversations.ts'
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import { sources } from '../../../contract/content.ts'
 import type { Output } from '../../../contract/method.ts'
 import type { AccountRef, Library } from '../reading/read.ts'

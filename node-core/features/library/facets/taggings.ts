@@ -1,7 +1,7 @@
 /** A tagging (one user tag on one target) and its lookup key. */
 import { encode } from '@ipld/dag-cbor'
 import { type EventTarget, eventTypes } from '../../../contract/events.ts'
-import { decodeChunk, openChunk } from '../../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 
 export interface Tagging {

@@ -1,8 +1,8 @@
 /** Packs a conversation's new data into event parts. */
 import type { Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
-import { encode } from '../../../log/dag-cbor.ts'
-import { limits } from '../../../log/envelope.ts'
+import { encode } from '../../../log/encoding/dag-cbor.ts'
+import { limits } from '../../../log/encoding/envelope.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
 import type { ConversationDelta } from './compare.ts'
 import { bytesOf, type EncodedMessage } from './encode.ts'

@@ -5,7 +5,7 @@
  */
 import type { Conversation } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { chunkOf, type SealedChunk, sealChunk } from '../../../log/chunk.ts'
+import { chunkOf, type SealedChunk, sealChunk } from '../../../log/encoding/chunk.ts'
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'

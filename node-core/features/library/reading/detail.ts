@@ -1,5 +1,5 @@
 /** Builds the `conversations.get` response. */
-import type { conversations } from '../../../contract/api/conversations.ts'
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import { type ConversationId, type ImportId, toBase32 } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { tagsOf } from '../facets/tag-reads.ts'

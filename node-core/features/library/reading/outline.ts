@@ -1,6 +1,6 @@
 /** Builds a conversation outline from user questions and answer headings. */
 import { setImmediate } from 'node:timers/promises'
-import type { conversations } from '../../../contract/api/conversations.ts'
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import type { Message, Part } from '../../../contract/content.ts'
 import { unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'

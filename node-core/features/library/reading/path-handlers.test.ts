@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
-import type { conversations } from '../../../contract/api/conversations.ts'
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import type { Conversation, Message } from '../../../contract/content.ts'
 import type { ConversationId, Cursor } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'

@@ -1,5 +1,5 @@
 /** Cached handlers for the units and outline along one conversation path. */
-import type { conversations } from '../../../contract/api/conversations.ts'
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { splitMessageId } from '../../../contract/ids.ts'
 import type { Encoded, Handlers } from '../../../contract/method.ts'

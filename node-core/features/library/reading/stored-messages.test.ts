@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { encode } from '../../../log/dag-cbor.ts'
-import { decode } from '../../../log/dag-cbor-read.ts'
+import { encode } from '../../../log/encoding/dag-cbor.ts'
+import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import { StoredMessages } from './stored-messages.ts'
 
 const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])

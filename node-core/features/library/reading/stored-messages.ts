@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/noNonNullAssertion: a hot loop over bytes that were validated when they were stored
 /** Decodes single messages from a contribution chunk. A search hit or a page needs only a few of a chunk's messages. */
 import { VivimError } from '../../../contract/errors.ts'
-import { decode } from '../../../log/dag-cbor-read.ts'
+import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import type { StoredMessage } from '../ingest/encode.ts'
 
 const major = { bytes: 2, text: 3, array: 4, map: 5, tag: 6 } as const

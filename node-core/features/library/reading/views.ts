@@ -1,6 +1,6 @@
 /** Builds API responses for conversations, messages and units. Pure. */
 import type { z } from 'zod'
-import type { conversationSummary, conversations, unit } from '../../../contract/api/conversations.ts'
+import type { conversationSummary, conversations, unit } from '../../../contract/api/library/conversations.ts'
 import type { Json, Message, Part } from '../../../contract/content.ts'
 import { type ConversationId, type MessageId, messageIdOf, unitIdOf } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'

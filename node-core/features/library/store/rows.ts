@@ -1,9 +1,9 @@
 /** Encrypts conversation state into rows and back. Pure; the SQL is in `projection/write.ts`. */
 import { setImmediate } from 'node:timers/promises'
 import { sources } from '../../../contract/content.ts'
-import { pack, unpack, unpackInBackground } from '../../../log/chunk.ts'
-import { encode } from '../../../log/dag-cbor.ts'
-import { decode } from '../../../log/dag-cbor-read.ts'
+import { pack, unpack, unpackInBackground } from '../../../log/encoding/chunk.ts'
+import { encode } from '../../../log/encoding/dag-cbor.ts'
+import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { ConversationState } from '../rules.ts'
 import { decodeTree, encodeTree } from './tree-block.ts'

@@ -1,5 +1,5 @@
 /** Contribution visibility. A contribution is visible if an import that is not undone added it or vouches for it. */
-import { decodeChunk, openChunk } from '../../../log/chunk.ts'
+import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
 import type { Stamp } from '../rules.ts'

@@ -1,7 +1,7 @@
 /** Separates a person's words from what their agent program added, also in conversations that were imported without that. */
 import { z } from 'zod'
-import type { unit } from '../../../contract/api/conversations.ts'
-import type { ShareSource } from '../../../contract/api/shares.ts'
+import type { unit } from '../../../contract/api/library/conversations.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { findInjected, type Injected, withoutInjected } from '../../../text/injected.ts'
 
 type Unit = z.output<typeof unit>

@@ -1,9 +1,9 @@
 /** Reads the chosen units from the library as the reader shows them, with the user's edits. */
 import { setImmediate } from 'node:timers/promises'
 import type { z } from 'zod'
-import type { unit } from '../../../contract/api/conversations.ts'
 import type { Api } from '../../../contract/api/index.ts'
-import type { ShareSource } from '../../../contract/api/shares.ts'
+import type { unit } from '../../../contract/api/library/conversations.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'

@@ -1,6 +1,6 @@
 /** `shares.file`: the previewed content as one HTML file. It stores and sends nothing. */
 import type { z } from 'zod'
-import type { shares } from '../../../contract/api/shares.ts'
+import type { shares } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'

@@ -1,6 +1,6 @@
 /** Counts the activities that got a 202 and changed nothing that the user can see. */
 import { Counter, type Registry } from 'prom-client'
-import type { NotShownReason } from '../../../contract/api/delivery.ts'
+import type { NotShownReason } from '../../../contract/api/social/delivery.ts'
 
 export interface NotShown {
   count(reason: NotShownReason): void

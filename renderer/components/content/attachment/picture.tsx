@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 import type { Unit } from '../../../../node-core/view/unit.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { type InertType, useBlobUrl } from '../../../queries/blobs.ts'
+import { type InertType, useBlobUrl } from '../../../queries/library/blobs.ts'
 import css from './attachment.module.css'
 import { FileError } from './file-error.tsx'
 import { PictureView } from './picture-view.tsx'

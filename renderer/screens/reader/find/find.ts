@@ -1,5 +1,5 @@
 /** Find in conversation, ignoring case, accents and whitespace differences. */
-import type { Unit } from '../../../queries/units.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 
 /** A match: the unit's index and the zero-based occurrence within it. */
 export interface Match {

@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { useClient } from '../../../app/client-context.tsx'
-import { loadUnits, type Unit, type UnitPath } from '../../../queries/units.ts'
+import { loadUnits, type Unit, type UnitPath } from '../../../queries/library/units.ts'
 import { type Match, matchesIn } from './find.ts'
 
 /** Maximum units to search, far above real conversation sizes. */

@@ -1,6 +1,6 @@
 import { Link } from 'wouter'
 import { useText } from '../../../app/language/language.tsx'
-import type { Conversation } from '../../../queries/conversation.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
 
 /** Links a continued session to its source. */
 export function ContinuedFrom({ conversation }: { conversation: Conversation }) {

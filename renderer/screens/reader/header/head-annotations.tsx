@@ -1,6 +1,6 @@
 import type { RefObject } from 'react'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
-import type { Conversation } from '../../../queries/conversation.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
 import type { Editor } from '../actions.ts'
 import css from '../aside.module.css'
 import { NoteCard, Tags } from '../aside.tsx'

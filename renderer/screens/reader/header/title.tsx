@@ -2,8 +2,8 @@ import { type Ref, useEffect, useRef, useState } from 'react'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
-import { type Conversation, useEditConversation } from '../../../queries/conversation.ts'
-import { useTitle } from '../../../queries/first-words.ts'
+import { type Conversation, useEditConversation } from '../../../queries/library/conversation.ts'
+import { useTitle } from '../../../queries/library/first-words.ts'
 import css from './title.module.css'
 
 /** The node's title limit, in characters. */

@@ -5,9 +5,9 @@ import { useText } from '../../../app/language/language.tsx'
 import { IconButton } from '../../../components/button.tsx'
 import { ContinueButton } from '../../../components/continue-button.tsx'
 import { ShareButton } from '../../../components/social/share-button.tsx'
-import { type Conversation, useEditConversation } from '../../../queries/conversation.ts'
-import { useTitle } from '../../../queries/first-words.ts'
-import type { Target } from '../../../queries/notes.ts'
+import { type Conversation, useEditConversation } from '../../../queries/library/conversation.ts'
+import { useTitle } from '../../../queries/library/first-words.ts'
+import type { Target } from '../../../queries/library/notes.ts'
 import css from './toolbar.module.css'
 
 /** The reader's fixed toolbar. */

@@ -4,7 +4,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button, IconButton } from '../../../components/button.tsx'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { ShareButton } from '../../../components/social/share-button.tsx'
-import type { Target } from '../../../queries/notes.ts'
+import type { Target } from '../../../queries/library/notes.ts'
 import { TagField } from '../header/tag-field.tsx'
 import css from './selection-bar.module.css'
 

@@ -1,6 +1,6 @@
 /** Unit selection state. */
 import type { UnitId } from '../../../../node-core/contract/ids.ts'
-import type { Target } from '../../../queries/notes.ts'
+import type { Target } from '../../../queries/library/notes.ts'
 import type { SelectedUnit } from '../markdown-text.ts'
 
 export type Selection = ReadonlyMap<UnitId, SelectedUnit>

@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useCallback, useRef, useState } from 'react'
 import type { UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
-import { loadUnits, type UnitPath } from '../../../queries/units.ts'
+import { loadUnits, type UnitPath } from '../../../queries/library/units.ts'
 import type { SelectedUnit } from '../markdown-text.ts'
 import { emptySelection, type Selection, toggled, withAll } from './selection.ts'
 

@@ -1,7 +1,7 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react'
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
-import type { Unit } from '../../../queries/units.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 import css from './branch-switch.module.css'
 
 /** The ‹ 2 / 3 › control for switching between sibling messages. */

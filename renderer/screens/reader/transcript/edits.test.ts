@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Note } from '../../../queries/notes.ts'
-import type { Unit } from '../../../queries/units.ts'
+import type { Note } from '../../../queries/library/notes.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 import { isEditable, unitForExport, versionOf } from './edits.ts'
 
 const unit = (text: string, kind: Unit['kind'] = 'prose') =>

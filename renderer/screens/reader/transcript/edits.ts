@@ -1,7 +1,7 @@
 /** Applies user edits to units. */
 import { versionOf as versionOfText, withTrailingSpaceOf } from '../../../../node-core/contract/library/unit-version.ts'
-import type { Note } from '../../../queries/notes.ts'
-import type { Unit } from '../../../queries/units.ts'
+import type { Note } from '../../../queries/library/notes.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 
 /** Kinds that are not rendered as prose and cannot be edited. */
 const fixed: ReadonlySet<Unit['kind']> = new Set([

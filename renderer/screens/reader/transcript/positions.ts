@@ -5,7 +5,7 @@
 import type { CacheSnapshot, VirtualizerHandle } from 'virtua'
 import { recentMap } from '../../../app/recent-map.ts'
 import { tabPositions } from '../../../app/tab-positions.ts'
-import type { UnitPath } from '../../../queries/units.ts'
+import type { UnitPath } from '../../../queries/library/units.ts'
 
 export interface Position {
   /** The anchor unit (-1 for the header) and how many pixels above the viewport it starts. */

@@ -1,7 +1,7 @@
 /** Maps each unit to a row: content, a collapsed group, nothing or a placeholder. */
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
 import { isTool } from '../../../../node-core/view/tools/steps.ts'
-import type { Unit } from '../../../queries/units.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 
 export interface RowSource {
   readonly total: number | undefined

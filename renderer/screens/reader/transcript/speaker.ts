@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import { people } from '../../../../node-core/contract/api/people.ts'
+import { people } from '../../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceNames } from '../../../components/format/source-name.ts'
-import type { Conversation } from '../../../queries/conversation.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 import { useRead } from '../../../queries/social.ts'
-import type { Unit } from '../../../queries/units.ts'
 
 const savedFrom = z.object({ author: z.string().optional(), handle: z.string().optional(), post: z.string().optional() })
 

@@ -1,4 +1,4 @@
-import type { LoadedUnits } from '../../../queries/units.ts'
+import type { LoadedUnits } from '../../../queries/library/units.ts'
 import type { RowActions } from '../actions.ts'
 import { targetOf } from '../selection/selection.ts'
 import type { SelectionState } from '../selection/use-selection.ts'

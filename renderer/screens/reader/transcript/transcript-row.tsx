@@ -1,4 +1,4 @@
-import type { Unit } from '../../../queries/units.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 import type { Editor } from '../actions.ts'
 import { useRowActions } from '../actions.ts'
 import type { SelectionState } from '../selection/use-selection.ts'

@@ -8,10 +8,17 @@ import { useText } from '../../../app/language/language.tsx'
 import { copyText } from '../../../components/copy-text.ts'
 import { noteDraft } from '../../../components/forms/note-editor.tsx'
 import { errorText } from '../../../components/notice.tsx'
-import type { Conversation } from '../../../queries/conversation.ts'
-import { type Target, useBeginEdit } from '../../../queries/notes.ts'
-import { useSetTag } from '../../../queries/tags.ts'
-import { fetchUnitIndex, type LoadedUnits, loadPages, loadUnits, pageSize, type UnitPath } from '../../../queries/units.ts'
+import type { Conversation } from '../../../queries/library/conversation.ts'
+import { type Target, useBeginEdit } from '../../../queries/library/notes.ts'
+import { useSetTag } from '../../../queries/library/tags.ts'
+import {
+  fetchUnitIndex,
+  type LoadedUnits,
+  loadPages,
+  loadUnits,
+  pageSize,
+  type UnitPath,
+} from '../../../queries/library/units.ts'
 import type { Editor, RowActions } from '../actions.ts'
 import { useAnnounce } from '../announce.tsx'
 import { markdownOf, type SelectedUnit } from '../markdown-text.ts'

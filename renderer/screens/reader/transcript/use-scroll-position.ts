@@ -1,6 +1,6 @@
 import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { VirtualizerHandle } from 'virtua'
-import { pageSize, type UnitPath } from '../../../queries/units.ts'
+import { pageSize, type UnitPath } from '../../../queries/library/units.ts'
 import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
 import type { TopIndex } from './top-index.ts'
 

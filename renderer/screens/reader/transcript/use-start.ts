@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
-import { fetchUnitIndex, type UnitPath } from '../../../queries/units.ts'
+import { fetchUnitIndex, type UnitPath } from '../../../queries/library/units.ts'
 
 export interface Start {
   readonly unit: UnitId

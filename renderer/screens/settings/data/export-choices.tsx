@@ -4,8 +4,8 @@ import { type Source, sources } from '../../../../node-core/contract/content.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceNames } from '../../../components/format/source-name.ts'
 import fields from '../../../components/forms/fields.module.css'
-import type { ExportChoice } from '../../../queries/export.ts'
-import { useFacets } from '../../../queries/facets.ts'
+import type { ExportChoice } from '../../../queries/library/export.ts'
+import { useFacets } from '../../../queries/library/facets.ts'
 import css from './export-choices.module.css'
 
 interface Offered<T extends string> {

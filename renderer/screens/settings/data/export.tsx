@@ -3,7 +3,7 @@ import { useClock } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { HelpText, PageSection } from '../../../components/parts.tsx'
-import { type ExportChoice, useExport } from '../../../queries/export.ts'
+import { type ExportChoice, useExport } from '../../../queries/library/export.ts'
 import { Saving } from '../saving.tsx'
 import { ExportChoices } from './export-choices.tsx'
 

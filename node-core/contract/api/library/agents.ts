@@ -1,0 +1,88 @@
+/** Continuing a conversation elsewhere, and connecting agent programs on the node's computer. */
+import { z } from 'zod'
+import { entityPattern } from '../../ids.ts'
+import { continuationBudgets } from '../../library/continuation.ts'
+import { defineMethods } from '../../method.ts'
+import { conversationId, count, messageId, pageOf } from '../fields.ts'
+
+export const continuingPrograms = ['codex', 'opencode', 'claude-code'] as const
+export type ContinuingProgram = (typeof continuingPrograms)[number]
+export const agentClients = ['codex', 'claude-code', 'gemini-cli', 'opencode', 'cursor', 'claude-desktop'] as const
+export type AgentClient = (typeof agentClients)[number]
+/** `command` is the `vivim` command itself. */
+export const setupTargets = [...agentClients, 'command'] as const
+export type SetupTarget = (typeof setupTargets)[number]
+
+const source = (budget: number) => ({
+  id: z
+    .string()
+    .regex(entityPattern)
+    .describe('A conversation, or a post that allows saving. A post is saved to the library first.'),
+  leaf: messageId.optional().describe('Selects a branch; absent: the active one.'),
+  budget: z.int().min(2000).max(2_000_000).default(budget).describe('Maximum characters of history.'),
+})
+const cut = {
+  budget: count,
+  omitted: count.describe('Messages that were left out or shortened to fit the budget.'),
+}
+const continuation = z.object({
+  id: conversationId,
+  title: z.string(),
+  turns: z
+    .array(z.object({ role: z.enum(['user', 'assistant']), text: z.string() }))
+    .describe('The first is a notice that names the source. Tool calls are quoted text.'),
+  prompt: z.string().describe('The same as one text, for a web chat.'),
+  ...cut,
+})
+export type Continuation = z.output<typeof continuation>
+
+const setup = z.object({
+  target: z.enum(setupTargets),
+  installed: z.boolean(),
+  files: z.array(z.object({ path: z.string(), content: z.string().describe('What VIVIM adds to the file.') })),
+  problem: z.string().optional().describe('Why the files cannot be changed.'),
+})
+export type Setup = z.output<typeof setup>
+
+export const agents = defineMethods({
+  'continuations.prepare': {
+    http: 'POST /api/v1/continuations',
+    summary: 'Turns a conversation or a post into history for another assistant. A post also needs the capability to save it.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject(source(continuationBudgets.prompt)),
+    output: continuation,
+    errors: ['not-found'],
+  },
+  'agents.continue': {
+    http: 'POST /api/v1/agents/sessions',
+    summary: 'Writes a conversation or a post as a new session of an agent program on the node’s computer. Starts nothing.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ ...source(continuationBudgets.session), program: z.enum(continuingPrograms) }),
+    output: z.object({ id: z.string(), path: z.string(), command: z.string().describe('Resumes the session.'), ...cut }),
+    errors: ['not-found'],
+  },
+  'agents.list': {
+    http: 'GET /api/v1/agents',
+    summary: 'Lists the agent programs that VIVIM can be added to, with the changes that this makes.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: pageOf(setup),
+    errors: [],
+  },
+  'agents.set-up': {
+    http: 'POST /api/v1/agents/setups',
+    summary: 'Adds VIVIM to an agent program’s settings, or removes it.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ target: z.enum(setupTargets), on: z.boolean() }),
+    output: setup,
+    errors: [],
+  },
+})

@@ -1,0 +1,98 @@
+/** Search: words, "phrases", prefixes* and -exclusions, with typo tolerance. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { person } from '../../social/person.ts'
+import {
+  conversationFilters,
+  conversationId,
+  count,
+  cursor,
+  importId,
+  limitOf,
+  messageId,
+  noteId,
+  pageOf,
+  role,
+  source,
+  time,
+  unitId,
+} from '../fields.ts'
+
+const kinds = ['message', 'title', 'note'] as const
+export const searchScopes = ['library', 'posts', 'messages', 'people', 'social', 'all'] as const
+export type SearchScope = (typeof searchScopes)[number]
+
+const socialHit = z.object({
+  id: z.string().describe('The post, reply, chat message or person.'),
+  post: z.string().optional().describe('The post to open, for a post or a reply.'),
+  chat: z.string().optional(),
+  title: z.string().nullable().describe('The title of the post, or the name of the chat.'),
+  person: person.describe('The author, or the person who was found.'),
+})
+export type SocialHit = z.output<typeof socialHit>
+
+const hit = z
+  .object({
+    conversation: z
+      .object({ id: conversationId, title: z.string().nullable(), source })
+      .nullable()
+      .describe('Null for a note that stands on its own, and outside the library.'),
+    social: socialHit.optional().describe('Present for a hit outside the library.'),
+    kind: z
+      .enum([...kinds, 'post', 'reply', 'chat', 'person'])
+      .describe('A tag match is a `title` hit whose snippet lists the tags after the title.'),
+    message: messageId.optional(),
+    unit: unitId.optional().describe('Where to open the reader.'),
+    note: noteId.optional(),
+    role: role.nullable(),
+    time: time.nullable(),
+    snippet: z.object({
+      text: z.string(),
+      marks: z.array(z.tuple([count, count])).describe('[from, to) of each found word, in UTF-16 code units of `text`.'),
+    }),
+    score: z.number(),
+  })
+  .meta({ id: 'SearchHit' })
+
+export const search = defineMethods({
+  'search.find': {
+    http: 'GET /api/v1/search',
+    summary: 'Searches messages, titles, tags and notes, or posts, chats and people, by relevance or date.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({
+      q: z
+        .string()
+        .trim()
+        .min(1)
+        .max(1000)
+        .describe('Words (all must match), "phrases", prefixes*, -exclusions, OR and tag:name.'),
+      in: z
+        .enum(searchScopes)
+        .optional()
+        .describe(
+          'Defaults to `library`. `social` is posts, messages and people. Filters other than dates limit `all` to the library.',
+        ),
+      prefix: z.boolean().default(true).describe('Treat the last word as a prefix, for search as you type.'),
+      nearest: z.boolean().optional().describe('If nothing has all the words, return what has some of them.'),
+      ...conversationFilters,
+      kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
+      role: z.array(role).max(4).optional().describe('Message roles to match.'),
+      archived: z.boolean().optional(),
+      starred: z.boolean().optional(),
+      inferred: z.boolean().optional(),
+      import: importId.optional().describe('Only in conversations that this import brought or changed.'),
+      conversation: conversationId.optional(),
+      order: z.enum(['rank', 'newest']).default('rank'),
+      cursor: cursor.optional(),
+      limit: limitOf(20),
+    }),
+    output: pageOf(hit).extend({
+      total: count.describe('The number of matches; estimated when large.'),
+      indexing: z.literal(true).optional().describe('Present while older posts or messages are still being indexed.'),
+      nearest: z.literal(true).optional().describe('Present if the hits have only some of the words.'),
+    }),
+    errors: [],
+  },
+})

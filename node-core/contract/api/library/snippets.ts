@@ -1,0 +1,32 @@
+/** Text that the user types or pastes into the library. */
+import { z } from 'zod'
+import { MAX_TAG_LENGTH } from '../../content.ts'
+import { entityPattern } from '../../ids.ts'
+import { defineMethods } from '../../method.ts'
+import { title } from '../fields.ts'
+import { conversationSummary } from './conversations.ts'
+
+/** In UTF-16 code units. Chosen so that a snippet in any script fits in one chunk. */
+export const MAX_SNIPPET_LENGTH = 60_000
+export const MAX_SNIPPET_TAGS = 20
+
+export const snippets = defineMethods({
+  'library.capture': {
+    http: 'POST /api/v1/snippets',
+    summary: 'Saves text to the library as a conversation with one user message.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'write',
+    input: z.strictObject({
+      text: z
+        .string()
+        .max(MAX_SNIPPET_LENGTH)
+        .refine((text) => text.trim() !== '', 'not empty'),
+      title: title.optional(),
+      tags: z.array(z.string().trim().min(1).max(MAX_TAG_LENGTH)).max(MAX_SNIPPET_TAGS).default([]),
+      key: z.string().regex(entityPattern).optional().describe('An idempotency key: 16 random bytes in base32.'),
+    }),
+    output: conversationSummary,
+    errors: ['storage-full', 'conflict'],
+  },
+})

@@ -1,0 +1,154 @@
+/** Circles: invited groups that share an encryption key. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { actorId, person, who } from '../../social/person.ts'
+import { circleActions, circleId, circleRoles, circleVisibility } from '../../social/policy.ts'
+import { count, cursor, label, limitOf, nothing, pageOf, time } from '../fields.ts'
+
+export const assignableRole = z.enum(circleRoles).exclude(['owner'])
+
+export const circleSettings = z.object({
+  name: label,
+  description: z.string().max(1000),
+  visibility: circleVisibility,
+  history: z.boolean().describe('Whether members receive shares from before they joined.'),
+  anonymous: z.boolean().describe('Whether members may post as “a member of this circle”.'),
+  rotateDays: z.int().min(1).max(365).describe('The key is replaced at this age.'),
+})
+const optionalSettings = circleSettings.partial().shape
+
+const circle = circleSettings
+  .extend({
+    id: circleId,
+    owner: person,
+    state: z.enum(['invited', 'joining', 'active']).describe('`joining`: accepted, and waiting for the owner’s node.'),
+    role: z.enum(circleRoles),
+    can: z.array(z.enum(circleActions)).describe('The actions that your role allows.'),
+    memberCount: count,
+    epoch: count.describe('The number of the current key; 0 before joining.'),
+    rotated: time.nullable(),
+  })
+  .meta({ id: 'Circle' })
+export type Circle = z.output<typeof circle>
+
+const circleDetail = circle
+  .extend({ members: z.array(z.object({ person, role: z.enum(circleRoles), state: z.enum(['invited', 'active']) })) })
+  .meta({ id: 'CircleDetail' })
+export type CircleDetail = z.output<typeof circleDetail>
+
+export const circles = defineMethods({
+  'circles.list': {
+    http: 'GET /api/v1/circles',
+    summary: 'Lists your circles and invitations.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({
+      member: actorId.optional().describe('Lists only the circles that you and this person both belong to.'),
+      cursor: cursor.optional(),
+      limit: limitOf(50),
+    }),
+    output: pageOf(circle),
+    errors: [],
+  },
+  'circles.create': {
+    http: 'POST /api/v1/circles',
+    summary: 'Creates a circle. By default it is secret and new members get no history.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ ...optionalSettings, name: label }),
+    output: circleDetail,
+    errors: ['already-there', 'conflict'],
+  },
+  'circles.get': {
+    http: 'GET /api/v1/circles/{circle}',
+    summary: 'Returns a circle with its members.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ circle: circleId }),
+    output: circleDetail,
+    errors: ['not-found'],
+  },
+  'circles.edit': {
+    http: 'PATCH /api/v1/circles/{circle}',
+    summary: 'Changes the settings of a circle that you own.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId, ...optionalSettings }),
+    output: circleDetail,
+    errors: ['not-found', 'already-there', 'members-awaited'],
+  },
+  'circles.delete': {
+    http: 'DELETE /api/v1/circles/{circle}',
+    summary: 'Deletes a circle that you own.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+  'circles.invite': {
+    http: 'POST /api/v1/circles/{circle}/invite',
+    summary: 'Invites a person. An admin’s changes take effect when the owner’s node receives them.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId, who, role: assignableRole.default('member') }),
+    output: circleDetail,
+    errors: ['not-found', 'already-there', 'too-large', 'members-awaited'],
+  },
+  'circles.accept': {
+    http: 'POST /api/v1/circles/{circle}/accept',
+    summary: 'Accepts an invitation.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId }),
+    output: circleDetail,
+    errors: ['not-found'],
+  },
+  'circles.leave': {
+    http: 'POST /api/v1/circles/{circle}/leave',
+    summary: 'Leaves a circle or declines an invitation.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId }),
+    output: nothing,
+    errors: ['not-found', 'conflict'],
+  },
+  'circles.remove': {
+    http: 'POST /api/v1/circles/{circle}/remove',
+    summary: 'Removes a member and replaces the key, or cancels an invitation.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId, who }),
+    output: circleDetail,
+    errors: ['not-found'],
+  },
+  'circles.set-role': {
+    http: 'POST /api/v1/circles/{circle}/role',
+    summary: 'Changes a member’s role.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId, who, role: assignableRole }),
+    output: circleDetail,
+    errors: ['not-found', 'members-awaited'],
+  },
+  'circles.rotate': {
+    http: 'POST /api/v1/circles/{circle}/rotate',
+    summary: 'Replaces the key of a circle that you own.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ circle: circleId }),
+    output: circleDetail,
+    errors: ['not-found', 'members-awaited'],
+  },
+})

@@ -1,0 +1,129 @@
+/** The feed, and what a reader can do with a post. To quote a post, create a share. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { actorId, person } from '../../social/person.ts'
+import { circleId } from '../../social/policy.ts'
+import { post, postId } from '../../social/post.ts'
+import { conversationId, count, cursor, limitOf, nothing, pageOf, time } from '../fields.ts'
+
+export const MAX_REPLY_LENGTH = 5000
+
+const feedItem = post
+  .omit({ key: true })
+  .extend({
+    author: person,
+    own: z.boolean(),
+    text: z.string().describe('The title, comment and units as one text.'),
+    tags: z.array(z.string()).describe('Hashtags in lower case, without the #.'),
+    resharedBy: person.nullable(),
+    quoteAuthor: person.nullable(),
+    quoteVerified: z.boolean().optional().describe('False if only the quoting post vouches for the quote.'),
+    replies: count,
+    likes: count,
+    reshares: count,
+    liked: z.boolean(),
+    reshared: z.boolean(),
+    saved: conversationId.nullable().describe('The copy in your library.'),
+  })
+  .meta({ id: 'FeedItem' })
+export type FeedItem = z.output<typeof feedItem>
+
+const reply = z
+  .object({
+    id: postId,
+    post: postId,
+    parent: postId.nullable().describe('The reply that this one answers. It may have been deleted.'),
+    author: person,
+    own: z.boolean(),
+    text: z.string(),
+    warning: z.string().optional(),
+    published: time,
+    public: z.boolean(),
+    verified: z.boolean().describe('False for a Fediverse reply that only the post’s author vouches for.'),
+  })
+  .meta({ id: 'Reply' })
+export type Reply = z.output<typeof reply>
+
+export const retention = z.object({
+  days: z.int().min(1).max(36_500),
+  posts: z.int().min(10).max(10_000_000),
+  megabytes: z.int().min(1).max(100_000),
+})
+export type Retention = z.output<typeof retention>
+
+const read = { kind: 'json', callers: 'session', capability: 'read' } as const
+const write = { ...read, capability: 'share', errors: ['not-found', 'profile-needed'] } as const
+const one = z.strictObject({ id: postId })
+const toggle = { ...write, input: one, output: feedItem } as const
+
+export const feed = defineMethods({
+  'feed.list': {
+    ...read,
+    http: 'GET /api/v1/feed',
+    summary: 'Lists your posts, posts shared with you and posts of people you follow, newest first.',
+    input: z.strictObject({
+      person: actorId.optional(),
+      circle: circleId.optional(),
+      tag: z.string().min(1).max(100).optional(),
+      count: z.boolean().optional().describe('With `person`: adds `total`.'),
+      cursor: cursor.optional(),
+      limit: limitOf(20),
+    }),
+    output: pageOf(feedItem).extend({
+      total: count.optional().describe('All of the person’s posts that are stored here, whatever the other filters.'),
+    }),
+    errors: [],
+  },
+  'feed.thread': {
+    ...read,
+    http: 'GET /api/v1/feed/{id}',
+    summary: 'Returns a post and its replies, oldest first. Takes the id of the post or of one of its replies.',
+    input: one,
+    output: z.object({ post: feedItem, replies: z.array(reply) }),
+    errors: ['not-found'],
+  },
+  'feed.reply': {
+    ...write,
+    http: 'POST /api/v1/feed/{id}/replies',
+    summary: 'Replies to a post or to a reply. The reply has the same audience as the post.',
+    input: one.extend({ text: z.string().trim().min(1).max(MAX_REPLY_LENGTH) }),
+    output: reply,
+  },
+  'feed.delete-reply': {
+    ...write,
+    http: 'DELETE /api/v1/replies/{id}',
+    summary: 'Deletes your reply, or any reply to your post.',
+    input: one,
+    output: nothing,
+  },
+  'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post.' },
+  'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', summary: 'Takes back a like.' },
+  'feed.reshare': { ...toggle, http: 'POST /api/v1/feed/{id}/reshare', summary: 'Shows a post to your followers.' },
+  'feed.unreshare': { ...toggle, http: 'DELETE /api/v1/feed/{id}/reshare', summary: 'Takes back a reshare.' },
+  'feed.save': {
+    ...read,
+    capability: 'write',
+    http: 'POST /api/v1/feed/{id}/save',
+    summary: 'Copies a post and its files to the library with the author’s name, and returns the conversation’s id.',
+    input: one,
+    output: z.object({ id: conversationId }),
+    errors: ['not-found', 'storage-full', 'peer-unreachable', 'network-off'],
+  },
+  'retention.get': {
+    ...read,
+    http: 'GET /api/v1/retention',
+    summary: 'Returns the limits on other people’s public posts, and how many are stored.',
+    input: z.strictObject({}),
+    output: retention.extend({ stored: count }),
+    errors: [],
+  },
+  'retention.set': {
+    ...read,
+    capability: 'admin',
+    http: 'POST /api/v1/retention',
+    summary: 'Changes the limits on other people’s public posts, and applies them at once.',
+    input: z.strictObject(retention.partial().shape),
+    output: retention.extend({ stored: count }),
+    errors: ['profile-needed'],
+  },
+})

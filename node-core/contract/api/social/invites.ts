@@ -1,0 +1,119 @@
+/** One-time invites, and connecting with someone from their invite. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { MAX_PASTED_LENGTH } from '../../social/invite-text.ts'
+import { person } from '../../social/person.ts'
+import { did, nothing, time } from '../fields.ts'
+import { reach } from '../network.ts'
+
+const id = z.string().min(1).max(64)
+const invite = z
+  .object({
+    id,
+    state: z.enum(['open', 'used', 'expired', 'revoked']),
+    created: time,
+    expires: time,
+    circle: z.string().nullable(),
+    usedBy: person.nullable(),
+  })
+  .meta({ id: 'FriendInvite' })
+export type FriendInvite = z.output<typeof invite>
+
+export const inviteFailures = ['invite-used', 'invite-expired', 'invite-revoked', 'invite-unknown'] as const
+const connection = z
+  .object({
+    id: did.describe('The inviter.'),
+    person,
+    state: z.enum(['looking', 'waiting', 'connected', 'failed']).describe('waiting: the inviter is offline, and is tried again.'),
+    error: z.enum(inviteFailures).nullable(),
+  })
+  .meta({ id: 'FriendConnection' })
+export type FriendConnection = z.output<typeof connection>
+
+const reads = { kind: 'json', callers: 'session', capability: 'read' } as const
+const shares = { ...reads, capability: 'share' } as const
+
+export const invites = defineMethods({
+  'invites.create': {
+    ...shares,
+    http: 'POST /api/v1/invites',
+    summary: 'Makes an invite for one person. Using it makes both people follow each other. The link is returned only once.',
+    input: z.strictObject({
+      circle: z.string().max(64).optional().describe('A circle that you own, which the person joins.'),
+      days: z.int().min(1).max(30).default(7),
+    }),
+    output: invite.extend({ link: z.string(), reachable: z.boolean(), reach }),
+    errors: ['profile-needed', 'not-found', 'too-large'],
+  },
+  'invites.list': {
+    ...reads,
+    http: 'GET /api/v1/invites',
+    summary: 'Lists your one-time invites, newest first. They are forgotten 30 days after they expire.',
+    input: z.strictObject({}),
+    output: z.object({ items: z.array(invite), next: z.null() }),
+    errors: [],
+  },
+  'invites.revoke': {
+    ...shares,
+    http: 'POST /api/v1/invites/revoke',
+    summary: 'Cancels an invite that has not been used.',
+    input: z.strictObject({ id }),
+    output: invite,
+    errors: ['not-found', 'invite-used'],
+  },
+  'invites.accept': {
+    ...shares,
+    http: 'POST /api/v1/invites/accept',
+    summary:
+      'Connects with the person whose invite link is in the text. Waits up to 20 seconds, then keeps trying in the background.',
+    input: z.strictObject({ text: z.string().max(MAX_PASTED_LENGTH) }),
+    output: connection,
+    errors: [
+      'profile-needed',
+      'network-off',
+      'invite-missing',
+      'invite-own',
+      'invite-incomplete',
+      'invite-damaged',
+      'too-large',
+      ...inviteFailures,
+    ],
+  },
+  'invites.connections': {
+    ...reads,
+    http: 'GET /api/v1/invites/connections',
+    summary: 'Lists the invites that you accepted in the last 30 days, with their progress.',
+    input: z.strictObject({}),
+    output: z.object({ items: z.array(connection), next: z.null() }),
+    errors: [],
+  },
+  'invites.dismiss': {
+    ...shares,
+    http: 'POST /api/v1/invites/dismiss',
+    summary: 'Removes an accepted invite from the list, and stops trying to reach the inviter.',
+    input: z.strictObject({ id: did }),
+    output: nothing,
+    errors: [],
+  },
+})
+
+export const helpOffers = defineMethods({
+  'help-offers.list': {
+    ...reads,
+    http: 'GET /api/v1/network/offers',
+    summary:
+      'Lists the unanswered offers of people you follow to relay and hold your messages. Empty except for the node’s owner.',
+    input: z.strictObject({}),
+    output: z.object({ items: z.array(z.object({ id: did, person })), next: z.null() }),
+    errors: [],
+  },
+  'help-offers.answer': {
+    ...reads,
+    capability: 'admin',
+    http: 'POST /api/v1/network/offers',
+    summary: 'Accepts an offer, which adds that node to the relays, or declines it permanently. Only for the node’s owner.',
+    input: z.strictObject({ id: did, accept: z.boolean() }),
+    output: nothing,
+    errors: ['not-found', 'too-large'],
+  },
+})

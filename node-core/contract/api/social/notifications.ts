@@ -1,0 +1,61 @@
+/** Notifications, and hints that tell an open screen to refresh. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { person } from '../../social/person.ts'
+import { count, cursor, limitOf, pageOf, time } from '../fields.ts'
+
+export const notification = z
+  .object({
+    id: z.string(),
+    kind: z.enum([
+      ...(['follow', 'follow-request', 'follow-accepted', 'request', 'report'] as const),
+      ...(['share', 'reply', 'like', 'reshare', 'quote', 'mention'] as const),
+      ...(['circle-invite', 'circle-joined', 'circle-removed', 'circle-request'] as const),
+      ...(['consent-request', 'consent-given', 'consent-objected', 'consent-withdrawn'] as const),
+      ...(['message', 'call'] as const),
+    ]),
+    from: person,
+    subject: z.string().nullable().describe('The id of the post, circle, share or request concerned.'),
+    reply: z.string().optional().describe('For a reply, or a mention in one: its id.'),
+    text: z.string().describe('A short plain-text excerpt, or the name of the subject. May be empty.'),
+    time,
+    read: z.boolean(),
+  })
+  .meta({ id: 'Notification' })
+export type Notification = z.output<typeof notification>
+
+export const refreshTopic = z.enum(['notifications', 'people', 'feed', 'circles', 'shares', 'consent', 'messages', 'network'])
+export type RefreshTopic = z.output<typeof refreshTopic>
+
+export const notifications = defineMethods({
+  'notifications.list': {
+    http: 'GET /api/v1/notifications',
+    summary: 'Lists notifications, newest first, with the unread count.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
+    output: pageOf(notification).extend({ unread: count }),
+    errors: [],
+  },
+  'notifications.read': {
+    http: 'POST /api/v1/notifications/read',
+    summary: 'Marks notifications as read.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ until: time.optional().describe('The time of the newest one seen. Defaults to all.') }),
+    output: z.object({ unread: count }),
+    errors: [],
+  },
+  'notifications.stream': {
+    http: 'GET /api/v1/notifications/stream',
+    summary: 'Sends the unread count at once, and again with the topics to reload whenever social data changes.',
+    kind: 'events',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({}),
+    output: z.object({ event: z.literal('changed'), data: z.object({ unread: count, topics: z.array(refreshTopic) }) }),
+    errors: [],
+  },
+})

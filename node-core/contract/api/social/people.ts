@@ -1,0 +1,167 @@
+/** Profiles, relationships, requests from strangers, and reports. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { actorId, handle, person, who } from '../../social/person.ts'
+import { count, cursor, limitOf, nothing, pageOf, time } from '../fields.ts'
+
+export const MAX_AVATAR_BYTES = 512 * 1024
+export const MAX_NAME_LENGTH = 100
+export const MAX_BIO_LENGTH = 1000
+
+const profile = person
+  .extend({
+    username: handle.describe('The handle without its host.'),
+    bio: z.string(),
+    approveFollowers: z.boolean(),
+    discoverable: z.boolean().describe('Fediverse servers may suggest the profile to their users.'),
+    indexable: z.boolean().describe('Fediverse servers may include the public posts in their search.'),
+    followers: count,
+    following: count,
+  })
+  .meta({ id: 'Profile' })
+export type Profile = z.output<typeof profile>
+
+const followState = z.enum(['none', 'pending', 'accepted'])
+const personDetails = person
+  .extend({
+    bio: z.string().describe('Plain text.'),
+    url: z.string().nullable().describe('The public profile page.'),
+    vivim: z.boolean().describe('Only VIVIM accounts can join circles and receive private shares.'),
+    self: z.boolean(),
+    following: followState.describe('Whether you follow this person.'),
+    follower: followState.describe('Whether this person follows you.'),
+    muted: z.boolean(),
+    blocked: z.boolean(),
+  })
+  .meta({ id: 'PersonDetails' })
+export type PersonDetails = z.output<typeof personDetails>
+
+const id = z.string().regex(/^[\w-]{1,64}$/)
+const request = z
+  .object({ id, kind: z.string().describe('follow, share, circle or message.'), from: person, text: z.string(), time })
+  .meta({ id: 'StrangerRequest' })
+export type StrangerRequest = z.output<typeof request>
+
+export const reportFields = { posts: z.array(z.string().max(2048)).max(20), comment: z.string().max(2000) }
+const report = z.object({ id, from: person, about: person, ...reportFields, forwarded: z.boolean(), time }).meta({ id: 'Report' })
+export type Report = z.output<typeof report>
+
+const read = { kind: 'json', callers: 'session', capability: 'read' } as const
+const write = { ...read, capability: 'share' } as const
+const page = { cursor: cursor.optional(), limit: limitOf(50) }
+const change = {
+  ...write,
+  input: z.strictObject({ who }),
+  output: personDetails,
+  errors: ['not-found', 'profile-needed', 'peer-unreachable', 'network-off', 'domain-blocked'],
+} as const
+const settle = { ...write, input: z.strictObject({ id }), output: nothing, errors: ['not-found', 'profile-needed'] } as const
+
+export const people = defineMethods({
+  'profile.get': {
+    ...read,
+    http: 'GET /api/v1/profile',
+    summary: 'Returns your profile, or null if you have none.',
+    input: z.strictObject({}),
+    output: z.object({ profile: profile.nullable() }),
+    errors: [],
+  },
+  'profile.set': {
+    ...write,
+    http: 'POST /api/v1/profile',
+    summary: 'Creates or changes your profile. A new profile needs a handle.',
+    input: z.strictObject({
+      handle: handle.optional(),
+      name: z.string().trim().max(MAX_NAME_LENGTH).optional(),
+      bio: z.string().trim().max(MAX_BIO_LENGTH).optional(),
+      approveFollowers: z.boolean().optional(),
+      discoverable: z.boolean().optional(),
+      indexable: z.boolean().optional(),
+    }),
+    output: profile,
+    errors: ['already-there'],
+  },
+  'profile.set-avatar': {
+    ...write,
+    kind: 'upload',
+    http: 'POST /api/v1/profile/avatar',
+    summary: 'Sets your picture: a PNG, JPEG or WebP image of up to 512 KiB. Its metadata is removed.',
+    input: z.strictObject({}),
+    output: profile,
+    errors: ['profile-needed', 'too-large', 'unsupported-media-type'],
+  },
+  'profile.remove-avatar': {
+    ...write,
+    http: 'DELETE /api/v1/profile/avatar',
+    summary: 'Removes your picture.',
+    input: z.strictObject({}),
+    output: profile,
+    errors: ['profile-needed'],
+  },
+  'people.list': {
+    ...read,
+    http: 'GET /api/v1/people',
+    summary: 'Lists the people you follow, your followers, or those you muted or blocked.',
+    input: z.strictObject({ relation: z.enum(['following', 'followers', 'muted', 'blocked']).default('following'), ...page }),
+    output: pageOf(personDetails),
+    errors: [],
+  },
+  'people.get': {
+    ...read,
+    http: 'GET /api/v1/people/details',
+    summary: 'Returns what this node has stored about a person.',
+    input: z.strictObject({ person: actorId }),
+    output: personDetails,
+    errors: [],
+  },
+  'people.avatar': {
+    ...read,
+    kind: 'download',
+    http: 'GET /api/v1/people/avatar',
+    summary: 'Returns a person’s picture, which the node fetches and caches.',
+    input: z.strictObject({ person: actorId, version: z.string().max(100).optional() }),
+    output: nothing,
+    errors: ['not-found', 'too-large', 'unsupported-media-type'],
+  },
+  'people.lookup': { ...change, http: 'POST /api/v1/people/lookup', summary: 'Finds a person on the network.' },
+  'people.follow': { ...change, http: 'POST /api/v1/people/follow', summary: 'Asks to follow a person.' },
+  'people.unfollow': { ...change, http: 'POST /api/v1/people/unfollow', summary: 'Ends a follow, or withdraws the request.' },
+  'people.remove-follower': { ...change, http: 'POST /api/v1/people/remove-follower', summary: 'Removes a follower.' },
+  'people.mute': { ...change, http: 'POST /api/v1/people/mute', summary: 'Hides a person’s posts and notifications.' },
+  'people.unmute': { ...change, http: 'POST /api/v1/people/unmute', summary: 'Unmutes a person.' },
+  'people.block': { ...change, http: 'POST /api/v1/people/block', summary: 'Ends follows both ways and refuses new content.' },
+  'people.unblock': { ...change, http: 'POST /api/v1/people/unblock', summary: 'Unblocks a person. Follows are not restored.' },
+  'requests.list': {
+    ...read,
+    http: 'GET /api/v1/requests',
+    summary: 'Lists follow requests, and content from strangers that waits for your approval.',
+    input: z.strictObject(page),
+    output: pageOf(request),
+    errors: [],
+  },
+  'requests.accept': { ...settle, http: 'POST /api/v1/requests/{id}/accept', summary: 'Accepts a request.' },
+  'requests.decline': { ...settle, http: 'POST /api/v1/requests/{id}/decline', summary: 'Declines a request.' },
+  'reports.create': {
+    ...write,
+    http: 'POST /api/v1/reports',
+    summary: 'Reports a person to the operator of this node and, if you choose, to the person’s server.',
+    input: z.strictObject({
+      who,
+      posts: reportFields.posts.default([]),
+      comment: reportFields.comment.default(''),
+      forward: z.boolean().default(false).describe('Also send the report to the person’s server, which learns who sent it.'),
+    }),
+    output: report,
+    errors: ['not-found', 'profile-needed'],
+  },
+  'reports.list': {
+    ...read,
+    capability: 'admin',
+    http: 'GET /api/v1/reports',
+    summary: 'Lists open reports. Only the operator’s account, the first on the node, receives any.',
+    input: z.strictObject(page),
+    output: pageOf(report),
+    errors: [],
+  },
+  'reports.resolve': { ...settle, capability: 'admin', http: 'DELETE /api/v1/reports/{id}', summary: 'Closes a report.' },
+})

@@ -1,0 +1,49 @@
+/** Comparing with contacts, and what a restored node is waiting for. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { person } from '../../social/person.ts'
+import { count, nothing, time } from '../fields.ts'
+
+const shares = { kind: 'json', callers: 'session', capability: 'share' } as const
+
+export const reconcile = defineMethods({
+  'reconcile.status': {
+    ...shares,
+    capability: 'read',
+    http: 'GET /api/v1/reconcile',
+    summary: 'The circles and groups that a restored node does not send to yet, and contacts who sent something invalid.',
+    input: z.strictObject({}),
+    output: z.object({
+      restored: z
+        .object({ backup: time.nullable().describe('Null after recovery from the phrase alone.'), started: time.nullable() })
+        .nullable()
+        .describe('Set for 30 days after a restore.'),
+      held: z.array(
+        z.object({
+          id: z.string(),
+          kind: z.enum(['circle', 'chat']),
+          name: z.string(),
+          silent: z.array(person).describe('Up to 20 members who have not confirmed the member list.'),
+        }),
+      ),
+      problems: z.array(z.object({ person, error: z.string(), time })),
+    }),
+    errors: [],
+  },
+  'reconcile.run': {
+    ...shares,
+    http: 'POST /api/v1/reconcile',
+    summary: 'Compares with every contact now, and fetches missing member lists, posts and replies.',
+    input: z.strictObject({}),
+    output: z.object({ asked: count, answered: count }),
+    errors: ['not-home'],
+  },
+  'reconcile.resume': {
+    ...shares,
+    http: 'POST /api/v1/reconcile/resume',
+    summary: 'Sends to a held circle or group, or to all of them, using the member list that this node has.',
+    input: z.strictObject({ group: z.string().max(64).optional() }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+})

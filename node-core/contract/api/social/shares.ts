@@ -1,0 +1,365 @@
+/** Shares, their policies, and consent. */
+import { z } from 'zod'
+import { defineMethods } from '../../method.ts'
+import { person, who } from '../../social/person.ts'
+import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../../social/policy.ts'
+import { postContent, postId, postLimits } from '../../social/post.ts'
+import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
+import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
+import { deliveryState } from './delivery.ts'
+
+export const MAX_PICTURES = 4
+export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
+
+export const shareSource = z.object({
+  items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
+  omit: z
+    .array(z.union([messageId, unitId]))
+    .max(2000)
+    .optional()
+    .describe('Messages and units of `items` to leave out.'),
+  leaf: messageId.optional().describe('Selects a conversation’s branch; absent: the active one.'),
+  include: z
+    .array(z.enum(['hidden', 'system', 'reasoning', 'tools']))
+    .max(4)
+    .optional()
+    .describe('Content that is otherwise left out of conversations and messages.'),
+  attachments: z.boolean().optional().describe('False leaves out all files.'),
+  alt: z
+    .array(z.strictObject({ unit: unitId, text: z.string().max(1500) }))
+    .max(postLimits.attachments)
+    .optional(),
+  pictures: z
+    .array(z.strictObject({ blob: blobId, alt: z.string().max(1500).optional() }))
+    .max(MAX_PICTURES)
+    .optional()
+    .describe('Pictures from `shares.add-picture`, with their descriptions.'),
+  title: z.string().max(1000).optional().describe('Defaults to the conversation’s title. Empty: no title.'),
+  comment: z.string().max(5000).optional(),
+  warning: z.string().max(500).optional(),
+  quote: postId.optional(),
+  keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
+  accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds to redact.'),
+  redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
+  region: z
+    .string()
+    .regex(/^[A-Z]{2}$/)
+    .optional()
+    .describe('A country whose national phone numbers are also redacted.'),
+  stakeholders: z.array(who).max(20).optional().describe('Co-owners and other people to ask for consent.'),
+})
+export type ShareSource = z.output<typeof shareSource>
+
+export const policyInput = z
+  .strictObject({
+    ...policy.shape,
+    circles: z.array(circleId).max(20),
+    people: z.array(who).max(100),
+    except: z.array(who).max(100),
+    permissions: z.strictObject(permissions.shape).partial(),
+  })
+  .partial()
+  .describe('Omitted fields keep their current or default value.')
+export type PolicyInput = z.output<typeof policyInput>
+
+const redaction = z.object({
+  id: z.string(),
+  kind: z.enum(['secret', 'email', 'phone', 'custom']),
+  detail: z
+    .enum(['home', 'user', 'name', 'iban', 'card', 'id', 'ip', 'model'])
+    .optional()
+    .describe('The type of personal detail, for a `secret` that is no credential.'),
+  text: z.string().describe('The original text. Recipients do not get it while `applied` is true.'),
+  replacement: z.string().describe('The text that stands in its place, such as “[redacted email]”.'),
+  count,
+  applied: z.boolean(),
+})
+export type Redaction = z.output<typeof redaction>
+export const stakeholderReason = z.enum(['co-owner', 'mentioned', 'quoted'])
+const digest = z.string().max(64).describe('Identifies the previewed content. If given, different content is a `conflict`.')
+
+const privateQuote = z
+  .object({ circles: z.array(circleId), people: z.array(z.string()) })
+  .describe('Present if the quoted post is not public: those who are known to have it.')
+
+/** Whether a share under `policy` would show a private post's text to people who may not have it. */
+export function widensQuote(quoted: z.output<typeof privateQuote> | undefined, policy: PolicyInput): boolean {
+  if (!quoted) return false
+  const { circles = [], people = [] } = policy
+  const isNew = circles.some((id) => !quoted.circles.includes(id)) || people.some((id) => !quoted.people.includes(id))
+  return Boolean(policy.public || policy.link || isNew)
+}
+
+const sharePreview = z
+  .object({
+    content: postContent,
+    digest,
+    redactions: z.array(redaction),
+    uncertain: z.array(redaction).describe('Up to 100 finds that may be secrets. They are sent unless `accept` lists them.'),
+    parts: z
+      .object({ shared: count, total: count })
+      .describe('The units in the share, and those on the same branches of its conversations.'),
+    privateQuote: privateQuote.optional(),
+    files: z.array(
+      z.object({
+        unit: unitId,
+        name: z.string(),
+        attachment: count.optional().describe('The index in `content.attachments`; absent if the file is left out.'),
+        status: z
+          .enum(['stripped', 'scanned', 'unchecked', 'unsupported', 'missing'])
+          .describe('Metadata stripped, text scanned, or sent unchecked. Unsupported images and missing files are left out.'),
+        text: z.string().optional().describe('A text file after redaction.'),
+      }),
+    ),
+    omitted: count.describe('Hidden, system, reasoning, tool, injected and rolled-back units that were left out.'),
+    stakeholders: z
+      .array(z.object({ who: z.string(), reason: stakeholderReason, person: person.optional(), reachable: z.boolean() }))
+      .describe('Each reachable stakeholder gets the content to review. Others have no VIVIM node and can be redacted.'),
+  })
+  .meta({ id: 'SharePreview' })
+export type SharePreview = z.output<typeof sharePreview>
+
+const shareState = z.enum(['draft', 'pending', 'scheduled', 'active', 'expired', 'revoked'])
+const share = z
+  .object({
+    id: postId,
+    state: shareState.describe('`pending`: the consent rule is not met.'),
+    title: z.string().nullable(),
+    summary: z.string(),
+    created: time,
+    updated: time.nullable(),
+    policy,
+    circles: z.array(z.object({ id: circleId, name: z.string() })),
+    people: z.array(person).describe('The people named in the policy.'),
+    link: z.string().nullable().describe('The secret link. Relative to this node if it has no public URL.'),
+    url: z.string().nullable().describe('The page of a public share.'),
+    views: count.describe('Counted only while there is a view limit.'),
+    delivery: deliveryState.nullable().describe('Null unless the share is active and has recipients.'),
+    notTold: z
+      .object({ total: count, people: z.array(person).describe('The first 20.') })
+      .optional()
+      .describe('Present while recipients of a revoked share have not confirmed the revocation.'),
+    rule: consentRule,
+    stakeholders: z.array(z.object({ person, reason: stakeholderReason, answer: consentAnswer.nullable() })),
+  })
+  .meta({ id: 'Share' })
+export type Share = z.output<typeof share>
+
+export const consentRequest = z
+  .object({
+    id: postId,
+    author: person,
+    time,
+    reason: stakeholderReason,
+    rule: consentRule,
+    terms: z.string().describe('Identifies the content and audience that the request is about.'),
+    audience: z.object({ public: z.boolean(), link: z.boolean(), circles: count, people: count }),
+    content: postContent,
+    truncated: z.boolean().describe('True if `content` is an excerpt. `posts.open` with `review` returns all of it.'),
+    answer: consentAnswer.nullable(),
+  })
+  .meta({ id: 'ConsentRequest' })
+export type ConsentRequest = z.output<typeof consentRequest>
+
+const shareInput = {
+  ...shareSource.shape,
+  policy: policyInput.optional(),
+  rule: consentRule.optional(),
+  digest: digest.optional(),
+}
+const review = z.boolean().optional().describe('Reads the version in a consent request.')
+const redactedWords = z.strictObject({ words: z.array(z.string().trim().min(1).max(200)).max(200) })
+
+export const shares = defineMethods({
+  'shares.preview': {
+    http: 'POST /api/v1/shares/preview',
+    summary: 'Returns exactly the content that recipients would get, and the redactions. Stores nothing.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ ...shareSource.shape, share: postId.optional().describe('Previews an edit of this share.') }),
+    output: sharePreview,
+    errors: ['not-found', 'conflict', 'too-large'],
+  },
+  'shares.file': {
+    http: 'POST /api/v1/shares/file',
+    summary: 'Returns the previewed content as one self-contained HTML file. Stores and sends nothing.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({
+      ...shareSource.shape,
+      digest: digest.optional(),
+      passphrase: z.string().trim().min(MIN_FILE_PASSPHRASE).max(1000).optional().describe('Encrypts the file.'),
+      withName: z.boolean().optional().describe('Adds your name and signs the file. Needs a profile.'),
+      withInvite: z.boolean().optional().describe('Adds your invite link too, which holds your network addresses.'),
+      language: z.enum(fileLanguages).optional().describe('Of the page’s own text. Default: English.'),
+    }),
+    output: z.object({ name: z.string().describe('A suggested file name.'), html: z.string() }),
+    errors: ['not-found', 'conflict', 'too-large', 'profile-needed'],
+  },
+  'shares.add-picture': {
+    http: 'POST /api/v1/shares/pictures',
+    summary:
+      'Stores a PNG, JPEG, WebP or GIF image of up to 7 MiB, without its metadata. It is deleted after a day unless shared.',
+    kind: 'upload',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({}),
+    output: z.object({ blob: blobId }),
+    errors: ['too-large', 'unsupported-media-type'],
+  },
+  'shares.create': {
+    http: 'POST /api/v1/shares',
+    summary: 'Shares content, or saves an unsent draft.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ ...shareInput, draft: z.boolean().optional() }),
+    output: share,
+    errors: ['not-found', 'conflict', 'too-large'],
+  },
+  'shares.list': {
+    http: 'GET /api/v1/shares',
+    summary: 'Lists your shares and drafts, newest first.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({
+      drafts: z.boolean().optional().describe('True lists only drafts.'),
+      cursor: cursor.optional(),
+      limit: limitOf(50),
+    }),
+    output: pageOf(share),
+    errors: [],
+  },
+  'shares.of-conversations': {
+    http: 'POST /api/v1/shares/of-conversations',
+    summary: 'Lists the shares of these conversations that are live or may become so. Deleting a conversation leaves them.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ conversations: z.array(conversationId).max(10_000) }),
+    output: pageOf(share),
+    errors: [],
+  },
+  'shares.get-words': {
+    http: 'GET /api/v1/redacted-words',
+    summary: 'Returns the words that are redacted from every new share.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({}),
+    output: redactedWords,
+    errors: [],
+  },
+  'shares.set-words': {
+    http: 'PATCH /api/v1/redacted-words',
+    summary: 'Replaces the words that are redacted from every new share.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: redactedWords,
+    output: redactedWords,
+    errors: [],
+  },
+  'shares.get': {
+    http: 'GET /api/v1/shares/{share}',
+    summary: 'Returns a share with its content and signed consent history.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ share: postId }),
+    output: share.extend({
+      source: shareSource,
+      digest,
+      content: postContent.nullable().describe('Null once revoked.'),
+      history: z.array(z.object({ person, answer: consentAnswer, time, statement: z.base64url() })),
+    }),
+    errors: ['not-found'],
+  },
+  'shares.edit': {
+    http: 'PATCH /api/v1/shares/{share}',
+    summary: 'Changes a share’s content or policy. New content or a wider policy needs consent again.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ share: postId, ...shareInput }),
+    output: share,
+    errors: ['not-found', 'conflict', 'too-large'],
+  },
+  'shares.confirm': {
+    http: 'POST /api/v1/shares/{share}/confirm',
+    summary: 'Sends a draft.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ share: postId, policy: policyInput.optional(), digest: digest.optional() }),
+    output: share,
+    errors: ['not-found', 'conflict'],
+  },
+  'shares.revoke': {
+    http: 'DELETE /api/v1/shares/{share}',
+    summary: 'Stops all access to a share and asks recipients’ nodes to delete it. Discards a draft.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ share: postId }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+  'shares.view-as': {
+    http: 'POST /api/v1/shares/{share}/view-as',
+    summary: 'Shows what a person, a link holder or an anonymous visitor may do, with the reason for each denial.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ share: postId, who: who.optional(), link: z.boolean().optional() }),
+    output: z.object({ decisions: z.record(z.enum(actions), decision), content: postContent.nullable() }),
+    errors: ['not-found'],
+  },
+  'posts.open': {
+    http: 'POST /api/v1/posts/{post}/open',
+    summary: 'Returns a post’s whole content. Uses up one view of a post with a view limit.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ post: postId, review }),
+    output: postContent,
+    errors: ['not-found', 'package-invalid'],
+  },
+  'posts.file': {
+    http: 'GET /api/v1/posts/{post}/files/{index}',
+    summary: 'Downloads an attachment of a post.',
+    kind: 'download',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ post: postId, index: count, review }),
+    output: z.unknown(),
+    errors: ['not-found', 'package-invalid', 'range-not-satisfiable'],
+  },
+  'consents.list': {
+    http: 'GET /api/v1/consents',
+    summary: 'Lists other people’s shares that ask for your consent.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
+    output: pageOf(consentRequest),
+    errors: [],
+  },
+  'consents.answer': {
+    http: 'POST /api/v1/consents/{share}',
+    summary: 'Grants consent, objects, or withdraws consent.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({
+      share: postId,
+      answer: consentAnswer,
+      terms: z.string().max(64).optional().describe('If given, a changed request is a `conflict`.'),
+    }),
+    output: consentRequest,
+    errors: ['not-found', 'conflict'],
+  },
+})

@@ -1,0 +1,40 @@
+import { useQuery } from '@tanstack/react-query'
+import { useEffect, useState } from 'react'
+import { type inertTypes, store } from '../../../node-core/contract/api/store.ts'
+import type { BlobId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
+
+/** A media type that is safe to show: none of them runs scripts. */
+export type InertType = (typeof inertTypes)[number]
+
+/** Milliseconds to cache an unused blob. */
+const cacheTimeMs = 30_000
+
+/**
+ * Fetches a blob when `wanted` and returns an object URL, revoked on unmount. The bytes stay in memory and get the
+ * allowlisted `type`, never the file's declared type.
+ */
+export function useBlobUrl(blob: BlobId | undefined, type: InertType | undefined, wanted: boolean) {
+  const { download } = useClient()
+  const query = useQuery({
+    queryKey: ['blobs', blob, type],
+    queryFn: async ({ signal }) => {
+      const response = await download(store['blobs.get'], { blob: blob as BlobId, ...(type && { type }) }, signal)
+      return new Blob([await response.arrayBuffer()], { type: type ?? 'application/octet-stream' })
+    },
+    enabled: wanted && blob !== undefined && type !== undefined,
+    gcTime: cacheTimeMs,
+    staleTime: Number.POSITIVE_INFINITY,
+  })
+  const [address, setAddress] = useState<string>()
+  useEffect(() => {
+    if (!query.data) return
+    const made = URL.createObjectURL(query.data)
+    setAddress(made)
+    return () => {
+      URL.revokeObjectURL(made)
+      setAddress(undefined)
+    }
+  }, [query.data])
+  return { ...query, address }
+}

@@ -1,0 +1,165 @@
+import { keepPreviousData, type QueryClient, useIsFetching, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useCallback, useRef, useState } from 'react'
+import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
+import type { Call } from '../../client.ts'
+import type { filterInput } from '../../components/filters/filters.ts'
+import { appended, edited, type Listing, merged, newListing, type Order, overlaps, pageAround, type Summary } from './listing.ts'
+
+export type { Order, Summary }
+/** Filter input for `conversations.list`. */
+export type ListInput = ReturnType<typeof filterInput>
+
+const pageSize = 200
+/** A little over one screenful, so the first page loads quickly. */
+const firstPage = 60
+/** Maximum pages to fetch when looking for overlap with the loaded list. */
+const maxPages = 5
+const listKey = ['conversations', 'list'] as const
+/** Serializes conversation mutations. Parallel requests could be reordered, letting “archive” override its “undo”. */
+export const serialScope = { id: 'conversations' } as const
+
+export interface ConversationList {
+  /** Undefined until the first answer. */
+  readonly items: readonly Summary[] | undefined
+  readonly more: boolean
+  readonly loadingMore: boolean
+  readonly error: Error | null
+  /** Whether `items` still belong to the previous filters. */
+  readonly stale: boolean
+  /** Loads the next page and resolves to whether one was loaded. */
+  loadMore(): Promise<boolean>
+  again(): void
+}
+
+/** Lists conversations. On invalidation, refetches only the first page and the page at the `visible` index. */
+export function useConversations(input: ListInput, order: Order, visible: () => number): ConversationList {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const key = [...listKey, order, input]
+  const name = JSON.stringify(key)
+  const query = useQuery({
+    queryKey: key,
+    queryFn: ({ signal }) => load(call, input, order, queries.getQueryData<Listing>(key), visible(), signal),
+    placeholderData: keepPreviousData,
+    structuralSharing: false,
+    // Keep loaded pages for an hour, for when the user returns.
+    gcTime: 3_600_000,
+  })
+  const [more, setMore] = useState<{ name: string; error: Error | null; busy: boolean }>({ name, error: null, busy: false })
+  const running = useRef<{ name: string; promise: Promise<boolean> }>(undefined)
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `name` is the serialized key.
+  const loadMore = useCallback((): Promise<boolean> => {
+    if (running.current?.name === name) return running.current.promise
+    const before = queries.getQueryData<Listing>(key)
+    if (!before?.next) return Promise.resolve(false)
+    setMore({ name, error: null, busy: true })
+    const promise = call(conversations['conversations.list'], { ...input, order, limit: pageSize, cursor: before.next })
+      .then(
+        (page) => {
+          // Discard the page if the list's cursor changed in the meantime.
+          queries.setQueryData<Listing>(key, (now) => (now?.next === before.next ? appended(now, page) : now))
+          setMore({ name, error: null, busy: false })
+          return true
+        },
+        (error: Error) => {
+          setMore({ name, error, busy: false })
+          return false
+        },
+      )
+      .finally(() => {
+        if (running.current?.name === name) running.current = undefined
+      })
+    running.current = { name, promise }
+    return promise
+  }, [name, call, queries])
+
+  const own = more.name === name ? more : undefined
+  return {
+    items: query.data?.items,
+    more: query.data ? query.data.next !== null : false,
+    loadingMore: own?.busy ?? false,
+    error: query.error ?? own?.error ?? null,
+    stale: query.isPlaceholderData,
+    loadMore,
+    again: () => void (query.error ? query.refetch() : loadMore()),
+  }
+}
+
+async function load(
+  call: Call,
+  input: ListInput,
+  order: Order,
+  before: Listing | undefined,
+  visible: number,
+  signal: AbortSignal,
+): Promise<Listing> {
+  const pageAt = (cursor?: Listing['next'], limit = pageSize) =>
+    call(conversations['conversations.list'], { ...input, order, limit, ...(cursor && { cursor }) }, signal)
+  if (!before) return newListing(await pageAt(undefined, firstPage))
+  let page = await pageAt()
+  for (let pages = 1; pages < maxPages && page.next && !overlaps(before, page.items, 0); pages++) {
+    const next = await pageAt(page.next)
+    page = { items: [...page.items, ...next.items], next: next.next }
+  }
+  const top = merged(before, page, 0, order)
+  const around = visible >= pageSize ? pageAround(top, visible) : undefined
+  return around ? merged(top, await pageAt(around.cursor), around.from, order) : top
+}
+
+/** Whether a list is on its first load. Used to defer less important requests. */
+export const useListPending = (): boolean =>
+  useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
+
+/** Fetches one conversation's summary. */
+export function useSummary(id: ConversationId) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: ['conversations', 'one', id],
+    queryFn: ({ signal }) => call(conversations['conversations.get'], { conversation: id }, signal),
+  })
+}
+
+/** Looks up a summary in the query cache. */
+export function cachedSummary(queries: QueryClient, id: ConversationId): Summary | undefined {
+  const one = queries.getQueryData<Summary>(['conversations', 'one', id])
+  if (one) return one
+  for (const [, listing] of queries.getQueriesData<Listing>({ queryKey: listKey })) {
+    const found = listing?.items.find((item) => item.id === id)
+    if (found) return found
+  }
+  return undefined
+}
+
+/** Applies a change to every cached copy of a conversation. */
+function updateCached(queries: QueryClient, id: ConversationId, change: (one: Summary) => Summary | undefined): void {
+  queries.setQueriesData<Listing>({ queryKey: listKey }, (listing) => listing && edited(listing, id, change))
+  queries.setQueriesData<Summary>({ queryKey: ['conversations', 'one', id] }, (one) => one && change(one))
+}
+
+/** Optimistically stars or archives a conversation. */
+export function useSetFlags() {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  return useMutation({
+    scope: serialScope,
+    mutationFn: ({ id, ...marks }: { id: ConversationId; starred?: boolean; archived?: boolean }) =>
+      call(conversations['conversations.edit'], { conversation: id, ...marks }),
+    onMutate: ({ id, ...marks }) => updateCached(queries, id, (one) => ({ ...one, ...marks })),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
+  })
+}
+
+/** Deletes permanently and removes the conversation from cached lists. */
+export function useDelete() {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  return useMutation({
+    scope: serialScope,
+    mutationFn: (id: ConversationId) => call(conversations['conversations.delete'], { conversation: id }),
+    onSuccess: (_, id) => updateCached(queries, id, () => undefined),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['conversations'] }),
+  })
+}

@@ -1,0 +1,31 @@
+import { useQuery } from '@tanstack/react-query'
+import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+
+const most = 120
+
+/** A conversation's title, falling back to its opening text. Pass undefined while the title is loading. */
+export function useTitle(id: ConversationId, title: string | null | undefined): string {
+  const text = useText()
+  const { data: words } = useFirstWords(id, title === null)
+  return title ?? (words || text('library.untitled'))
+}
+
+/** The opening text of a conversation, or an empty string. */
+function useFirstWords(id: ConversationId, wanted: boolean) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: ['units', 'first-words', id],
+    queryFn: async ({ signal }) => {
+      const { items } = await call(conversations['conversations.units'], { conversation: id, limit: 10 }, signal)
+      const messages = items.filter(({ role, text }) => role !== 'system' && text.trim() !== '')
+      const first = messages.find(({ role }) => role === 'user') ?? messages[0]
+      return (first?.text ?? '').replaceAll(/\s+/g, ' ').trim().slice(0, most)
+    },
+    enabled: wanted,
+    // The opening text rarely changes.
+    staleTime: 600_000,
+  })
+}

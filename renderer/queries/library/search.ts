@@ -1,0 +1,42 @@
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
+import type { z } from 'zod'
+import { search } from '../../../node-core/contract/api/library/search.ts'
+import type { Cursor } from '../../../node-core/contract/ids.ts'
+import type { Output } from '../../../node-core/contract/method.ts'
+import { useClient } from '../../app/client-context.tsx'
+
+const find = search['search.find']
+type SearchPage = Output<typeof find>
+export type Hit = SearchPage['items'][number]
+/** Input for `search.find`, without paging. */
+export type SearchInput = Omit<z.input<(typeof find)['input']>, 'cursor' | 'limit'>
+
+/** Maximum query length. */
+export const maxQueryLength = 1000
+
+/** Paginated search. Keeps previous results while loading and aborts superseded requests. An empty `q` sends nothing. */
+export function useHits(input: SearchInput, limit: number) {
+  const { call } = useClient()
+  const asking = input.q.trim() !== ''
+  return useInfiniteQuery({
+    // Social changes invalidate the key `social`, and library changes the key `search`.
+    queryKey: [...(input.in ? ['social'] : []), 'search', 'hits', limit, input],
+    queryFn: ({ pageParam, signal }) => call(find, { ...input, limit, ...(pageParam && { cursor: pageParam }) }, signal),
+    initialPageParam: undefined as Cursor | undefined,
+    getNextPageParam: (page) => page.next ?? undefined,
+    // Give the empty query empty data, or the next keystroke would show the cleared query's results.
+    initialData: () => (asking ? undefined : { pages: [], pageParams: [] }),
+    placeholderData: (last) => (last?.pages.length ? last : undefined),
+    enabled: asking,
+  })
+}
+
+/** The number of matches. */
+export function useHitCount(input: SearchInput, wanted: boolean) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: ['search', 'count', input],
+    queryFn: async ({ signal }) => (await call(find, { ...input, limit: 1 }, signal)).total,
+    enabled: wanted,
+  })
+}

@@ -1,0 +1,92 @@
+/** Installs Bluesky's PDS outside the lockfile and starts it with one account. It has no crawlers, app view or telemetry. */
+import { type ChildProcess, execSync, fork } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { exists } from '../exports.ts'
+import { say } from '../figures.ts'
+import { ended } from '../served.ts'
+
+export const pdsVersion = '0.5.35'
+const manifest = {
+  private: true,
+  dependencies: { '@atproto/pds': pdsVersion, '@did-plc/server': '0.0.1', 'better-sqlite3': '13.2.0' },
+  // Our SQLite version, which ships prebuilt, so no install script has to run.
+  overrides: { 'better-sqlite3': '$better-sqlite3' },
+}
+const installFolder = join(import.meta.dirname, `../../../../node_modules/.cache/vivim/pds-${pdsVersion}`)
+
+export interface Pds extends AsyncDisposable {
+  origin: string
+  pid: number
+  token: string
+  did: string
+}
+
+async function install(): Promise<void> {
+  const marker = join(installFolder, 'installed')
+  if (await exists(marker)) return
+  say(`Installing @atproto/pds ${pdsVersion} (about 400 MB, once) …`)
+  await mkdir(installFolder, { recursive: true })
+  await writeFile(join(installFolder, 'package.json'), JSON.stringify(manifest))
+  execSync('npm install --prefix . --ignore-scripts --no-audit --no-fund --loglevel error', {
+    cwd: installFolder,
+    stdio: ['ignore', 2, 2],
+  })
+  await writeFile(marker, '')
+}
+
+export async function freePort(): Promise<string> {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  return String((server.address() as AddressInfo).port)
+}
+
+/** The child inherits no environment, so it cannot pick up a proxy or a telemetry endpoint. */
+function start(which: 'pds' | 'plc', env: Record<string, string>): Promise<ChildProcess> {
+  const child = fork(join(import.meta.dirname, 'pds.child.ts'), [installFolder, which], {
+    env: { NODE_ENV: 'production', MALLOC_ARENA_MAX: '2', ...env },
+    execArgv: [],
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  })
+  return new Promise((resolve, reject) => {
+    child.once('message', () => resolve(child))
+    child.once('exit', (code) => reject(new Error(`The ${which} process exited with ${code}.`)))
+  })
+}
+
+/** Stores its data in `folder`. */
+export async function startPds(folder: string): Promise<Pds> {
+  await install()
+  await mkdir(join(folder, 'blobs'), { recursive: true })
+  await using running = new AsyncDisposableStack()
+  const secret = (): string => randomBytes(32).toString('hex')
+  const plcPort = await freePort()
+  running.adopt(await start('plc', { PORT: plcPort }), ended)
+  const port = await freePort()
+  const pds = await start('pds', {
+    PDS_PORT: port,
+    PDS_HOSTNAME: 'pds.test',
+    PDS_INVITE_REQUIRED: 'false',
+    PDS_DATA_DIRECTORY: folder,
+    PDS_BLOBSTORE_DISK_LOCATION: join(folder, 'blobs'),
+    PDS_DID_PLC_URL: `http://127.0.0.1:${plcPort}`,
+    PDS_PLC_ROTATION_KEY_K256_PRIVATE_KEY_HEX: secret(),
+    PDS_ADMIN_PASSWORD: secret(),
+    PDS_JWT_SECRET: secret(),
+  })
+  running.adopt(pds, ended)
+  const origin = `http://127.0.0.1:${port}`
+  const response = await fetch(`${origin}/xrpc/com.atproto.server.createAccount`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ handle: 'bench.pds.test', email: 'bench@example.com', password: secret() }),
+  })
+  if (!response.ok) throw new Error(`The PDS refused the account: ${await response.text()}`)
+  const { did, accessJwt } = z.object({ did: z.string(), accessJwt: z.string() }).parse(await response.json())
+  const started = running.move()
+  return { origin, pid: pds.pid ?? 0, token: accessJwt, did, [Symbol.asyncDispose]: () => started.disposeAsync() }
+}
