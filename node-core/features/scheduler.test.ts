@@ -54,7 +54,7 @@ it('logs a failing task under the name of its scope, and retries it with back-of
   expect(logged).toEqual(['sending', 'sending', 'sending'])
 })
 
-it('repeats work periodically, and waits the minimum gap before a requested run', async () => {
+it('runs a repeating task at its interval, and delays a requested extra run until the minimum gap has passed', async () => {
   const { scheduler, pass, times, record } = setup()
   const request = scheduler.repeat('a', { everyMs: 1000, firstMs: 500, gapMs: 300 }, record)
   await pass(600)
@@ -64,7 +64,7 @@ it('repeats work periodically, and waits the minimum gap before a requested run'
   expect(times).toEqual([500, 800, 1500, 2500])
 })
 
-it('becomes idle once batched work and its follow-up work in other scopes have finished, without waiting for timers', async () => {
+it('resolves idle() once batched tasks and the tasks that they queue have run, without waiting for timers', async () => {
   const { scheduler, times, record } = setup()
   const [first, second] = [scheduler.scope('first'), scheduler.scope('second')]
   first.later('timer', 100, record)
@@ -86,7 +86,7 @@ it('does not run or retry a cancelled task', async () => {
   expect(times).toEqual([0])
 })
 
-it('stops only the scope whose signal aborts', async () => {
+it('cancels the tasks of a child scheduler when its signal aborts, and still runs the parent’s tasks', async () => {
   const { scheduler, pass, times, record } = setup()
   const ending = new AbortController()
   scheduler.scope('ending', ending.signal).later('a', 100, record)

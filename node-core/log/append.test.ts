@@ -73,7 +73,7 @@ const failingAt = (type: string): Projection => ({
   async clear() {},
 })
 
-describe('append', () => {
+describe('appending to the event log', () => {
   it('gives events gapless sequence numbers, hash links and timestamps', async () => {
     const { log, clock, events } = await bareLog()
     await log.append(1, [tagged('a'), tagged('b')])
@@ -129,7 +129,7 @@ describe('append', () => {
     expect(used?.used).toBe(used?.stored)
   })
 
-  it('rejects malformed or oversized events, and an account that is not open', async () => {
+  it('rejects a malformed or oversized event, and any event for an account that is not open', async () => {
     const { log, events } = await bareLog()
     await expect(
       log.append(1, [{ type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(3) }, tag: 'x', on: true }] }]),
@@ -146,7 +146,7 @@ describe('append', () => {
     expect(await events()).toEqual([])
   })
 
-  it('enforces the quota', async () => {
+  it('fails with quota-exceeded when events and files together would exceed the storage quota', async () => {
     const { log, events, storage } = await bareLog()
     await storage.transaction((tx) => tx.run('UPDATE account SET quota = 150'))
     await log.append(1, [tagged('a')])
@@ -159,14 +159,14 @@ describe('append', () => {
     await log.append(1, [tagged('b'.repeat(90))])
   })
 
-  it('notifies listeners of a commit before it returns', async () => {
+  it('calls onCommit once per batch, before the appends in it resolve', async () => {
     const reported: string[] = []
     const { log } = await bareLog({ onCommit: (account) => reported.push(`commit ${account}`) })
     await Promise.all([1, 2].map((n) => log.append(1, [tagged(String(n))]).then(() => reported.push('answer'))))
     expect(reported).toEqual(['commit 1', 'answer', 'answer'])
   })
 
-  it('reports whether a commit only added content', async () => {
+  it('passes contentOnly to onCommit as true for a batch of tags, and false for one with a deletion', async () => {
     const reported: unknown[] = []
     const { log } = await bareLog({ onCommit: (_account, contentOnly) => reported.push(contentOnly) })
     const deleted: Change = { type: 'library.note-deleted', parts: [{ note: new Uint8Array(16), chunks: [] }] }
@@ -177,8 +177,8 @@ describe('append', () => {
   })
 })
 
-describe('a store on disk', () => {
-  it('continues the event chain and clock after a restart, and a recovered device’s events come after the earlier ones', async () => {
+describe('an event log on disk', () => {
+  it('still verifies after a restart with the clock set back, and after the account is recovered as a new device', async () => {
     const folder = temporaryFolder()
     try {
       const clock = fakeClock()

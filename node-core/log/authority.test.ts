@@ -29,8 +29,8 @@ function started() {
   return { ...history, chains }
 }
 
-describe('grants', () => {
-  it('can be delegated from device to device', () => {
+describe('device authorizations (grants)', () => {
+  it('can be issued by a device that another device authorized', () => {
     const history = started()
     history.grant(phone, tablet, { capabilities: ['read'] })
     const { chains, left } = takeAll(history.owner, history.made)
@@ -64,7 +64,7 @@ describe('grants', () => {
     expect(codeOf(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBeUndefined()
   })
 
-  it('require the grant capability, and must precede the new device’s first event', () => {
+  it('are rejected from a device without the right to grant, and so are events from a device that has none', () => {
     const history = started()
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
@@ -75,7 +75,7 @@ describe('grants', () => {
     expect(codeOf(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
-  it('are rejected when their part is malformed', () => {
+  it('and revocations are rejected with event-schema when their payload is malformed', () => {
     const history = started()
     const chains = history.chains()
     expect(codeOf(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
@@ -85,8 +85,8 @@ describe('grants', () => {
   })
 })
 
-describe('a revocation', () => {
-  it('invalidates the device’s events after its cutoff, whether they arrived before or after it', () => {
+describe('a device revocation', () => {
+  it('invalidates the device’s events after the last one it names as valid, whether they arrive before or after it', () => {
     const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -105,7 +105,7 @@ describe('a revocation', () => {
     expect(cutoffOf(without.authority, didOf(phone))).toEqual(cutoffOf(chains.authority, didOf(phone)))
   })
 
-  it('takes effect immediately in a log that had already checked the device', () => {
+  it('makes the device’s next event fail with event-revoked, even if its earlier events were just accepted', () => {
     const history = started()
     const chains = history.chains()
     take(chains, history.write(phone), false)
@@ -115,7 +115,7 @@ describe('a revocation', () => {
     expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
 
-  it('uses the earliest cutoff when there are several, and cannot be undone', () => {
+  it('takes effect at the earliest sequence number when a device is revoked several times', () => {
     const history = started()
     history.write(phone)
     const low = history.headOf(phone)
@@ -137,7 +137,7 @@ describe('a revocation', () => {
     for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
-  it('also invalidates grants that the device issued after the cutoff, but not earlier ones', () => {
+  it('also invalidates the devices that the revoked one authorized after its last valid event, but not earlier ones', () => {
     const history = started()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
@@ -154,7 +154,7 @@ describe('a revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(tablet))).toBeUndefined()
   })
 
-  it('is rejected from a device without the grant capability', () => {
+  it('is rejected when it comes from a device without the right to authorize devices', () => {
     const history = signedHistory()
     history.genesis()
     history.grant(history.root, laptop, { capabilities: ['read', 'write'] })
@@ -186,7 +186,7 @@ describe('a root key replacement', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
-  it('can be repeated, and two competing replacements resolve the same way in any order', () => {
+  it('resolves to the same sequence of root keys when two competing replacements arrive in either order', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -218,7 +218,7 @@ describe('a root key replacement', () => {
   })
 })
 
-it('authorizes the same devices whatever the order of the events', () => {
+it('treats the same events as valid whatever the order in which grants, revocations and key replacements arrive', () => {
   const step = fc.record({
     what: fc.constantFrom('grant', 'write', 'revoke', 'succeed'),
     by: fc.nat(9),

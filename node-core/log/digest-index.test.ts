@@ -16,7 +16,7 @@ async function tag(store: TestStore, count: number): Promise<void> {
 }
 
 describe('the index of event and chunk hashes', () => {
-  it('finds events and chunks however many were appended since it was last updated', async () => {
+  it('finds every event and chunk by its hash, whether few or hundreds were appended since its last update', async () => {
     const store = await testStore()
     const { account, storage } = store
     // 600 events and chunks: more than the 512 after which an append updates the index.
@@ -40,7 +40,7 @@ describe('the index of event and chunk hashes', () => {
     }
   })
 
-  it('is updated by appends before the backlog grows large', async () => {
+  it('is fewer than 256 events behind the log after 300 events are appended', async () => {
     const store = await testStore()
     await tag(store, 300)
     const row = await store.storage.get<{ named: number; newest: number }>(
@@ -50,8 +50,8 @@ describe('the index of event and chunk hashes', () => {
   })
 })
 
-describe('a chunk’s database key', () => {
-  it('encodes the chunk’s position, in code and in SQL', async () => {
+describe('the integer key of a stored event payload (chunk)', () => {
+  it('packs the account, log position and part number so that the table’s SQL columns decode the same three values', async () => {
     const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration + chunkKeysMigration }] })
     const upTo = (max: number, min = 1) => fc.integer({ min, max })
     const place = fc.oneof(
@@ -77,7 +77,7 @@ describe('a chunk’s database key', () => {
     )
   })
 
-  it('is refused when the key space is exhausted', () => {
+  it('cannot be computed, and throws, when the account, log position or part number is too large', () => {
     for (const [account, position, part] of [
       [MAX_ACCOUNT + 1, 1, 0],
       [2 ** 13, 2 ** 22, 0],

@@ -42,7 +42,7 @@ const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
 describe('a forked event chain (two events with one sequence number)', () => {
-  it('gives the same content, Merkle root and state in whatever order its events arrived', async () => {
+  it('gives two nodes the same content and Merkle root in whatever order its events arrived', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
@@ -83,7 +83,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('stores only one conflicting event when the forked device sends it, but the whole branch when other nodes send it', async () => {
+  it('stores only the first event of a second branch sent by the forked device, but all of it when another node relays it', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -101,7 +101,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect(await problems(store)).toEqual([])
   })
 
-  it('is not reported when the conflicting event is a forgery', async () => {
+  it('is not recorded when the conflicting event is signed with the wrong key', async () => {
     const other = await otherDevice(store, 1)
     await give(store, [other.grant, behind(other, other.grant, 'one')])
     const { envelope, id } = other.grant.signed
@@ -110,7 +110,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect(await isForked(store.reader, 1, other.did)).toBe(false)
   })
 
-  it('is reported only once, by the first node that detects it, before that node writes other events', async () => {
+  it('is recorded in a single device.forked event by the first node that detects it, and not again by the next node', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])
@@ -125,8 +125,8 @@ describe('a forked event chain (two events with one sequence number)', () => {
   })
 })
 
-describe('a fork report', () => {
-  it('takes effect only when both branches are stored and really conflict', async () => {
+describe('an event that reports another device’s forked chain', () => {
+  it('is accepted only when both branches that it names are stored and really conflict', async () => {
     const [other, liar] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     const [one, two] = tails.map(({ signed: { id, envelope } }) => ({ first: id, seq: envelope.seq, id }))
@@ -148,7 +148,7 @@ describe('a fork report', () => {
 })
 
 describe('a device whose event chain has forked', () => {
-  it('is revoked with both branches kept, even when they are equally long', async () => {
+  it('keeps the changes of both branches when it is revoked, and its later events are rejected', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])

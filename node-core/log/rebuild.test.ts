@@ -36,7 +36,7 @@ async function filled() {
 }
 
 describe('rebuilding derived tables from the log', () => {
-  it('applies every event once and finishes', async () => {
+  it('applies every event exactly once, and marks the tables as up to date', async () => {
     const { store, seen, remake, all } = await filled()
     const projection = seenProjection(1)
     expect(await outdated(store.storage, store.account.id, [projection])).toEqual([projection])
@@ -47,7 +47,7 @@ describe('rebuilding derived tables from the log', () => {
     expect(await seen()).toEqual(all)
   })
 
-  it('resumes after an interruption, also when the user requested it', async () => {
+  it('continues from the last applied event after an interruption, for both a first build and a forced rebuild', async () => {
     for (const again of [false, true]) {
       const { store, seen, remake, all } = await filled()
       const projection = seenProjection(1)
@@ -68,7 +68,7 @@ describe('rebuilding derived tables from the log', () => {
     }
   })
 
-  it('restarts when the version of the derived tables changes, and is not needed for a new account', async () => {
+  it('marks the tables as outdated when their version number increases, and then applies every event again', async () => {
     const { store, seen, remake, all } = await filled()
     await remake(seenProjection(1))
     const later = seenProjection(2)

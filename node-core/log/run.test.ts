@@ -37,7 +37,7 @@ const signed = async (other: Other, of = store) =>
     .map(({ envelope }) => isSigned(envelope))
 
 describe('a sequence of events covered by one signature', () => {
-  it('keeps only the signatures that were verified, and can still be synced on to other nodes', async () => {
+  it('is stored with only its last signature, and still verifies after syncing on to two more nodes', async () => {
     const other = await otherDevice(store, 1)
     const third = await secondNode(store, 'third')
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
@@ -52,7 +52,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems(third)).toEqual([])
   })
 
-  it('is authenticated by its newest signature, and earlier signatures are ignored and dropped', async () => {
+  it('is accepted when its last signature is valid, even if earlier ones are invalid or missing', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     expect(await codes([other.grant, spoilt(one), bare(two), three])).toEqual(['stored', 'stored', 'stored', 'stored'])
@@ -83,7 +83,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is not authenticated by the signature of an event that was rejected', async () => {
+  it('is stored only up to its last valid signature when the final signed event is rejected as future-dated', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     const ahead = other.make('library.tagged', tag('ahead'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] })
@@ -93,7 +93,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not authenticate device management events, which need their own signature', async () => {
+  it('is rejected when a device management event in it lacks a valid signature of its own', async () => {
     const other = await otherDevice(store, 1, ['read', 'write', 'grant'])
     const renamed = () => other.make('device.renamed', [{ device: other.did, name: 'another' }])
     await codes([other.grant])
@@ -104,7 +104,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await signed(other)).toEqual([true, true, true])
   })
 
-  it('stays verifiable when it spans several transactions or sync pages', async () => {
+  it('still verifies on a second node when it is 700 events long', async () => {
     const other = await otherDevice(store, 1)
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent
@@ -114,7 +114,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('can be read from the middle when the requester already has its start', async () => {
+  it('is sent from the first missing event when the requester already has its start', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 6)])
     const [first] = await eventsOf(store, { [other.did]: 3, [store.account.did]: 1, [store.account.device]: 1 })
@@ -171,14 +171,14 @@ describe('log verification', () => {
     expect(rows.length).toBe(1)
   }
 
-  it('detects events that no signature authenticates', async () => {
+  it('reports event-signature when the last event of a sequence has lost its signature', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`position = (SELECT max(position) FROM event)`)
     expect(await problems()).toEqual(['event-signature'])
   })
 
-  it('detects a grant without its own signature', async () => {
+  it('reports event-signature when a device authorization event has lost its own signature', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`type = 'device.granted' AND device = (SELECT id FROM device WHERE did = '${other.did}')`)

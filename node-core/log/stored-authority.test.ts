@@ -43,8 +43,8 @@ const readTypes = async () =>
 const problems = async () =>
   (await verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)).problems
 
-describe('a store', () => {
-  it('derives which devices may sign from the stored events alone', async () => {
+describe('device authorization in a stored log', () => {
+  it('is reconstructed from the stored account and device events alone', async () => {
     const phone = didOf(privateKeyOf(new Uint8Array(32).fill(7)))
     const grant: Grant = signGrant(
       {
@@ -76,7 +76,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('excludes events invalidated by a revocation from reads and derived tables, and still passes verification', async () => {
+  it('excludes events invalidated by a revocation from reads and derived tables, and the log still verifies', async () => {
     await edit('kept')
     const cut = await head()
     await edit('void')
@@ -90,7 +90,7 @@ describe('a store', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('needs no rebuild when a revocation invalidates no event, and accepts no more events from that device', async () => {
+  it('marks no table for a rebuild when a revocation invalidates no event, and rejects that device’s later writes', async () => {
     await edit('kept')
     await revokeByRoot(await head())
     expect(await store.writer.outdated(store.account.id)).toEqual([])
@@ -103,7 +103,7 @@ describe('a store', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('also invalidates the event at a revocation’s cutoff when its id differs from the one in the revocation', async () => {
+  it('also invalidates the event that a revocation names as the last valid one when the stored event has another id', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

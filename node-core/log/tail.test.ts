@@ -55,7 +55,7 @@ describe('following the event log', () => {
     expect(seen).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('stops when aborted, waiting or not, and leaves no waiter behind', async () => {
+  it('ends the iteration when its signal aborts while it waits for new events', async () => {
     const { tail, wakeups } = await followed()
     const stop = new AbortController()
     const seen: number[] = []

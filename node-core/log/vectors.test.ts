@@ -25,13 +25,13 @@ const owner = vectors.owner as Did
 const { events } = vectors
 
 describe('the test vectors in envelope.json', () => {
-  it('belong to the account in keys.json', () => {
+  it('use the account in keys.json, and the DIDs derived from their root and device keys', () => {
     expect(owner).toBe(keys.account.did)
     expect(didOf(root)).toBe(owner)
     expect(didOf(device)).toBe(vectors.device)
   })
 
-  it('match the device grant', () => {
+  it('match the bytes and signature computed for the device authorization', () => {
     const { fields, signature, unsigned, bytes: whole } = vectors.grant
     const { encryption: _e, ...rest } = fields
     const grant: Omit<Grant, 'sig'> = {
@@ -49,7 +49,7 @@ describe('the test vectors in envelope.json', () => {
     expect(verifyGrant({ ...parsed, capabilities: ['read', 'write'] })).toBe(false)
   })
 
-  it('match the chunks: 16 random bytes, then the value', () => {
+  it('match the encoded event payloads and their hashes', () => {
     const [genesis, grant] = events
     const successor = digestOf(publicBytesOf(privateKeyOf(deriveSeed(seedOf(keys.account.phrase), 'successor'))))
     expect(hex(chunkOf(encodeValue({ successor }), labelled('genesis')))).toBe(genesis?.chunk)
@@ -61,7 +61,7 @@ describe('the test vectors in envelope.json', () => {
     }
   })
 
-  it('match the envelopes, their ids and signatures', () => {
+  it('match the bytes, ids and signatures computed for the event headers', () => {
     const chains = emptyChains(owner)
     let prev: Uint8Array | null = null
     for (const { label, seq, time, type, chunkDigest, id, digest, signature, envelope, chunk } of events) {

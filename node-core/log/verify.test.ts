@@ -162,12 +162,12 @@ describe('verifying a log', () => {
         [0, 'event-sequence'],
       ],
     ],
-  ])('detects %s', async (_, sql, parameters, expected) => {
+  ])('reports the position and error code for %s', async (_, sql, parameters, expected) => {
     await change(sql, parameters)
     expect(await codes()).toEqual(expected)
   })
 
-  it('finds a changed envelope and a reordered log', async () => {
+  it('reports errors for an event with a changed header byte, and for two events whose positions were swapped', async () => {
     const rows = await store.reader.all<{ position: number; envelope: Uint8Array; id: Uint8Array }>(
       'SELECT position, envelope, id FROM event ORDER BY position',
     )

@@ -26,7 +26,7 @@ async function verified(store: TestStore, signal = new AbortController().signal)
 }
 
 describe('vivim doctor', () => {
-  it('reports progress, and finally what it checked', async () => {
+  it('streams the progress of verifying events and files, then their totals, and names a missing file as a problem', async () => {
     await using store = await testStore()
     const blob = (
       await store.blobs.put(
@@ -90,7 +90,7 @@ describe('vivim doctor', () => {
     }
   })
 
-  it('corrects the timestamps of future-dated events only', async () => {
+  it('re-dates the events stamped in the future to the current time, and changes nothing on a second run', async () => {
     await using store = await testStore()
     const newest = async () =>
       (await store.reader.get<{ newest: number }>('SELECT max(milliseconds) AS newest FROM event'))?.newest

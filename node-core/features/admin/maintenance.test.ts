@@ -81,14 +81,14 @@ describe('the cleanup of unused files', () => {
     expect(await counted()).toBe('a picture'.length)
   })
 
-  it('waits while an import runs', async () => {
+  it('removes no file while an import is running', async () => {
     const { clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     await begin({ importing: () => true })
     expect(await kept()).toEqual([true, true])
   })
 
-  it('is deferred on battery and runs when power returns', async () => {
+  it('removes nothing in power-saving mode, and removes the unused file once that mode ends', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     const workPolicy = createWorkPolicy()
@@ -114,15 +114,15 @@ describe('the cleanup of unused files', () => {
   })
 })
 
-it('retries a search index merge that conflicts with a rebuild', async () => {
+it('retries a search index merge that fails with a conflict error', async () => {
   const { begin } = await opened()
   let calls = 0
   await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))
   expect(calls).toBe(2)
 })
 
-describe('notes', () => {
-  it('are compacted once nobody is editing them', async () => {
+describe('compaction of a note’s edit history', () => {
+  it('runs only after a minute without edits, and leaves the text unchanged', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })
@@ -134,7 +134,7 @@ describe('notes', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('39')
   })
 
-  it('are compacted once background work resumes, however long ago they were edited', async () => {
+  it('runs once paused background work resumes, however long ago the note was edited', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })

@@ -3,7 +3,7 @@ import { fakeClock } from '../../../tests/kit/clock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createOperations } from './operations.ts'
 
-it('counts every failure but logs at most ten a minute, without their details', async () => {
+it('counts every failed operation in a metric, but logs at most ten a minute and omits the error message', async () => {
   const clock = fakeClock()
   const operations = createOperations(clock)
   const lines: object[] = []

@@ -5,7 +5,7 @@ const works = ['sync', 'files', 'maintenance'] as const
 const allowedOf = (workPolicy: ReturnType<typeof createWorkPolicy>) => works.filter((work) => workPolicy.allows(work))
 const never = new AbortController().signal
 
-it('allows all work by default, and restricts it by power level and by the userâ€™s pause', () => {
+it('allows only sync in power-saving mode, only maintenance when sync is off, and no background work when paused', () => {
   const workPolicy = createWorkPolicy()
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
   workPolicy.set({ level: 'saving', sync: true })
@@ -20,7 +20,7 @@ it('allows all work by default, and restricts it by power level and by the userâ
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('aborts background work when power saving disallows it, and triggers a poll only when waiting work can resume', async () => {
+it('aborts file transfers when power saving starts, and releases waiting work and requests one poll when it ends', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)

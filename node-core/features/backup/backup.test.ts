@@ -121,7 +121,7 @@ async function contentOf(node: TestStore, blob: BlobId) {
 }
 
 describe('a backup', () => {
-  it('restores everything, as a new device of the account', async () => {
+  it('restores the account’s content under a new device key, without the old machine’s sessions or watched folders', async () => {
     const { node, blob, phrase } = await filled()
     const before = await contentOf(node, blob)
     const done = await backupOf(node, at('a.backup'))
@@ -165,7 +165,7 @@ describe('a backup', () => {
     await expect(nodeIn(at('restored'), node.accountDeps.keychain)).rejects.toMatchObject({ code: 'keys-missing' })
   })
 
-  it('reveals nothing about its content, and leaves no temporary files', async () => {
+  it('contains no stored text, account id or recovery phrase in plaintext, and leaves no temporary files', async () => {
     const { node, phrase } = await filled()
     const names = await namesIn(at('data'))
     await backupOf(node, at('a.backup'))
@@ -210,7 +210,7 @@ describe('a backup', () => {
     expect(other.keyring.accounts.map((account) => account.did)).toEqual([node.account.did, did])
   })
 
-  it('is written only to a new file, one backup at a time', async () => {
+  it('is refused for a path that is taken, relative or in a missing folder, and only one of two backups to a path succeeds', async () => {
     const { node } = await filled()
     await writeFile(at('taken'), 'mine')
     await expect(backupOf(node, at('taken'))).rejects.toMatchObject({ code: 'already-there' })
@@ -233,7 +233,7 @@ describe('a backup that is downloaded', () => {
   const callOf = (node: TestStore, caller: 'session' | 'local' = 'session') =>
     ({ caller, capabilities: ['admin'], signal: never, account: node.account.did }) as const
 
-  it('matches a backup written to disk, and leaves no temporary files', async () => {
+  it('restores the same content as the original store, and leaves no temporary files', async () => {
     const { node, blob, phrase } = await filled()
     const names = await namesIn(at('data'))
     const download = await (await handlersOf(node))['backups.get']({}, callOf(node))
@@ -245,7 +245,7 @@ describe('a backup that is downloaded', () => {
     expect(await contentOf(await nodeIn(at('restored'), keychain), blob)).toEqual(await contentOf(node, blob))
   })
 
-  it('runs one at a time, and is aborted when the client disconnects', async () => {
+  it('blocks a second download with storage-busy, and is cancelled and cleaned up when the client disconnects', async () => {
     const { node } = await filled()
     const names = await namesIn(at('data'))
     const handlers = await handlersOf(node)
@@ -284,7 +284,7 @@ describe('a backup that is downloaded', () => {
 })
 
 describe('an invalid backup', () => {
-  it('is refused wherever it is damaged, and nothing of it is restored', async () => {
+  it('fails to restore and writes no data when a bit is flipped, it is truncated or a byte is appended', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
     const good = await readFile(at('good'))
@@ -324,7 +324,7 @@ describe('an invalid backup', () => {
     expect((await verifyBackup(at('good'), phrase)).manifest.accounts).toEqual([node.account.did])
   })
 
-  it('is rejected when its manifest is wrong or names files outside a store', async () => {
+  it('fails with backup-damaged when its manifest has a wrong hash or size, a duplicate, or a path outside the store', async () => {
     const { phrase } = await filled()
     const recovery = x25519Of(deriveSeed(seedOf(phrase), 'recovery')).publicKey
     const content = Buffer.from('content')
@@ -369,7 +369,7 @@ describe('an invalid backup', () => {
   })
 })
 
-describe('restoring', () => {
+describe('restoring a backup', () => {
   it('does not overwrite an existing store', async () => {
     const { node, blob, phrase } = await filled()
     await backupOf(node, at('a.backup'))

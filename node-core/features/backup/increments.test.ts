@@ -105,7 +105,7 @@ const blobsIn = async (directory: string) =>
     .sort()
 
 describe('backups into a folder', () => {
-  it('contain only new data, and together restore everything', async () => {
+  it('are incremental after the first, and each restores the store as it was when that backup was made', async () => {
     const whole = await backUp()
     await add('second', 'little')
     const second = await backUp()
@@ -210,7 +210,7 @@ describe('backups into a folder', () => {
 })
 
 describe('a full disk during a backup', () => {
-  it('is reported, leaves no partial file, and does not block the next backup once there is room', async ({ skip }) => {
+  it('fails with storage-full, leaves no partial file, and lets the next backup succeed once there is room', async ({ skip }) => {
     const small = at('small')
     await mkdir(small)
     const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'vivim-test', small])
@@ -247,7 +247,7 @@ describe('a full disk during a backup', () => {
 })
 
 describe('a chain of incremental backups', () => {
-  it('reports a missing or damaged backup and restores nothing', async () => {
+  it('fails to verify or restore when one of its backups is missing or damaged', async () => {
     const paths = [await backUp()]
     for (const key of ['second', 'third']) {
       await add(key, 'little')
@@ -288,7 +288,7 @@ describe('a chain of incremental backups', () => {
     expect(await codeOf(verifyBackup(at('empty'), phrase))).toBe('not-found')
   })
 
-  it('contains no device key, and restores as a new device with a working search index', async () => {
+  it('holds only the database and attachments, and restores the same account under a new device key', async () => {
     await backUp()
     await add('second', 'sesquipedalian')
     const { path } = await backUp()

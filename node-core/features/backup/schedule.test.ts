@@ -135,7 +135,7 @@ describe('scheduled backups', () => {
     expect(little.made).toEqual([])
   })
 
-  it('are retried hourly after a failure, and report its cause', async () => {
+  it('are retried an hour after a failure, and show the error code in their status until one succeeds', async () => {
     const at = setUp(daily)
     at.state.fails = new VivimError('storage-full')
     await at.pass(5)

@@ -57,7 +57,7 @@ const settled = {
   [join(aside, 'keychain.json')]: 'keys',
 }
 
-it('prepares a restored account next to an unused store, and replaces that store at the next start', async () => {
+it('leaves the current store in use while a restore is staged, then swaps it in and keeps the old store in a subfolder', async () => {
   const before = newPhrase(random)
   await stageRestore(partsFor(before), undefined)
   await applyStagedRestore(data, keepKeys)
@@ -80,7 +80,7 @@ it('prepares a restored account next to an unused store, and replaces that store
   expect(await applyStagedRestore(data, keepKeys)).toBeUndefined()
 })
 
-it('leaves no files when staging fails or is interrupted', async () => {
+it('leaves the data directory unchanged when preparing a restore fails or is interrupted', async () => {
   await put({ ...old, ...stays })
   await expect(stageRestore(partsFor('no words at all'), undefined)).rejects.toMatchObject({ code: 'phrase-invalid' })
   await expect(stageRestore(partsFor(newPhrase(random)), join(data, 'config.json'))).rejects.toMatchObject({
@@ -140,7 +140,7 @@ it('saves the old keys before replacing the data, and reports where the old data
   expect(await readRestoreNotice(data)).toBeUndefined()
 })
 
-it('cancels a restore even after the last byte of the backup is read', async () => {
+it('rejects with “cancelled” and leaves no files when a restore is aborted as late as saving the new keys', async () => {
   const calledOff = new AbortController()
   const keychain = new MemoryKeychain()
   const parts = { ...partsFor(newPhrase(random)), keychain, signal: calledOff.signal }

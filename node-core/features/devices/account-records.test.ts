@@ -96,7 +96,7 @@ describe('an account’s signed public record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('proves which root key is current, and takes precedence over a record signed under a stolen old root key', async () => {
+  it('supersedes a record forged with a stolen root key once that key is replaced, despite a lower sequence number', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
@@ -131,7 +131,7 @@ describe('an account’s signed public record', () => {
     expect(read(signRecord({ ...payload, roots }, store.account.deviceKey))).toBe('record-invalid')
   })
 
-  it('is rejected when signed without the publish capability or read for another account', async () => {
+  it('is rejected when its signing device lacks a valid authorization to publish, or it belongs to another account', async () => {
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
     const { account, deviceKey } = { account: store.account, deviceKey: store.account.deviceKey }

@@ -112,14 +112,14 @@ beforeEach(async () => {
 })
 const states = async () => (await at.call('devices.list', {})).items.map(({ did, name, state }) => [did, name, state])
 
-describe('devices', () => {
+describe('an account’s devices', () => {
   it('initially include only this node', async () => {
     const { items } = await at.call('devices.list', {})
     expect(items).toMatchObject([{ did: at.account.device, state: 'active', current: true, granter: at.account.did }])
     expect(at.may(at.account.device)).toEqual(['read', 'write', 'share'])
   })
 
-  it('are authorized by a grant signed with this node’s device key', async () => {
+  it('are authorized by a certificate (grant) signed with this node’s device key', async () => {
     const { device, grant } = await at.call('devices.grant', asked)
     expect(device).toMatchObject({ did: phone, name: 'Phone', state: 'invited', granter: at.account.device, lastSeen: null })
     const signed = grantSchema.parse(decode(Buffer.from(grant, 'base64url')))
@@ -131,7 +131,7 @@ describe('devices', () => {
     expect(await at.code('devices.grant', { ...asked, device: at.account.did })).toBe('already-there')
   })
 
-  it('keep their grant when authorized again with the same keys, unless revoked', async () => {
+  it('get their existing authorization back on a repeated request, and an error if revoked or asking for more rights', async () => {
     const first = await at.authorize(asked)
     expect(await at.authorize({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
@@ -149,12 +149,12 @@ describe('devices', () => {
     await expect(at.authorize(asked)).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
-  it('get no API access when their grant has only signing capabilities', async () => {
+  it('get only read access to the API when authorized to read, publish and authorize other devices', async () => {
     await at.call('devices.grant', { ...asked, capabilities: ['grant', 'publish', 'read'] })
     expect(at.may(phone)).toEqual(['read'])
   })
 
-  it('are revoked permanently, and their open connections end', async () => {
+  it('lose access and are disconnected when revoked, and cannot be authorized again', async () => {
     const { grant } = await at.call('devices.grant', asked)
     await at.begins(7, grantSchema.parse(decode(Buffer.from(grant, 'base64url'))))
     expect((await states())[1]).toEqual([phone, 'Phone', 'active'])
@@ -175,7 +175,7 @@ describe('devices', () => {
     expect(await at.code('devices.revoke', { device: at.account.device })).toBe('conflict')
   })
 
-  it('that the root key authorized are revoked with the root key or the recovery phrase', async () => {
+  it('that were authorized by the account’s root key can be revoked only while that key is available', async () => {
     const root = await rootKeyOf(at, at.account)
     if (!root) throw new Error('no root')
     const { did: issuer, key } = root
@@ -213,7 +213,7 @@ describe('devices', () => {
     expect(await at.code('devices.rename', { device: newDevice(9), name: 'x' })).toBe('not-found')
   })
 
-  it('lose access when their grant expires', async () => {
+  it('lose access and are listed as expired when their authorization reaches its expiry time', async () => {
     await at.call('devices.grant', { ...asked, expires: at.clock.now() + 1000 })
     expect(at.may(phone)).toEqual(['read', 'write'])
     const [[run, wait] = []] = [...at.timers]
@@ -226,7 +226,7 @@ describe('devices', () => {
     await expect.poll(() => at.gone).toEqual([phone])
   })
 
-  it('are reloaded after a device is authorized, but not after an import', async () => {
+  it('trigger a change notification when one is authorized, but not after a conversation import', async () => {
     expect(at.changes()).toBe(0)
     await at.import([{ source: 'chatgpt', key: 'a', title: 'A', messages: [] }])
     await at.authorization.refresh(at.account)

@@ -32,7 +32,7 @@ const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
   return (await store.reader.get('SELECT id FROM device WHERE did = ?', [device])) !== undefined
 }
 
-it('accepts an unknown device that presents a grant signed by the account’s root key', async () => {
+it('accepts an unknown device that presents an authorization signed by the account’s root key', async () => {
   const other = await otherDevice(store, 1)
   expect(await introduce(other.did, other.grant)).toBe(true)
   // A known device is not checked again.
@@ -40,7 +40,7 @@ it('accepts an unknown device that presents a grant signed by the account’s ro
   expect(given).toBe(1)
 })
 
-it('stores no event from an unknown device except a grant signed by the root key', async () => {
+it('stores no event from an unknown device except an authorization signed by the account’s root key', async () => {
   const [other, stranger] = [await otherDevice(store, 1), await otherDevice(store, 2)]
   const beginning = { seq: 1, prev: null }
   const [part] = other.grantPart

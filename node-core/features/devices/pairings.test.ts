@@ -69,9 +69,9 @@ const codeOf = async (work: () => unknown): Promise<string> => {
   }
 }
 
-describe('a pairing', () => {
+describe('a device pairing invitation', () => {
   it.each(['link', 'code'] as const)(
-    'can be claimed by %s, is shown for confirmation, and reports the confirmation to the claiming device',
+    'can be claimed by %s, waits for the user’s confirmation, then gives the device its signed authorization',
     async (way) => {
       const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
       expect(account).toBe(alice)
@@ -105,7 +105,7 @@ describe('a pairing', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('rejects a node that presents its own revoked grant and stays open for a new key', async () => {
+  it('rejects a node whose key was revoked with device-revoked, and can still be claimed with a new key', async () => {
     const { device } = claimOf(key)
     at.revoked.add(device)
     const grant: Grant = {
@@ -157,7 +157,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.confirm(alice, open.id, number))).toBe('not-found')
   })
 
-  it('can be confirmed again if storing the grant failed, and cannot be refused during confirmation', async () => {
+  it('cannot be cancelled while a confirmation is in progress, and can be confirmed again if that confirmation fails', async () => {
     const { ticket } = at.claim(secret, key)
     const number = numberOf(claimOf(key))
     const stuck = Promise.withResolvers<{ grant: string }>()
@@ -170,7 +170,7 @@ describe('a pairing', () => {
     expect(at.pairings.progress(ticket).state).toBe('confirmed')
   })
 
-  it('tells the device that it was refused, and closes', async () => {
+  it('shows “refused” to the claiming device once cancelled, and can no longer be confirmed or claimed', async () => {
     const { ticket } = at.claim(secret, key)
     expect(await codeOf(() => at.pairings.cancel(bob, open.id))).toBe('not-found')
     at.pairings.cancel(alice, open.id)
@@ -179,7 +179,7 @@ describe('a pairing', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires whether or not it was claimed, and stays readable for one more expiry period once confirmed', async () => {
+  it('expires when left unclaimed or unconfirmed for its lifetime, and reports a confirmation for one more lifetime', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -212,7 +212,7 @@ describe('a pairing', () => {
     expect(at.claim(next.code, newKey()).account).toBe(bob)
   })
 
-  it('counts toward a per-account limit, which evicts only that account’s oldest pairing', () => {
+  it('is evicted when its account has more than eight open, without affecting another account’s invitations', () => {
     const theirs = at.pairings.create(bob)
     for (let n = 0; n < 20; n++) at.pairings.create(alice)
     expect(at.pairings.list(alice)).toHaveLength(8)
@@ -221,7 +221,7 @@ describe('a pairing', () => {
 })
 
 describe('a pairing code', () => {
-  it('is parsed regardless of formatting', () => {
+  it('is parsed regardless of letter case, spaces, dashes and look-alike digits, and rejected when malformed', () => {
     const bytes = fc.stringMatching(/^[a-z2-7]{8}$/)
     const between = fc.constantFrom('', ' ', '-', ' – ', '\t')
     fc.assert(
@@ -238,7 +238,7 @@ describe('a pairing code', () => {
 })
 
 describe('a device’s verification number', () => {
-  it('is derived from both of its keys', () => {
+  it('has twelve digits, matches a known value, and changes when the device’s encryption key changes', () => {
     const { device, encryption } = claimOf(key)
     expect(fingerprintOf(device, encryption)).toMatch(/^\d{4} \d{4} \d{4}$/)
     expect(fingerprintOf(device, `${'A'.repeat(42)}E`)).not.toBe(fingerprintOf(device, encryption))

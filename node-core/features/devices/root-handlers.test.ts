@@ -78,8 +78,8 @@ const takes = async (events: readonly MadeEvent[], by: 'any' | 'none' = 'any') =
   (await store.writer.accept(store.account.id, events, by)).map(({ code }) => code)
 const rootIsHere = async () => (await rootKeyOf(store, store.account)) !== undefined
 
-describe('a root key kept offline', () => {
-  it('is absent from the keychain, and operations that need it use the recovery phrase instead', async () => {
+describe('an account’s root key kept offline', () => {
+  it('is removed from the keychain, so revoking a device that it authorized requires the recovery phrase', async () => {
     const phone = await otherDevice(store, 1)
     expect(await takes([phone.grant])).toEqual([undefined])
     const strangers = newPhrase(store.random)
@@ -102,7 +102,7 @@ describe('a root key kept offline', () => {
   })
 })
 
-describe('replacing the root key', () => {
+describe('replacing an account’s root key', () => {
   it('invalidates events that a thief signed with the old root key, and keeps the devices that the user lists', async () => {
     const phone = await otherDevice(store, 1, [...everything])
     const sold = await otherDevice(store, 2)
@@ -175,7 +175,7 @@ describe('replacing the root key', () => {
     })
   }
 
-  it('syncs to other nodes, and can be repeated', async () => {
+  it('takes effect on a second node after sync, and a second replacement revokes the devices that it does not keep', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const carried = async () => {
@@ -219,7 +219,7 @@ describe('replacing the root key', () => {
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
 
-  it('still works after two disconnected nodes both used the root key, or both replaced it', async () => {
+  it('leaves two nodes agreeing on device states after each revoked devices or replaced the key while disconnected', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const both = [store, second] as const
@@ -281,7 +281,7 @@ describe('replacing the root key', () => {
     }
   })
 
-  it('keeps the writes of a machine that missed the replacement, once it rejoins with the recovery phrase', async () => {
+  it('keeps the data of a machine left off the list of kept devices, once it rejoins with the recovery phrase', async () => {
     const second = await secondNode(store, 'second')
     const talk = (key: string, text: string) => ({
       source: 'chatgpt' as const,

@@ -27,8 +27,8 @@ async function bytesOf(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(pieces)
 }
 
-describe('an archive', () => {
-  it('round-trips its entries', async () => {
+describe('writing a ZIP archive', () => {
+  it('produces entries that read back with the same names and bytes, compressed or not', async () => {
     const content = fc.oneof(
       fc.uint8Array({ maxLength: 100 }),
       fc.integer({ min: 1, max: 200_000 }).map((n) => new Uint8Array(n).map((_, i) => (i * i) >> 7)),
@@ -66,37 +66,40 @@ describe('an archive', () => {
     expect(read.at(-1)?.path).toBe('f65539')
   })
 
-  it.skipIf(spawnSync('python3', ['--version']).status !== 0)('can be read by other programs', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'vivim-zip-'))
-    try {
-      const path = join(folder, 'a.zip')
-      const large = new Uint8Array(700_000).fill(65)
-      await writeFile(
-        path,
-        await bytesOf(
-          archiveOf(
-            from([
-              entry('a.txt', [Buffer.from('hello')]),
-              entry('b', [large]),
-              entry('c', [large], { compress: false }),
-              entry('d', [large], { size: 2 ** 33 }),
-            ]),
+  it.skipIf(spawnSync('python3', ['--version']).status !== 0)(
+    'produces a file that Python’s zipfile reads with the right names, sizes and dates',
+    async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'vivim-zip-'))
+      try {
+        const path = join(folder, 'a.zip')
+        const large = new Uint8Array(700_000).fill(65)
+        await writeFile(
+          path,
+          await bytesOf(
+            archiveOf(
+              from([
+                entry('a.txt', [Buffer.from('hello')]),
+                entry('b', [large]),
+                entry('c', [large], { compress: false }),
+                entry('d', [large], { size: 2 ** 33 }),
+              ]),
+            ),
           ),
-        ),
-      )
-      const script =
-        'import sys,zipfile; z=zipfile.ZipFile(sys.argv[1]); print(z.testzip(), [(i.filename, i.file_size, i.date_time) for i in z.infolist()])'
-      const { stdout } = spawnSync('python3', ['-c', script, path], { encoding: 'utf8' })
-      const when = '(2026, 5, 1, 12, 30, 8)'
-      expect(stdout.trim()).toBe(
-        `None [('a.txt', 5, ${when}), ('b', 700000, ${when}), ('c', 700000, ${when}), ('d', 700000, ${when})]`,
-      )
-    } finally {
-      await rm(folder, { recursive: true })
-    }
-  })
+        )
+        const script =
+          'import sys,zipfile; z=zipfile.ZipFile(sys.argv[1]); print(z.testzip(), [(i.filename, i.file_size, i.date_time) for i in z.infolist()])'
+        const { stdout } = spawnSync('python3', ['-c', script, path], { encoding: 'utf8' })
+        const when = '(2026, 5, 1, 12, 30, 8)'
+        expect(stdout.trim()).toBe(
+          `None [('a.txt', 5, ${when}), ('b', 700000, ${when}), ('c', 700000, ${when}), ('d', 700000, ${when})]`,
+        )
+      } finally {
+        await rm(folder, { recursive: true })
+      }
+    },
+  )
 
-  it('opens each file lazily, and closes it when the reader stops', async () => {
+  it('requests entries one at a time, and closes the open entry when the consumer stops reading', async () => {
     const seen: string[] = []
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       try {
@@ -123,7 +126,7 @@ describe('an archive', () => {
     expect(seen).toEqual(['second', 'closed', 'ended'])
   })
 
-  it('fails with the error of a failing entry, or when cancelled', async () => {
+  it('rejects with the error thrown by an entry’s content stream, or with “cancelled” when aborted', async () => {
     const broken = async function* (): AsyncGenerator<Uint8Array> {
       yield new Uint8Array(400_000)
       throw new VivimError('storage-busy')

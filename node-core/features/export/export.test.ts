@@ -11,8 +11,8 @@ import { detectFormat } from '../imports/formats/index.ts'
 import { vivim } from '../imports/formats/vivim/vivim.ts'
 import { validateSource } from '../imports/reading/check.ts'
 
-describe('an export', () => {
-  it('contains readable pages, exact JSON, files and the user’s annotations', async () => {
+describe('a library export', () => {
+  it('contains conversations as Markdown and JSON, their attachments, and the user’s notes and tags', async () => {
     await using node = await testStore({ seed: 1 })
     const blob = await node.put(Buffer.from('PNG bytes'))
     const intake = node.intake()
@@ -193,7 +193,7 @@ describe('an export', () => {
     expect((await importInto(node, bytes)).conversations).toMatchObject({ imported: 0, updated: 0, unchanged: 2 })
   })
 
-  it('round-trips any conversation', async () => {
+  it('is read back by the importer as the same conversations, for randomly generated ones', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
         await using node = await testStore({ seed: 4 })

@@ -13,19 +13,19 @@ describe('message parts exported as Markdown', () => {
     expect(fenced('a ```` b', 'c++')).toBe('`````c++\na ```` b\n`````')
     expect(fenced('x\n', 'a b')).toBe('```\nx\n```')
   })
-  it('cannot break out of their collapsed section', () => {
+  it('have their HTML tags escaped inside a <details> section, so that they cannot close it', () => {
     expect(partMarkdown({ type: 'reasoning', text: 'a</details><DETAILS>', summary: '<b>' }, () => undefined)).toBe(
       '<details>\n<summary>&lt;b&gt;</summary>\n\na&lt;/details>&lt;DETAILS>\n\n</details>',
     )
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined, true)).toBe('&lt;/details>')
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined)).toBe('</details>')
   })
-  it('link only to files that exist', () => {
+  it('link to an attachment that exists, and show “file unavailable” for one that does not', () => {
     expect(partMarkdown(file, () => '../blobs/x y.pdf')).toBe('[a \\[1\\].pdf](../blobs/x%20y.pdf)')
     expect(partMarkdown({ ...file, kind: 'image', text: 'seen' }, () => '../b')).toContain('![a \\[1\\].pdf](../b)\n\n<details>')
     expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (file unavailable)*')
   })
-  it('render a quotation together with its source', () => {
+  it('render a quotation as a block quote followed by a link to its source', () => {
     expect(partMarkdown({ type: 'quote', text: 'a\nb', title: 'T', url: 'https://x/>y' }, () => undefined)).toBe(
       '> a\n> b\n>\n> — [T](<https://x/%3Ey>)',
     )

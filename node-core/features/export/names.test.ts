@@ -24,13 +24,13 @@ describe('exported file names', () => {
       ),
     )
   })
-  it('keep as much of the title as possible', () => {
+  it('consist of the date, the title without unsafe characters and a short id, with defaults for a missing date or title', () => {
     expect(fileNameOf(id, 'What is a/b: “x”?', Date.UTC(2026, 4, 1))).toBe('2026-05-01 What is a b “x” abcdefghij')
     expect(fileNameOf(id, ' ..', null)).toBe('undated Untitled abcdefghij')
     expect(safeTitle('CON\u202e\n\ttab')).toBe('CON tab')
     expect(dateOf(9e15)).toBeUndefined()
   })
-  it('of blobs have an extension, and are recognized as attachments', () => {
+  it('of attachments take their extension from the original name or media type, and fall back to .bin', () => {
     expect(blobPathOf(blob, 'My.Photo.JPEG', 'image/png')).toBe(`blobs/${blob}.jpeg`)
     expect(blobPathOf(blob, 'no ending', 'image/png')).toBe(`blobs/${blob}.png`)
     expect(blobPathOf(blob, 'x.../../evil', 'constructor')).toBe(`blobs/${blob}.bin`)

@@ -55,7 +55,7 @@ describe('an export with omitted content', () => {
     })
   })
 
-  it('lists unreadable items, and exports the rest in importable form', async () => {
+  it('lists missing files and damaged messages in its manifest, and the rest can still be imported', async () => {
     await using node = await testStore({ seed: 6 })
     const gone = await node.put(Buffer.from('gone'))
     const intake = node.intake()
@@ -95,7 +95,7 @@ describe('an export with omitted content', () => {
     })
   })
 
-  it('stops when the client stops reading', async () => {
+  it('ends with a “cancelled” error when the client aborts the download', async () => {
     await using node = await testStore({ seed: 8 })
     const intake = node.intake()
     for (let n = 0; n < 40; n++)

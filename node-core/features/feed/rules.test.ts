@@ -4,7 +4,7 @@ import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
 import { mergePages, type PageSource } from './merge-pages.ts'
 import { mentionsHandle } from './rules.ts'
 
-it('pages through merged lists in order, with nothing lost or repeated at equal times', async () => {
+it('pages through two merged feeds newest first, without losing or repeating items that have equal timestamps', async () => {
   type Item = { at: number; id: string }
   const newestFirst = (items: Item[]) => items.toSorted((a, b) => b.at - a.at)
   const sourceOf =
@@ -53,7 +53,7 @@ it('finds mentions, but not e-mail addresses or profile links', () => {
   expect([true, false].map((isPublic) => mentionsHandle('@bob', 'bob@a.example', isPublic))).toEqual([false, true])
 })
 
-it('finds a bounded number of distinct names in any text', () => {
+it('extracts at most 20 hashtags and 20 mentions from any text, without duplicates', () => {
   const text = fc.string({ unit: fc.constantFrom(...'#@`.:aÉ1\ud800', ' #', ' @'), maxLength: 2000, size: 'max' })
   fc.assert(
     fc.property(text, (given) =>

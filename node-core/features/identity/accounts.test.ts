@@ -35,7 +35,7 @@ describe('accounts', () => {
   const events = async () =>
     (await storage.all<{ type: string }>('SELECT type FROM event ORDER BY account, position')).map(({ type }) => type)
 
-  it('can be created concurrently, once per recovery phrase', async () => {
+  it('get consecutive ids when created concurrently, and a second one from the same recovery phrase is rejected', async () => {
     const deps = parts()
     const results = await Promise.allSettled(
       [undefined, stranger, stranger, undefined].map((given) => createAccount(deps, given)),
@@ -49,7 +49,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(3)
   })
 
-  it('begin their log with the genesis event and this device’s grant', async () => {
+  it('start their event log with an account-creation event and this device’s authorization, and add none on reopening', async () => {
     const account = await createAccount(parts())
     expect(await events()).toEqual(['account.created', 'device.granted'])
     const { sealer } = createKeyringOf(account)
@@ -76,7 +76,7 @@ describe('accounts', () => {
     expect(await events()).toEqual(['account.created', 'device.granted'])
   })
 
-  it('are isolated from each other', async () => {
+  it('have separate keys, so that one cannot decrypt another’s data', async () => {
     const a = await createAccount(parts())
     const b = await createAccount(parts())
     expect(b.id).not.toBe(a.id)
@@ -126,7 +126,7 @@ describe('accounts', () => {
     expect(vectors.account.genesis.envelope).toBe(String((here[0] as { envelope: string }).envelope).toLowerCase())
   })
 
-  it('stay closed until they are recovered when their keys are missing, and do not get new keys', async () => {
+  it('fail to open with keys-missing when the keychain is empty, and decrypt their data again after recovery by phrase', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     const keys = await storage.all('SELECT kind, number, by_recovery FROM data_key ORDER BY kind, number')
@@ -158,7 +158,7 @@ describe('accounts', () => {
     expect(missing).toEqual([a.did])
   })
 
-  it('do not open with another account’s keys, nor with a damaged entry', async () => {
+  it('fail to open when their keychain entry has the wrong encryption key or is corrupt', async () => {
     const account = await createAccount(parts())
     const entry = keychainEntryName(account.device)
     const bundle = decodeBundle((await keychain.get(entry)) ?? new Uint8Array())
@@ -168,7 +168,7 @@ describe('accounts', () => {
     await expect(openAccounts(parts())).rejects.toMatchObject({ code: 'keychain-corrupt' })
   })
 
-  it('have secrets small enough for the keychain with the lowest size limit', async () => {
+  it('have a keychain entry smaller than 1,024 bytes, so that it fits every system’s keychain', async () => {
     const account = await createAccount(parts())
     const entry = await keychain.get(keychainEntryName(account.device))
     expect(entry?.length).toBeLessThan(1024)

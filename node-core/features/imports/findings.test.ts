@@ -36,7 +36,7 @@ it('reports an import problem with its location, reason code and message', () =>
   expect(findingOf({ ref: 'x'.repeat(1000), reason: importReason('empty') }).ref).toHaveLength(301)
 })
 
-it('shows import reports from earlier versions with their messages unchanged', () => {
+it('converts the plain-text warnings of an import report from an earlier version, keeping their wording', () => {
   expect(upgradeStoredReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
     ...report,
     warnings: [{ ref: '', reason: 'a.json: something was put right' }],
@@ -44,7 +44,7 @@ it('shows import reports from earlier versions with their messages unchanged', (
   })
 })
 
-it('reports for each import whether the export was read completely', () => {
+it('marks an older import report as incomplete if it was cancelled or interrupted, and keeps an existing “complete” flag', () => {
   for (const state of ['cancelled', 'interrupted'] as const)
     expect(upgradeStoredReport({ ...report, state, warnings: [] }).complete).toBe(false)
   expect(upgradeStoredReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)

@@ -27,7 +27,7 @@ async function packed(files: AsyncIterable<{ name: string; bytes: AsyncIterable<
 }
 
 describe('a folder uploaded file by file', () => {
-  it('is packed with its original paths', async () => {
+  it('is packed into an archive with each file’s original path and content', async () => {
     const names = ['projects/-home-me/a.jsonl', 'projects/-home-me/b.jsonl', 'projects/ü/日本.jsonl']
     expect(await packed(filesOf(...names, ['projects/empty', '']))).toEqual({
       ...Object.fromEntries(names.map((name) => [name, `in ${name}`])),
@@ -41,9 +41,12 @@ describe('a folder uploaded file by file', () => {
     expect(Object.keys(await packed(filesOf(...names)))).toEqual(kept)
   })
 
-  it.each(['../a', 'a/../../b', '/etc/passwd', 'C:\\a', 'a\\b', 'a\0b', '', 'a/', '.'])('refuses the name %j', async (name) => {
-    await expect(packed(filesOf('fine', name))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))
-  })
+  it.each(['../a', 'a/../../b', '/etc/passwd', 'C:\\a', 'a\\b', 'a\0b', '', 'a/', '.'])(
+    'fails with import-unsafe-name for the file name %j',
+    async (name) => {
+      await expect(packed(filesOf('fine', name))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))
+    },
+  )
 
   it('rejects duplicate names, too many files and an empty upload', async () => {
     await expect(packed(filesOf('a/b', 'a//./b'))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))

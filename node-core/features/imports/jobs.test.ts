@@ -112,7 +112,7 @@ describe('import jobs', () => {
     await jobs.close()
   })
 
-  it('accept an upload, keep it encrypted while queued, and produce a report', async () => {
+  it('keep an upload encrypted on disk until it is imported, then delete it and produce a report', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs, over, ends } = make({ gate })
     const { id, state } = await jobs.receive(store.account, 'conversations.json', stream(exportOf('Quinces', 'Medlars')))
@@ -157,7 +157,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A', 'B'])
   })
 
-  it('keep nothing from an empty, truncated or failed upload', async () => {
+  it('leave no temporary file or conversation after an empty, aborted or unrecognized upload', async () => {
     const { jobs, over } = make()
     await expect(jobs.receive(store.account, 'x', stream())).rejects.toMatchObject({ code: 'import-empty' })
     await expect(jobs.receive(store.account, 'x', stream(Buffer.from('[{'), new VivimError('cancelled')))).rejects.toMatchObject({
@@ -174,7 +174,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
   })
 
-  it('hide the conversations imported before a failure', async () => {
+  it('show none of their conversations when the file turns out to be damaged partway through', async () => {
     const source = sourceOf({ 'conversations.json': exportOf('A').toString() })
     const file = source.files[0]
     let reads = 0
@@ -220,7 +220,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toHaveLength(2)
   })
 
-  it('resume without creating duplicates', async () => {
+  it('can be resumed after cancellation, and import each conversation only once', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const { id } = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
@@ -284,7 +284,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
   })
 
-  it('finish even when their result cannot be stored, and the next job runs', async () => {
+  it('are marked interrupted when a full disk prevents saving their result, and complete at the next start', async () => {
     let full = false
     const append = store.writer.append
     store.writer.append = (account, changes, root) =>
@@ -314,7 +314,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('can be resumed or undone without a restart once the disk has room', async () => {
+  it('that a full disk interrupted can be resumed or undone without a restart once there is room', async () => {
     let full = false
     const append = store.writer.append
     store.writer.append = (account, changes, root) =>
@@ -343,7 +343,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('stay marked as failed after a rollback, even if the disk accepts no more writes', async () => {
+  it('that failed stay failed and are not resumed at the next start, even if the disk filled up right after the rollback', async () => {
     const { jobs, over } = make()
     const write = store.writer.write
     const append = store.writer.append
@@ -392,7 +392,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A', 'B'])
   })
 
-  it('report progress in a stream that ends with the job', async () => {
+  it('stream progress events, ending with a single “done” event that carries the result', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs } = make({ gate })
     const dispatch = dispatchOf(jobs)
@@ -429,7 +429,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('leave no orphaned temporary upload files', async () => {
+  it('keep their temporary upload file when a cleanup deletes the unreferenced ones', async () => {
     mkdirSync(join(folder.path, 'staging'))
     writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
     const { gate, inProgress, open } = gates()

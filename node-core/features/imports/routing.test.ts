@@ -229,7 +229,7 @@ it('imports the exports of several services from one folder, and lists the unrec
   expect(report).toMatchObject({ warnings: [{ ref: 'cat.png' }], conversations: { unreadable: [{ ref: 'odd.json' }] } })
 })
 
-it('reports a broken line and recovers the record appended to it', async () => {
+it('lists a truncated JSONL line as unreadable, and still imports the complete record appended on the same line', async () => {
   expect(await imported({ 'a.jsonl': jsonl(why, `{"uuid":"cu${JSON.stringify(because)}`) })).toMatchObject({
     shown: [exchange('claude-code')],
     report: { conversations: { unreadable: [{ ref: 'a.jsonl line 2' }] } },
@@ -274,7 +274,7 @@ it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
   },
 )
 
-it('reads Q and A as speakers, but not inside a transcript that has other labels', async () => {
+it('treats “Q:” and “A:” as speaker labels, except in a transcript that already uses other labels', async () => {
   for (const text of ['**Q:** Why\n\n**A:** Because', 'Q: Why\nA: Because', '## Q\nWhy\n## A\nBecause'])
     expect((await imported({ 'chat.md': text })).shown).toEqual([exchange('transcript')])
   const { shown } = await imported({ 'quiz.md': 'Question: Quiz\nAnswer: Pick one\nQ: Colour?\nA: Red' })

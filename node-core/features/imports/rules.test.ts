@@ -32,10 +32,10 @@ describe('a conversation’s active branch', () => {
     expect(ids(activePath(conversation(fork)))).toBe('a b')
     expect(ids(activePath(conversation(fork, 'gone')))).toBe('a b')
   })
-  it('chooses the last of several equally new leaves', () => {
+  it('ends at the last listed leaf when no leaf is newer than the others', () => {
     expect(ids(activePath(conversation([message('a', null), message('b', 'a'), message('c', 'a')])))).toBe('a c')
   })
-  it('gives a message without a time the time of its parent', () => {
+  it('treats a message without a timestamp as being as new as its parent', () => {
     const messages = [
       message('a', null, { time: 1 }),
       message('b', 'a', { time: 9 }),
@@ -44,11 +44,11 @@ describe('a conversation’s active branch', () => {
     ]
     expect(ids(activePath(conversation(messages)))).toBe('a b')
   })
-  it('stops when the parent links form a cycle', () => {
+  it('has a finite length when the parent links form a cycle', () => {
     const path = activePath(conversation([message('a', 'b'), message('b', 'a')]))
     expect(path.length).toBeLessThanOrEqual(2)
   })
-  it('is empty without messages', () => {
+  it('is empty for a conversation without messages', () => {
     expect(activePath(conversation([]))).toEqual([])
   })
 })

@@ -75,7 +75,7 @@ const essence = (state: ConversationState) => ({
 })
 
 describe('merging imported versions of a conversation', () => {
-  it('is independent of order and repetition', () => {
+  it('gives the same result in any order, and when some versions are repeated', () => {
     fc.assert(
       fc.property(
         contributions.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all.slice(0, 2)]))),
@@ -89,7 +89,7 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('never lets older or absent values override newer ones', () => {
+  it('takes each field from the newest version that has it, and keeps the messages of every version', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const newest = all.reduce((best, one) => (one.stamp.updated >= best.stamp.updated ? one : best))
@@ -110,7 +110,7 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('gives new search document numbers only to changed messages, and reports the obsolete numbers', () => {
+  it('assigns a new search index id to each changed message, and returns the ids that it replaces', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')
@@ -163,7 +163,7 @@ describe('merging imported versions of a conversation', () => {
   })
 })
 
-describe('merging edits', () => {
+describe('merging the user’s edits of a conversation', () => {
   const edit = fc.record({
     edits: fc.record(
       { title: fc.option(fc.constantFrom('x', 'y')), archived: fc.option(fc.boolean()), starred: fc.option(fc.boolean()) },
@@ -206,7 +206,7 @@ describe('merging edits', () => {
   })
 })
 
-describe('two simultaneous events from one device', () => {
+describe('two edits or imports from one device with the same timestamp', () => {
   it('give the same result whichever is applied first', () => {
     const time = [5, 0] as const
     const edits = [

@@ -17,7 +17,7 @@ const textOf = async (conversation: string) => {
   return items.map(({ role, parts }) => ({ role, parts }))
 }
 
-describe('a snippet', () => {
+describe('a captured text snippet', () => {
   it('is a one-message conversation that can be searched, tagged, listed and deleted', async () => {
     const text = 'The shuttle needs **new bobbins** before Friday.\n'
     const kept = await store.call('library.capture', { text, title: 'Errands', tags: ['loom', 'shopping'] })
@@ -94,7 +94,7 @@ describe('a snippet', () => {
     expect(await store.call('library.capture', { text: '語'.repeat(MAX_SNIPPET_LENGTH) })).toMatchObject({ messages: 1 })
   })
 
-  it('preserves any text exactly', async () => {
+  it('reads back with its text unchanged for arbitrary Unicode input', async () => {
     const any = fc.string({ unit: 'binary', minLength: 1, maxLength: 300 }).filter((text) => text.trim() !== '')
     await fc.assert(
       fc.asyncProperty(any, fc.option(any, { nil: undefined }), async (text, title) => {

@@ -17,7 +17,7 @@ const labelled = (label: string) => (length: number) =>
   Uint8Array.from(createHash('sha256').update(label).digest().subarray(0, length))
 
 describe('the test vectors in ids.json', () => {
-  it('match the ids of conversations, messages and units', () => {
+  it('match the ids computed for conversations, messages and content blocks', () => {
     for (const { source, key, bytes, id } of vectors.conversations) {
       const made = conversationIdFor(owner, source as Source, key)
       expect(Buffer.from(made).toString('hex')).toBe(bytes)
@@ -34,13 +34,13 @@ describe('the test vectors in ids.json', () => {
     expect(unitIdOf(made, index)).toBe(id)
   })
 
-  it('match the initial update of a new note', () => {
+  it('match the first Yjs update computed for a new note', () => {
     const { id, text, client, update } = vectors.note
     expect(firstClient(id, text)).toBe(client)
     expect(initialNoteUpdates(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
   })
 
-  it('give different ids to different accounts', () => {
+  it('do not apply to another account, which gets a different id for the same conversation', () => {
     const other = 'did:key:z6MkjdtgAQB5ZEd1a5AvDc2pM45mKm5G9mFD8EnXc1TJRDt3' as Did
     expect(toBase32(conversationIdFor(other, 'chatgpt', 'a'))).not.toBe(toBase32(conversationIdFor(owner, 'chatgpt', 'a')))
   })
@@ -49,7 +49,7 @@ describe('the test vectors in ids.json', () => {
 describe('the imported conversation in the test vectors of envelope.json', () => {
   const written = envelope.events.find(({ label }) => label === 'contribution')
 
-  it('matches the encoded conversation', async () => {
+  it('has the same bytes as the encoder produces for that conversation', async () => {
     const conversation = envelope.conversation as Conversation
     const encoded = await encodeConversation(conversation, async () => 'none')
     const meta = {

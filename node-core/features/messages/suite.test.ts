@@ -6,7 +6,7 @@ import { SUITE, suite } from './suite.ts'
 const standard = await getCiphersuiteImpl(getCiphersuiteFromName(SUITE))
 const bytes = (length: number) => new Uint8Array(randomBytes(length))
 
-it('computes the same values as the MLS library’s own cipher suite', async () => {
+it('the MLS cipher suite computes the same hashes, keys, ciphertexts and signatures as the MLS library’s own', async () => {
   const [key, nonce, data] = [bytes(32), bytes(12), bytes(100)]
   const { signKey } = await standard.signature.keygen()
   const results = ({ hash, kdf, hpke, signature }: typeof suite) =>
@@ -22,7 +22,7 @@ it('computes the same values as the MLS library’s own cipher suite', async () 
   expect(await results(suite)).toEqual(await results(standard))
 })
 
-it('rejects modified data in the MLS cipher suite', async () => {
+it('the MLS cipher suite fails decryption, signature checks and MAC checks when the data was modified', async () => {
   const [key, nonce, data, other] = [bytes(16), bytes(12), bytes(100), bytes(100)]
   const sealed = await standard.hpke.encryptAead(key, nonce, data, data)
   expect(await suite.hpke.decryptAead(key, nonce, data, sealed)).toEqual(data)

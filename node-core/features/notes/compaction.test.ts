@@ -38,7 +38,7 @@ async function act(
   }
 }
 
-it('replicas of a note converge, keep all edits and pass verification, at whatever points the note was compacted', async () => {
+it('two nodes end with the same notes and valid logs after any sequence of edits, syncs and history compactions', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
       const first = await testStore({ seed: 'one' })

@@ -6,7 +6,7 @@ import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../cont
 import { conversationIdFor } from '../library/ids.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
-it('lists one target’s tags, and also its children’s tags when “within” is set', async () => {
+it('lists the tags of a conversation or message, and also those of its messages and blocks when “within” is set', async () => {
   const store = await testStore()
   await store.import([
     {
@@ -67,8 +67,8 @@ describe('a note with a client-chosen id', () => {
   })
 })
 
-describe('notes written at the same time', () => {
-  it('are batched into shared events, but can be listed, searched, edited and deleted individually', async () => {
+describe('notes created concurrently', () => {
+  it('are batched into fewer log events, but can be listed, searched, edited and deleted individually', async () => {
     await using store = await testStore()
     const count = async (sql: string) => (await store.reader.get<{ n: number }>(`SELECT count(*) AS n FROM ${sql}`))?.n ?? 0
     const listed = async () => (await store.call('notes.list', {})).items.map(({ text }) => text).sort()
@@ -88,7 +88,7 @@ describe('notes written at the same time', () => {
     expect(found.items.map(({ snippet }) => snippet.text)).toEqual(['douglas 🌲'])
   })
 
-  it('are stored even when one of them fails', async () => {
+  it('are stored even when one of them is rejected for exceeding the quota', async () => {
     await using store = await testStore()
     await store.writer.write([{ sql: 'UPDATE account SET quota = ?', parameters: [10_000] }])
     const large = Buffer.from(store.random(30_000)).toString('base64')

@@ -44,8 +44,8 @@ const typed = (text: string): string => {
   return Buffer.from(Y.encodeStateAsUpdate(doc)).toString('base64url')
 }
 
-describe('notes over live connections', () => {
-  it('send the document first and then other editors’ changes, reusing one message object for all subscribers', async () => {
+describe('a subscription to a note’s live edits', () => {
+  it('receives the document first and then other editors’ changes, as one message object shared by all subscribers', async () => {
     const { note, connect, settled, store } = await opened()
     const [writer, one, two] = [connect(), connect(['read']), connect(['read'])]
     for (const each of [writer, one, two]) await each.say({ do: 'follow', note })
@@ -62,7 +62,7 @@ describe('notes over live connections', () => {
     expect((await store.call('notes.get', { note })).text).toMatch(/more /)
   })
 
-  it('are unsubscribed by a leave message or by disconnecting', async () => {
+  it('ends on a leave message or a disconnect, and the other editors are told', async () => {
     const { note, connect, settled } = await opened()
     const [one, two, three] = [connect(), connect(), connect()]
     for (const each of [one, two, three]) await each.say({ do: 'follow', note })
@@ -76,7 +76,7 @@ describe('notes over live connections', () => {
     expect(two.sent.at(-1)?.payload).toMatchObject({ event: 'opened', data: { others: [{ name: 'a browser' }] } })
   })
 
-  it('reject changes that are malformed, from a read-only session, or to a note that is not open', async () => {
+  it('rejects a malformed message, and a change from a read-only session or to a note that is not subscribed', async () => {
     const { note, connect } = await opened()
     const [reader, writer] = [connect(['read']), connect()]
     await reader.say({ do: 'follow', note })

@@ -62,7 +62,7 @@ describe('a note that is open on several devices', () => {
     expect(await written(store)).toBe(1 + 2)
   })
 
-  it('merges and broadcasts changes that were made outside the live connection', async () => {
+  it('merges an update made through the notes API with an open editor’s unsaved text', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'mine ')
@@ -110,7 +110,7 @@ describe('a note that is open on several devices', () => {
     await notePage(store, live, other.id, 2)
   })
 
-  it('is saved in full when a revocation removed its earlier updates from the log', async () => {
+  it('is saved with its full text when its stored copy was removed while it was being edited', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'my ')
@@ -123,7 +123,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('all my begin')
   })
 
-  it('reports the other editors’ cursors, and when an editor leaves', async () => {
+  it('sends a new editor the others’ cursor positions, and a “left” event when one disconnects', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const caret = { anchor: 'AAA', head: 'AAB' }
@@ -139,7 +139,7 @@ describe('a note that is open on several devices', () => {
     expect(two.received.at(-1)).toEqual({ event: 'left', data: { peer } })
   })
 
-  it('keeps changes that could not be saved, reports the failure, and retries', async () => {
+  it('sends an “unsaved” event when a save fails, and saves the changes on a later retry', async () => {
     let full = true
     const { store, live, time, note, errors } = await opened()
     const failing = createLiveNotes({

@@ -129,7 +129,7 @@ function seenBy({ received }: Page) {
 }
 
 describe('a note that is open at two nodes', () => {
-  it('updates both nodes immediately, and only the node that made an edit logs it', async () => {
+  it('shows each edit on both nodes before it is saved, and both store the merged text after a pause', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -198,7 +198,7 @@ describe('a note that is open at two nodes', () => {
     expect(follows()).toEqual([1, 2, 3])
   })
 
-  it('disconnects a signed-out peer immediately', async () => {
+  it('stops exchanging edits with the other node as soon as that node’s session is ended', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)

@@ -30,7 +30,7 @@ async function opened(store: TestStore): Promise<{ conversation: ConversationId;
 }
 const versions = async (store: TestStore, target: UnitId) => (await store.call('notes.list', { target })).items
 
-describe('the user’s edit of a content block', () => {
+describe('the user’s edit of a block of an imported message', () => {
   it('starts from the displayed text, is searchable and editable, and restores the original when deleted', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
@@ -74,8 +74,8 @@ describe('the user’s edit of a content block', () => {
   })
 })
 
-describe('an export', () => {
-  it('keeps the user’s edit, which stays editable after import', async () => {
+describe('importing an export with an edited message block', () => {
+  it('restores the user’s edit, which can then be edited further', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
     const { unit } = await opened(store)
@@ -89,7 +89,7 @@ describe('an export', () => {
   })
 })
 
-describe('rebasing an edit', () => {
+describe('rebasing the user’s edit onto a changed original text', () => {
   it('keeps both changes when they do not overlap, and the user’s when they do', () => {
     expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
     expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('makes two reconciliation trees equal from a given key epoch onward, and copies no item from earlier epochs', async () => {
+it('two hash trees hold the same items from a given epoch onward after reconciling, and earlier epochs are untouched', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -42,7 +42,7 @@ it('keeps an item deleted when the peer has the same or an older version of it',
   expect(tree.get('post')?.removed).toBe(true)
 })
 
-it('transfers few items to find ten differences among 20,000', async () => {
+it('transfers fewer than 120 items to reconcile two sets of 20,000 that differ in ten', async () => {
   const [a, b] = [createTree(), createTree()]
   for (let n = 0; n < 20_000; n++)
     for (const tree of n < 10 ? [b] : [a, b]) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
@@ -50,7 +50,7 @@ it('transfers few items to find ten differences among 20,000', async () => {
   expect(a.branch('', 0)).toEqual(b.branch('', 0))
 })
 
-it('rejects reconciliation hashes and answers of the wrong length', async () => {
+it('throws summary-invalid when a peer’s list of hashes or its reply has the wrong length', async () => {
   const tree = createTree()
   for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
   const invalid = expect.objectContaining({ code: 'summary-invalid' })

@@ -39,7 +39,7 @@ const storedDigests = async (store: TestStore, type: string) =>
     )
   ).map(({ digest }) => digest)
 
-it('pages through records by group, and erases replaced and deleted values', async () => {
+it('lists a group’s records page by page, and keeps no stored copy of overwritten or deleted values', async () => {
   await using store = await testStore()
   for (const n of [1, 2, 3, 5, 7]) await set(store, `k${n}`, n)
   await set(store, 'k1', 9)
@@ -80,7 +80,7 @@ function counted({ reader, account, keys, writer }: TestStore) {
   return { records, appends }
 }
 
-it('commits concurrent updates to different subjects in one batch, and never splits one update across events', async () => {
+it('commits four concurrent record updates in one append, and never splits one update across events', async () => {
   await using store = await testStore()
   const { records, appends } = counted(store)
   const write = (subject: string) =>
@@ -95,7 +95,7 @@ it('commits concurrent updates to different subjects in one batch, and never spl
   expect(await records.count(limits)).toBe(20)
 })
 
-it('loses no counter increment when subject-scoped and unscoped record updates run concurrently', async () => {
+it('loses no counter increment when record updates that lock one subject run concurrently with ones that lock all', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   await fc.assert(
@@ -124,7 +124,7 @@ it('stores the other updates of a batched commit when one of them is refused', a
   expect(await records.count(limits)).toBe(2)
 })
 
-it('serves a query from the cache until its collection changes or a commit with unknown changes occurs', async () => {
+it('returns a cached query result until its collection is invalidated, or the whole cache is', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   let loads = 0
@@ -153,7 +153,7 @@ it('uses a database index to read and count records, even when the store has no 
   expect(steps.filter((step) => /\(account=\?\)|^SCAN [ro]\b/.test(step))).toEqual([])
 })
 
-it('commits rows of operational tables and records in one atomic transaction', async () => {
+it('commits SQL statements and records of one update atomically, storing no record when a statement fails', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const write = (name: number, n?: number) =>
@@ -169,7 +169,7 @@ it('commits rows of operational tables and records in one atomic transaction', a
   expect(await store.reader.all('SELECT name FROM delivery_seen')).toHaveLength(2)
 })
 
-it('merges concurrent versions of a record, and lets a later write replace both', async () => {
+it('merges two nodes’ concurrent writes to a record into one value, and lets a later write replace it', async () => {
   await using a = await testStore()
   await using b = await secondNode(a, 'b')
   await set(a, 'k', 1)
@@ -235,7 +235,7 @@ it('refuses writes and erasures of social data from a device without the share c
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('applies a deletion event written by a later release, and accepts that release’s unknown enum values', async () => {
+it('stores events with unknown types and enum values from a newer release, and applies their deletion events', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)

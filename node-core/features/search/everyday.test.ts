@@ -28,7 +28,7 @@ it.each([
   expect(await find(store, q)).toEqual(hits)
 })
 
-it('returns the nearest search matches on request, and marks them as approximate', async () => {
+it('returns partial matches flagged “nearest” when that option is set and no text has all the query words', async () => {
   await using store = await testStore()
   await store.import(['what was that', 'soup', 'leek soup'].map((text) => chat(text)))
   const q = 'what was that leek soup'
@@ -38,7 +38,7 @@ it('returns the nearest search matches on request, and marks them as approximate
   expect(await store.call('search.find', { q: 'leek soup', nearest: true })).not.toHaveProperty('nearest')
 })
 
-it('ranks titles and prompts above tool output', async () => {
+it('ranks search matches in titles and prompts above those in tool output', async () => {
   await using store = await testStore()
   const output: Part = { type: 'tool-result', text: 'ruby ruby' }
   await store.import([

@@ -18,7 +18,7 @@ const found = async (store: TestStore, input: object): Promise<string[]> =>
     .map(({ conversation: about, kind, role }) => [about?.title ?? 'alone', role ?? kind].join(' '))
     .sort()
 
-it('restricts results to titles, messages or notes, and applies the library filters', async () => {
+it('filters search results by kind (title, message, note), author role, starred and archived state, and import', async () => {
   const store = await testStore()
   const first = conversation('a', 'Quince jam', 'How long does quince boil?')
   const { id } = await store.import([first])

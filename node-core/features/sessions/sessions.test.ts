@@ -145,7 +145,7 @@ describe('sign-in links', () => {
     expect(await codeOf(() => again.verify(renewed.accessToken))).toBe('session-expired')
     expect(await codeOf(() => again.verify(before.accessToken))).toBe('none')
   })
-  it('are not consumed by an attempt with an invalid key', async () => {
+  it('remain usable after a sign-in attempt with an invalid public key is rejected', async () => {
     const secret = secretOf(at.sessions.createLink(alice, ['read']).link)
     const wrong = { kty: 'EC', crv: 'P-256', x: 'A'.repeat(43), y: 'A'.repeat(43) } as const
     expect(await codeOf(() => at.sessions.redeemLink(secret, wrong, undefined))).toBe('bad-request')
@@ -154,15 +154,18 @@ describe('sign-in links', () => {
 })
 
 describe('session renewal', () => {
-  it.each(['P-256', 'Ed25519'] as const)('requires proof of the session’s %s key, once per challenge', async (curve) => {
-    const { session, prove } = await signIn(alice, curve)
-    at.clock.advance(tokenLifetime)
-    const { challenge } = at.sessions.challenge(session)
-    const signature = prove(proofBytes(challenge, nodeKey.did, session))
-    const renewed = await at.sessions.renew(session, challenge, signature)
-    expect(await at.sessions.verify(renewed.accessToken)).toMatchObject({ account: alice, session })
-    expect(await codeOf(() => at.sessions.renew(session, challenge, signature))).toBe('unauthenticated')
-  })
+  it.each(['P-256', 'Ed25519'] as const)(
+    'succeeds with a challenge signed by the session’s %s key, and fails when that signature is replayed',
+    async (curve) => {
+      const { session, prove } = await signIn(alice, curve)
+      at.clock.advance(tokenLifetime)
+      const { challenge } = at.sessions.challenge(session)
+      const signature = prove(proofBytes(challenge, nodeKey.did, session))
+      const renewed = await at.sessions.renew(session, challenge, signature)
+      expect(await at.sessions.verify(renewed.accessToken)).toMatchObject({ account: alice, session })
+      expect(await codeOf(() => at.sessions.renew(session, challenge, signature))).toBe('unauthenticated')
+    },
+  )
   it('is refused for a wrong audience, another session’s challenge, a wrong key or a late answer', async () => {
     const { session, prove } = await signIn()
     const other = await signIn()
@@ -179,7 +182,7 @@ describe('session renewal', () => {
     expect(await attempt(right, other.session)).toBe('unauthenticated')
     expect(await attempt(right, session, challengeLifetime)).toBe('unauthenticated')
   })
-  it('is refused for sessions without a key', async () => {
+  it('fails with session-expired for a session that was created without a public key', async () => {
     const { link } = at.sessions.createLink(alice, ['read'])
     const { session } = await at.sessions.redeemLink(secretOf(link), undefined, undefined)
     const { challenge } = at.sessions.challenge(session)
@@ -187,7 +190,7 @@ describe('session renewal', () => {
   })
 })
 
-describe('tokens', () => {
+describe('access tokens', () => {
   const claims = () => ({ sid: 'a'.repeat(26) as SessionId, cap: ['read'] })
   const forge = (key = nodeKey.privateKey, audience: Did = nodeKey.did, issuer: Did = nodeKey.did, typ = 'at+jwt') => {
     const now = Math.floor(at.clock.now() / 1000)
@@ -200,7 +203,7 @@ describe('tokens', () => {
       .setExpirationTime(now + 600)
       .sign(key)
   }
-  it('are valid until they expire, whether cached or not', async () => {
+  it('are accepted until their expiry time and rejected from then on, with or without a cached verification', async () => {
     const { accessToken, session } = await signIn()
     const second = await at.open()
     at.clock.advance(tokenLifetime - 1000)
@@ -280,7 +283,7 @@ describe('sessions', () => {
     await at.open()
     expect(await at.storage.all('SELECT id FROM session')).toEqual([])
   })
-  it('can be ended on a full disk, which reports each failed deletion and deletes them once there is room', async () => {
+  it('ended on a full disk fail with storage-full but stop working, and are deleted once there is room', async () => {
     const { session, accessToken } = await signIn()
     at.disk.full = true
     const ends = [
@@ -310,7 +313,7 @@ describe('sessions', () => {
   })
 })
 
-describe('a device', () => {
+describe('device sign-in', () => {
   const keys = generateKeyPairSync('ed25519')
   const phone = didOf(keys.publicKey)
   const grant = (list: readonly Capability[] = ['read', 'write']) => at.granted.set(`${alice} ${phone}`, list)
@@ -321,7 +324,7 @@ describe('a device', () => {
   }
   const signInDevice = () => at.sessions.signInDevice(proof())
 
-  it('signs in with its key, and gets the capabilities of its current grant', async () => {
+  it('succeeds with the device’s key, and the session’s rights follow the device’s current authorization', async () => {
     grant()
     const token = await signInDevice()
     expect(token).toMatchObject({ account: alice, device: phone, capabilities: ['read', 'write'], instance: nodeKey.did })
@@ -331,7 +334,7 @@ describe('a device', () => {
     expect(at.sessions.list(alice)).toMatchObject([{ device: { did: phone } }])
   })
 
-  it('is refused with an invalid proof, or without a grant', async () => {
+  it('fails for an unauthorized device, or with a challenge response that is wrong, replayed or expired', async () => {
     expect(await codeOf(signInDevice)).toBe('unauthenticated')
     grant()
     const right = proof()
@@ -358,21 +361,21 @@ describe('a device', () => {
     expect(await codeOf(() => restarted.signInDevice(elsewhere))).toBe('unauthenticated')
   })
 
-  it('is told that its key signed conflicting events only after proving that it holds the key', async () => {
+  it('answers device-forked for a key that signed conflicting events, but only to a caller who holds that key', async () => {
     at.forked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-forked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('is told that it was revoked only after proving that it holds its key', async () => {
+  it('answers device-revoked for a revoked device, but only to a caller who holds its key', async () => {
     at.revoked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-revoked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('uses single-use refresh tokens, and reusing one ends the session', async () => {
+  it('issues single-use refresh tokens, and reusing one ends the session', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -387,7 +390,7 @@ describe('a device', () => {
     expect(await codeOf(async () => at.sessions.verify(third.accessToken))).toBe('session-expired')
   })
 
-  it('gets only one success from two concurrent uses of a refresh token', async () => {
+  it('lets only one of two concurrent uses of a refresh token succeed', async () => {
     grant()
     const { refreshToken } = await signInDevice()
     const codes = await Promise.all([0, 1].map(() => codeOf(() => at.sessions.refreshDevice(refreshToken))))
@@ -395,7 +398,7 @@ describe('a device', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('stays signed in after a restart, and reuse of an earlier token is still detected', async () => {
+  it('survives a node restart, and reusing an earlier refresh token afterwards still ends the session', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -406,7 +409,7 @@ describe('a device', () => {
     expect(row).toBeUndefined()
   })
 
-  it('whose account is damaged or has no keys does not block other accounts’ sessions', async () => {
+  it('stops working for an account whose keys are missing, while other sessions survive that and a corrupt session row', async () => {
     grant()
     const device = await signInDevice()
     const browser = await signIn()
@@ -427,7 +430,7 @@ describe('a device', () => {
     expect(await codeOf(async () => damaged.verify(browser.accessToken))).toBe('session-expired')
   })
 
-  it('loses all access once it no longer has a grant', async () => {
+  it('ends with both tokens rejected once the device’s authorization is removed', async () => {
     grant()
     const { accessToken, refreshToken } = await signInDevice()
     const { ended } = await at.sessions.verify(accessToken)
@@ -438,7 +441,7 @@ describe('a device', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('has a limited number of sessions, and never evicts another device’s', async () => {
+  it('keeps a device’s 16 newest sessions and evicts its older ones, without affecting a browser session', async () => {
     grant()
     const browser = await signIn()
     const tokens = []

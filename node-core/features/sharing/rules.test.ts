@@ -65,6 +65,9 @@ it.each([
   ['majority', ['granted', 'objected'], true],
   ['author', [null], true],
   ['author', ['granted', 'withdrawn'], false],
-] as const)('applies the consent rule %s to the answers %j', (rule, answers, expected) => {
-  expect(hasConsent(rule, answers)).toBe(expected)
-})
+] as const)(
+  'decides whether sharing is allowed under the “%s” consent rule when the answers are %j',
+  (rule, answers, expected) => {
+    expect(hasConsent(rule, answers)).toBe(expected)
+  },
+)

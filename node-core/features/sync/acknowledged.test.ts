@@ -8,7 +8,7 @@ import { createAcknowledged } from './acknowledged.ts'
 
 const signal = new AbortController().signal
 
-describe('sync acknowledgements', () => {
+describe('the record of when each device last synced', () => {
   const writes: Promise<void>[] = []
   const open = (store: TestStore) =>
     createAcknowledged({
@@ -21,7 +21,7 @@ describe('sync acknowledgements', () => {
       },
     })
 
-  it('are recorded at each exchange and persisted', async () => {
+  it('is updated when the device confirms all events, and is saved at most once a minute and on close', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     const acknowledged = open(store)
@@ -57,7 +57,7 @@ describe('sync acknowledgements', () => {
     expect(await open(store).synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
   })
 
-  it('count every event of a partial sync as received, even when content outside its scope was left out', async () => {
+  it('counts a device as up to date after a partial sync, even though content outside its filter was left out', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     await store.import([1, 2, 3].map((n) => ({ source: 'chatgpt', key: `c${n}`, title: `${n}`, updated: n, messages: [] })))
@@ -88,7 +88,7 @@ describe('sync acknowledgements', () => {
     await acknowledged.close()
   })
 
-  it('are not recorded for a session without a device', async () => {
+  it('is not written for a sync from a session that has no device', async () => {
     await using store = await testStore()
     const acknowledged = open(store)
     const handlers = handlersOf(store, acknowledged)

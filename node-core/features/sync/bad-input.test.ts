@@ -149,10 +149,10 @@ describe.each(rows)('bad sync input: %s', (_, make, code) => {
   })
 })
 
-describe('network and peer faults', () => {
+describe('sync under network and peer faults', () => {
   const several = () => [1, 2, 3].map((n) => other.make('library.tagged', tag(`t${n}`)))
 
-  it('an event that arrives out of order is requested again', async () => {
+  it('rejects an event that arrives before its predecessor as retryable, and accepts it when sent again', async () => {
     const [one, two, three] = several().map(asSent)
     const { rejected, vectorClock } = await ask(first, { changes: [three, one, two] })
     expect(rejected).toMatchObject([{ change: 0, code: 'event-missing-cause', retryable: true }])
@@ -160,14 +160,14 @@ describe('network and peer faults', () => {
     expect((await ask(first, { changes: [three] })).rejected).toEqual([])
   })
 
-  it('a repeated event is not stored twice', async () => {
+  it('stores a repeated event only once', async () => {
     const events = several().map(asSent)
     for (let n = 0; n < 3; n++) expect((await ask(first, { changes: [...events, ...events] })).rejected).toEqual([])
     expect((await ask(first, {})).vectorClock[other.did]).toBe(4)
     await sound()
   })
 
-  it('a truncated response is requested again', async () => {
+  it('fails with “unavailable” on a truncated response, and the next sync fetches all the events', async () => {
     await first.writer.accept(1, several(), 'any')
     for (const part of [0, 0.3, 0.9]) {
       const cut: PeerTransport = {
@@ -185,7 +185,7 @@ describe('network and peer faults', () => {
     await same()
   })
 
-  it('sync falls back to the vector clock when the cursor is from another node or from before a restore', async () => {
+  it('falls back to the vector clock when the cursor is from another node or from before a restore', async () => {
     await first.writer.accept(1, several(), 'any')
     const whole = await ask(first, {})
     for (const cursor of [
@@ -196,7 +196,7 @@ describe('network and peer faults', () => {
   })
 })
 
-it('a full disk is reported, and events already stored are kept and not requested again', async () => {
+it('answers storage-full when the disk fills during a push, keeps the events stored so far, and accepts the rest later', async () => {
   const pages = async (most: number) => first.storage.transaction((tx) => tx.get(`PRAGMA max_page_count = ${most}`))
   const { page_count: used } = (await first.storage.get<{ page_count: number }>('PRAGMA page_count')) ?? { page_count: 0 }
   await pages(used + 300)
@@ -213,7 +213,7 @@ it('a full disk is reported, and events already stored are kept and not requeste
   await same()
 })
 
-it('pushes from a revoked device are refused without affecting other events', async () => {
+it('rejects a revoked device’s later events with event-revoked on both nodes, and keeps its earlier ones', async () => {
   const fine = other.make('library.tagged', tag('fine'))
   await first.writer.accept(1, [fine], 'any')
   const { id, envelope } = fine.signed
@@ -226,7 +226,7 @@ it('pushes from a revoked device are refused without affecting other events', as
   await same()
 })
 
-it('a second event with the same sequence number is reported as a fork and kept only as proof, and other devices still sync', async () => {
+it('rejects a device’s second event with the same sequence number as event-fork, and other devices still sync', async () => {
   const one = other.forge('library.tagged', tag('one'))
   const [first1, second1] = [one, other.forge('library.tagged', tag('another'))]
   expect((await ask(first, { changes: [asSent(first1)] })).rejected).toEqual([])
@@ -245,7 +245,7 @@ it('a second event with the same sequence number is reported as a fork and kept 
   await same()
 })
 
-it('a restored store that reuses its old key is told of the fork, both nodes keep both branches, and other devices still sync', async () => {
+it('reports a fork when two copies of a store write with one device key, and keeps both histories on both nodes', async () => {
   const copy = await secondNode(first, 'second')
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -47,7 +47,7 @@ const same = async () => {
 }
 
 describe('events written while a node’s clock was ahead', () => {
-  it('reach other nodes, along with its later events, when that node starts the sync', async () => {
+  it('reach another node, along with later events, when the writing node starts the sync after its clock is corrected', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
@@ -62,7 +62,7 @@ describe('events written while a node’s clock was ahead', () => {
     expect((await second.call('search.find', { q: 'quinces' })).items).toHaveLength(1)
   })
 
-  it('also reach other nodes when those nodes start the sync', async () => {
+  it('reach another node when that node starts the sync', async () => {
     await ahead(() => first.import([conversation('b')]))
     expect(await sync()).toMatchObject({ equal: true, refused: [] })
     await same()
@@ -95,7 +95,7 @@ describe('events written while a node’s clock was ahead', () => {
 describe('events accepted from another device while the node’s clock was ahead', () => {
   const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
 
-  it('are signed again by the node with a correct time, since the device may never reconnect', async () => {
+  it('reach other nodes as the node’s own events, re-signed with a correct time', async () => {
     const phone = await otherDevice(first, 1)
     await first.writer.accept(1, [phone.grant, phone.make('library.tagged', [tag('before')])], 'any')
     await ahead(() => first.writer.accept(1, [phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -106,7 +106,7 @@ describe('events accepted from another device while the node’s clock was ahead
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 
-  it('are separated from that device’s correctly dated events in the same batch, which still sync', async () => {
+  it('do not keep that device’s correctly dated events from the same batch from syncing', async () => {
     const phone = await otherDevice(first, 1)
     const before = [phone.grant, phone.make('library.tagged', [tag('before')])]
     await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -133,7 +133,7 @@ it('revokes a device on every node even when the revoking node’s clock is ahea
 })
 
 describe('a node’s clock', () => {
-  it('that is now behind does not change the timestamps of events that another node already has', async () => {
+  it('that is set back a day leaves already synced events unchanged', async () => {
     await first.import([conversation('a')])
     await sync()
     const before = await rootOf(first)
@@ -142,7 +142,7 @@ describe('a node’s clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('that is still ahead is reported, and no timestamps are corrected', async () => {
+  it('that is a day ahead of its peer’s is reported with that difference, and its events are not re-dated', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

@@ -82,8 +82,8 @@ const same = async () => {
   expect(await dumpRows(second)).toEqual(await dumpRows(first))
 }
 
-describe('synced files', () => {
-  it('download over HTTP after the events that reference them, and are then available', async () => {
+describe('attachments synced between nodes', () => {
+  it('are downloaded over HTTP after the events that reference them, and can then be read and searched', async () => {
     const [small, large] = [await put(first, noise(5000)), await put(first, noise(3_500_000))]
     await first.import([conversation('a', long, [small, large]), conversation('b', 'plain')])
     await using transport = await startHttpServer({
@@ -136,7 +136,7 @@ describe('synced files', () => {
     await same()
   })
 
-  it('resume downloading from where they were interrupted', async () => {
+  it('resume downloading after a connection failure, without transferring any byte twice', async () => {
     const large = await put(first, noise(4_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
@@ -157,7 +157,7 @@ describe('synced files', () => {
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(4_500_000)))
   })
 
-  it('download from the start when the partial data is lost', async () => {
+  it('are still downloaded intact when the partial download was deleted midway', async () => {
     const large = await put(first, noise(2_500_000))
     await first.import([conversation('a', 'a', [large])])
     await sync()
@@ -170,7 +170,7 @@ describe('synced files', () => {
     expect(await bytesOf(second, large)).toEqual(Buffer.from(noise(2_500_000)))
   })
 
-  it('are rejected when their content is not what was requested', async () => {
+  it('are discarded when the received bytes have the wrong size or hash, and the right file is downloaded later', async () => {
     const [small, large] = [await put(first, noise(100)), await put(first, noise(2_000_000))]
     await first.import([conversation('a', 'a', [small, large])])
     await sync()
@@ -195,7 +195,7 @@ describe('synced files', () => {
     expect(answer.given.blobs).toEqual([])
   })
 
-  it('respect the quota without delaying events', async () => {
+  it('fail to download with quota-exceeded when over the storage quota, while their conversations still sync', async () => {
     const large = await put(first, noise(500_000))
     await first.import([conversation('a', 'quince', [large])])
     const { used } = (await second.reader.get<{ used: number }>('SELECT sum(used) AS used FROM device')) ?? { used: 0 }
@@ -207,7 +207,7 @@ describe('synced files', () => {
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
-  it('need write access to upload and read access to download', async () => {
+  it('cannot be transferred without the required access rights, and fail with “forbidden”', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
@@ -215,7 +215,7 @@ describe('synced files', () => {
     await expect(backfillOnce(fillOf(second, transportOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('are removed from both nodes when the content that uses them is deleted', async () => {
+  it('are no longer requested when their conversation is deleted before they were downloaded', async () => {
     const picture = await put(first, noise(10))
     await first.import([conversation('a', long, [picture])])
     await sync()
@@ -274,7 +274,7 @@ describe('event payloads', () => {
     })
   })
 
-  it('of authorization events can never be omitted or erased', async () => {
+  it('are required for a device authorization event, and are not erased by a deletion that names them', async () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
@@ -319,7 +319,7 @@ describe('a synced deletion', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('removes concurrent tags and titles too, and leaves a concurrent note as a standalone note', async () => {
+  it('of a conversation erases tags and titles added concurrently elsewhere, and keeps a concurrent note as standalone', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })
@@ -346,7 +346,7 @@ describe('a synced deletion', () => {
     }
   })
 
-  it('also removes edits made to a note while it was being deleted', async () => {
+  it('of a note also erases edits that another node made to it concurrently', async () => {
     const note = await first.call('notes.create', { text: 'hazel' })
     await sync()
     await second.call('notes.update', { note: note.id, text: 'almond' })
@@ -360,7 +360,7 @@ describe('a synced deletion', () => {
   })
 })
 
-describe('content that is erased with one import while another import also contains it', () => {
+describe('a conversation that two nodes imported separately', () => {
   /** One node erases what the other one found again meanwhile. */
   const torn = async () => {
     const { id } = await first.import([conversation('a', 'quince')])
@@ -374,7 +374,7 @@ describe('content that is erased with one import while another import also conta
       await store.writer.append(store.account.id, [{ type: 'imports.erased', parts: [{ import: of, chunks }] }])
   }
 
-  it('is kept, and is restored on nodes that had already dropped it', async () => {
+  it('is found on both nodes after sync when only one node undoes and erases its import', async () => {
     const { id } = await first.import([conversation('a', 'quince')])
     await sync()
     await second.import([conversation('a', 'quince')])
@@ -393,7 +393,7 @@ describe('content that is erased with one import while another import also conta
     await same()
   })
 
-  it('is removed everywhere when both imports are erased, in either order', async () => {
+  it('is erased from both nodes when both imports are undone and erased', async () => {
     const { id } = await first.import([conversation('a', 'quince')])
     await sync()
     const again = await second.import([conversation('a', 'quince')])
@@ -415,7 +415,7 @@ describe('content that is erased with one import while another import also conta
     await same()
   })
 
-  it('can be imported again with new content after it was hidden, and is found on both nodes', async () => {
+  it('is found on both nodes when it is imported once more while an undone import of it is being erased', async () => {
     const id = await torn()
     await second.import([conversation('a', 'quince')])
     await erase(first)

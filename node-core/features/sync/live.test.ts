@@ -55,7 +55,7 @@ describe('sync over a live connection', () => {
     expect(await live.next()).toMatchObject({ id: 2 })
   })
 
-  it('does not echo received events, and accepts them only with write access', async () => {
+  it('rejects events from a read-only client, and does not push a client’s own events back to it', async () => {
     const other = await otherDevice(store, 1)
     const changes = [other.grant, other.make('future.thing', ['x'])].map(asJson)
     using reader = await node.connect(['read'])

@@ -40,7 +40,7 @@ const tokens = (instance = transport.nodeKey.did, meets?: PeerIdentity['meets'])
 const sessionsOf = () => transport.sessions.list(account).length
 
 describe('a node that signs in to another node', () => {
-  it('keeps one session, renewing its token before expiry and after a rejection', async () => {
+  it('reuses one session, and renews its access token shortly before expiry or after the token is rejected', async () => {
     const { next, peer } = tokens()
     const first = await next()
     expect(await next()).toBe(first)
@@ -64,12 +64,12 @@ describe('a node that signs in to another node', () => {
     expect(await next()).not.toBe(first)
   })
 
-  it('signs no challenge for a node other than the one it was paired with', async () => {
+  it('fails with other-node and creates no session when the peer is not the node that it was paired with', async () => {
     await expect(tokens(newDid()).next()).rejects.toMatchObject({ code: 'other-node' })
     expect(sessionsOf()).toBe(0)
   })
 
-  it('refuses a node that presents the wrong device or is revoked', async () => {
+  it('fails when the peer presents the wrong device key or has been revoked', async () => {
     const met: Did[] = []
     await tokens(undefined, async (device) => void met.push(device)).next()
     expect(met).toEqual([host.device])
@@ -79,7 +79,7 @@ describe('a node that signs in to another node', () => {
     await expect(tokens().next()).rejects.toMatchObject({ code: 'other-node' })
   })
 
-  it('cannot sign in without a grant', async () => {
+  it('fails with “unauthenticated” when the other node has not authorized its device', async () => {
     transport.grants.delete(device)
     await expect(tokens().next()).rejects.toMatchObject({ code: 'unauthenticated' })
   })

@@ -103,7 +103,7 @@ async function follow() {
   }
 }
 
-describe('two nodes', () => {
+describe('two nodes syncing over a live connection', () => {
   it('push new events to each other without polling', async () => {
     await first.import([conversation('before')])
     await using following = await follow()
@@ -125,7 +125,7 @@ describe('two nodes', () => {
     expect(following.errors).toEqual([])
   })
 
-  it('resume after a broken connection', async () => {
+  it('reconnect after the connection’s session is ended, and catch up on the events written meanwhile', async () => {
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
     for (const { id } of node.sessions.list(first.account.did)) await node.sessions.end(first.account.did, id)
@@ -160,7 +160,7 @@ describe('two nodes', () => {
     expect(following.counts.opened).toBe(1)
   })
 
-  it('do not retry endlessly when one refuses the other’s events', async () => {
+  it('do not loop on sync requests when they hold conflicting events from a third device', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, other.make('future.thing', ['x'])]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

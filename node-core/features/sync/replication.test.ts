@@ -104,7 +104,7 @@ it('contacts no node while sync is paused, reports the pause, and catches up on 
   expect(errors).toEqual([])
 })
 
-it('finishes a sync before idle() resolves, but does not retry an unreachable node', async () => {
+it('idle() waits for a pending sync to finish, but does not trigger a retry of an unreachable node', async () => {
   const { asked, reach, titles, sync } = await follow()
   await sync()
   await first.import([conversation('one')])

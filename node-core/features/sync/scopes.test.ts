@@ -109,8 +109,8 @@ const action = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('sync' as const), scope: scopes }) },
 )
 
-describe('a partial sync', () => {
-  it('transfers every event but only the imported content in its scope, and equals a full sync once the scope covers everything', async () => {
+describe('a sync limited to selected conversations', () => {
+  it('transfers every event but only the selected content, and a later unfiltered sync makes both nodes equal', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
@@ -155,7 +155,7 @@ describe('a partial sync', () => {
     )
   }, 120_000)
 
-  it('applies its scope to the first exchange with an empty node', async () => {
+  it('sends an empty node only the content of the recent and starred conversations that it asked for', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 1), conversation(2, 2), conversation(3, 3)])
     await first.call('conversations.edit', { conversation: idOf(first, 1) as never, starred: true })
@@ -169,7 +169,7 @@ describe('a partial sync', () => {
     expect(conversationsIn(none.events)).toEqual(new Set())
   })
 
-  it('also applies its scope to events pushed over a live connection', async () => {
+  it('leaves unselected conversations out of the events pushed over a live connection', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const node = await liveServer(first)
@@ -197,7 +197,7 @@ describe('a partial sync', () => {
     }
   })
 
-  it('evaluates its scope only when the client is missing events', async () => {
+  it('does not compute the selection until there are events that the client lacks', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

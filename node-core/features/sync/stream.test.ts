@@ -63,7 +63,7 @@ const append = async (...keys: string[]) => {
 }
 
 describe('the stream of new events', () => {
-  it('sends the events after its start position, in the same format as a sync response', async () => {
+  it('sends the events written after the client connects, in the same format as a sync response', async () => {
     const before = await all()
     using stream = await listen()
     const first = await stream.next()
@@ -113,7 +113,7 @@ describe('the stream of new events', () => {
     )
   })
 
-  it('resumes from the cursor of a sync response', async () => {
+  it('sends the events after a sync response’s cursor when that cursor is passed as lastEventId', async () => {
     const { newCursor } = await exchange({})
     await append('meanwhile')
     using stream = await listen(undefined, `?lastEventId=${newCursor.epoch}.${newCursor.seq}`)
@@ -150,7 +150,7 @@ describe('the stream of new events', () => {
     expect((await stream.next())?.event).toBe('events')
   })
 
-  it('includes only the content within the sync scope when a scope is given', async () => {
+  it('omits the content of conversations that the client’s filter excludes', async () => {
     using whole = await listen()
     using scoped = await listen(undefined, '?recent=0')
     for (const one of [whole, scoped]) await one.next()

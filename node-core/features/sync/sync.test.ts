@@ -48,7 +48,7 @@ const same = async () => {
   expect(await dumpRows(second)).toEqual(await dumpRows(first))
 }
 
-describe('two nodes', () => {
+describe('two nodes that sync', () => {
   it('converge after changes on both sides, and then exchange nothing', async () => {
     await first.import([conversation('a', 'apples'), conversation('b')])
     await second.import([conversation('b', 'pears'), conversation('c')])
@@ -65,7 +65,7 @@ describe('two nodes', () => {
     expect((await second.call('search.find', { q: 'apples' })).items).toHaveLength(1)
   })
 
-  it('sync over HTTP, page by page', async () => {
+  it('converge over HTTP in several responses of under 2.5 MB each when there is much data', async () => {
     await using transport = await startHttpServer({
       handlers: handlersOf(first),
       accounts: [first.account.did],
@@ -91,7 +91,7 @@ describe('two nodes', () => {
     expect(Math.max(...asked)).toBeLessThan(2_500_000)
   })
 
-  it('can also sync using the JSON encoding', async () => {
+  it('can exchange events as JSON, and a malformed request body gets status 400', async () => {
     await using transport = await startHttpServer({ handlers: handlersOf(first), accounts: [first.account.did] })
     const { accessToken: token } = await transport.signIn(first.account.did)
     const [event] = await eventsOf(first)
@@ -129,7 +129,7 @@ describe('two nodes', () => {
     expect(cbor.status).toBe(400)
   })
 
-  it('converge when one undoes an import that the other imports again', async () => {
+  it('both keep a conversation when one undoes its import while the other imports it again', async () => {
     const parts = outboundOf(second, transportOf(first))
     const { id } = await first.import([conversation('a', 'apples')])
     await first.import([{ ...conversation('a'), messages: [message('other', 'pears')] }])
@@ -141,7 +141,7 @@ describe('two nodes', () => {
     expect((await first.call('search.find', { q: 'apples' })).items).toHaveLength(1)
   })
 
-  it('accept pushes only with write access', async () => {
+  it('fail with “forbidden” when one pushes events with only read access', async () => {
     await second.import([conversation('own')])
     const report = syncOnce(outboundOf(second, transportOf(first, ['read'])), unknownPeer(), signal)
     await expect(report).rejects.toMatchObject({ code: 'forbidden' })
@@ -255,7 +255,7 @@ describe('a failing sync', () => {
     await same()
   })
 
-  it('reports a full disk, and leaves no write pending', async () => {
+  it('rejects with storage-full on a full disk, and only after its pending writes have finished', async () => {
     await fillPages()
     const parts = outboundOf(second, transportOf(first))
     const { peer } = parts
@@ -284,7 +284,7 @@ describe('a failing sync', () => {
     expect(await failed).toMatchObject({ error: { code: 'storage-full' }, waiting: 0 })
   })
 
-  it('requests events again when it could not accept them the first time', async () => {
+  it('fetches an event that it rejected as future-dated again at the next sync, once the clock has caught up', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     first.clock.advance(200_000)
@@ -300,7 +300,7 @@ describe('a failing sync', () => {
     expect(await syncOnce(parts, state, signal)).toMatchObject({ equal: true, pulled: 1, refused: [] })
   })
 
-  it('reports the device and sequence number of a fork, and gives both nodes both branches', async () => {
+  it('reports the device and sequence number of two conflicting events, and leaves both nodes with both', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, ...[1, 2, 3, 4].map((n) => other.make('future.thing', [n]))]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

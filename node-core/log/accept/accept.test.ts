@@ -21,8 +21,8 @@ const problems = async (of = store) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 const count = async () => (await store.events()).length
 
-describe('accepting events', () => {
-  it('stores another device’s events only once, and makes the node’s next event depend on them', async () => {
+describe('accepting events from another device', () => {
+  it('stores each event only once, and lists that device as a dependency of the node’s next event', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
@@ -34,7 +34,7 @@ describe('accepting events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('stores a large batch in short transactions, so that other writes can interleave', async () => {
+  it('stores all of a 600-event batch, and lets a concurrent local write finish first', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 600 }, (_, n) => other.make('future.thing', [n]))]
     const done: string[] = []
@@ -48,7 +48,7 @@ describe('accepting events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('uses a single transaction while nothing else is writing', async () => {
+  it('stores 1,000 events in one transaction when the node is idle, and in two just after a local write', async () => {
     const other = await otherDevice(store, 1)
     const stepsFor = async (count: number) => {
       const events = Array.from({ length: count }, (_, n) => other.make('future.thing', [n]))
@@ -71,7 +71,7 @@ describe('accepting events', () => {
     expect(outcomes.flat().filter((code) => code !== 'stored')).toEqual([])
   })
 
-  it('stores an event of an unknown type without applying it to the library', async () => {
+  it('stores an event of an unknown type, and the log still verifies', async () => {
     const other = await otherDevice(store, 1)
     expect(await codes([other.grant, other.make('future.thing', [{ anything: 1 }])])).toEqual(['stored', 'stored'])
     expect((await store.events()).at(-1)).toBe('future.thing')
@@ -156,7 +156,7 @@ describe('accepting events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('accepts the events around a bad one, and defers those that depend on it', async () => {
+  it('rejects an event whose predecessor is missing, stores the rest of the batch, and accepts it once the gap is filled', async () => {
     const [one, two] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const missing = tagged(one, 'missing')
     const after = tagged(one, 'after')
@@ -170,7 +170,7 @@ describe('accepting events', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('refuses events from a device without a grant, or without the write capability', async () => {
+  it('refuses events from a device that is not authorized, or not authorized to write', async () => {
     const reader = await otherDevice(store, 1, ['read'])
     expect(await codes([reader.grant, tagged(reader, 'x')])).toEqual(['stored', 'event-not-granted'])
     const stranger = await otherDevice(store, 2)
@@ -202,7 +202,7 @@ describe('accepting events', () => {
     expect(await second.writer.outdated(1)).toEqual(['library', 'records'])
   })
 
-  it('enforces the quota, counting what is already stored', async () => {
+  it('fails with quota-exceeded when the account is over its storage quota, and succeeds once the quota is lifted', async () => {
     const other = await otherDevice(store, 1)
     await accept([other.grant])
     await store.storage.transaction((tx) => tx.run('UPDATE account SET quota = 1'))
@@ -212,7 +212,7 @@ describe('accepting events', () => {
     expect(await codes(events)).toEqual(['stored'])
   })
 
-  it('allows a deleted part to be missing, and detects any other missing part', async () => {
+  it('stores an event without its payload, which verification reports until a deletion event covers that payload', async () => {
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)
     const written = other.make('library.note-written', [{ note, target: null, update: new Uint8Array([0, 0]) }])
@@ -247,7 +247,7 @@ describe('a copy of a store whose original kept writing', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('detects a fork when it has written events of its own since the copy', async () => {
+  it('rejects the original’s new events with event-fork when it has also written events since the copy', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'here')
     await write(copy, 'there')

@@ -59,18 +59,18 @@ describe('reading DAG-CBOR', () => {
     expect(decode(Uint8Array.of(0x81, 1))).toEqual([1])
   })
 
-  it('decodes CID links', () => {
+  it('returns a CID link equal to the one that was encoded', () => {
     const link = cidOf(digestOf(Uint8Array.of(1)))
     expect(CID.asCID(decode<{ prev: unknown }>(encode({ prev: link })).prev)?.equals(link)).toBe(true)
   })
 
-  it('does not let a key set the prototype', () => {
+  it('decodes a “__proto__” key as an own property, without changing the object’s prototype', () => {
     const read = decode<object>(encode(JSON.parse('{"__proto__": {"a": 1}}')))
     expect(Object.getPrototypeOf(read)).toBe(Object.prototype)
     expect(Object.hasOwn(read, '__proto__')).toBe(true)
   })
 
-  it('keeps a byte order mark', () => {
+  it('keeps a byte order mark at the start of a decoded string', () => {
     expect(decode(encode(`${byteOrderMark}text`))).toBe(`${byteOrderMark}text`)
   })
 })

@@ -48,8 +48,8 @@ const changed = (fields: Record<string, unknown>): Uint8Array => {
   return encode(Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)))
 }
 
-describe('parseEnvelope', () => {
-  it('returns the fields that were signed', () => {
+describe('parsing a signed event header (parseEnvelope)', () => {
+  it('returns fields whose signature verifies and that encode back to the same bytes', () => {
     const parsed = parseEnvelope(sound.bytes)
     expect(parsed.id).toEqual(sound.id)
     expect(verifyEnvelope(parsed)).toBe(true)
@@ -144,11 +144,11 @@ describe('parseEnvelope', () => {
       { sig: wrong },
     ]),
   ]
-  it.each(faults)('refuses %s', (_, fields) => {
+  it.each(faults)('throws event-not-canonical for %s', (_, fields) => {
     expect(codeOf(() => parseEnvelope(changed(fields)))).toBe('event-not-canonical')
   })
 
-  it('refuses too many chunks and too many dependencies', () => {
+  it('throws event-too-large for more than 1,000 payload links or dependencies', () => {
     const links = Array.from({ length: 1001 }, (_, n) => cidOf(digest(String(n))))
     expect(codeOf(() => parseEnvelope(changed({ chunks: links })))).toBe('event-too-large')
     expect(codeOf(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')
@@ -226,7 +226,7 @@ describe('the hybrid clock', () => {
   })
 })
 
-describe('a device’s event chain', () => {
+describe('validating a device’s next event', () => {
   const genesis = signEnvelope(
     { owner, device: owner, seq: 1, prev: null, deps: [], time: [100, 0], type: 'account.created', chunks: [] },
     root,
@@ -277,7 +277,7 @@ describe('a device’s event chain', () => {
   const code = (chains: Chains, made: Envelope, key = device, value?: unknown): ErrorCode | undefined =>
     codeOf(() => checkNext(chains, signEnvelope(made, key), value))
 
-  it('accepts an event that extends it', () => {
+  it('accepts an event that follows the previous one, also with a known dependency or an unknown type', () => {
     expect(code(going(), next())).toBeUndefined()
     expect(code(going(), next({ deps: [{ device: owner, seq: 1, id: genesis.id }] }))).toBeUndefined()
     expect(code(going(), next({ type: 'something.new' }))).toBeUndefined()
@@ -294,7 +294,7 @@ describe('a device’s event chain', () => {
     ['a dependency with the wrong sequence number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
     ['another owner', 'event-not-granted', { owner: didOf(keyOf(7)) }],
     ['a time after its grant expired', 'event-not-granted', { time: [10_000, 0] }],
-  ])('refuses %s', (_, expected, fields) => {
+  ])('rejects an event with %s', (_, expected, fields) => {
     expect(code(going(), next(fields))).toBe(expected)
   })
 
@@ -321,7 +321,7 @@ describe('a device’s event chain', () => {
     expect(code(started(), foreign, stranger, signGrant(own, root))).toBeUndefined()
   })
 
-  it('rejects events that the device has no capability for, and a first event that is not the root key’s genesis event', () => {
+  it('rejects event types that the signing key has no right to write, and a log that does not start with account creation', () => {
     const chains = started()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)

@@ -28,7 +28,7 @@ async function storeAsIs(conversation: Conversation) {
 }
 
 for (const { file, right, expect: wanted } of JSON.parse(readFileSync(join(folder, 'cases.json'), 'utf8')))
-  it(`${file}: ${right}`, async () => {
+  it(`imports ${file} with the expected content: ${right}`, async () => {
     const { report, conversations } = await importInto(store, join(folder, file))
     const [conversation] = conversations
     expect(await listed()).toHaveLength(wanted.conversations)
@@ -47,7 +47,7 @@ for (const { file, right, expect: wanted } of JSON.parse(readFileSync(join(folde
     expect(again.report.conversations).toMatchObject({ imported: 0, updated: 0 })
   })
 
-describe('Codex', () => {
+describe('importing Codex sessions', () => {
   const meta = (second: number, more = {}) => ({
     timestamp: at(second),
     type: 'session_meta',
@@ -72,7 +72,7 @@ describe('Codex', () => {
     expect(report.messages.added).toBe(0)
   })
 
-  it('restores turns that an earlier import overwrote, without changing the ids of stored messages', async () => {
+  it('adds the missing first turn to a thread stored from only its later session file, and keeps the stored message ids', async () => {
     const stored = ['two', 'two!', 'three', 'three!']
     await storeAsIs({
       source: 'codex',
@@ -100,7 +100,7 @@ describe('Codex', () => {
     expect(thread?.messages).toHaveLength(8)
   })
 
-  it('hides several rolled-back turns at the end, not counting messages that the agent injected', async () => {
+  it('hides the last two turns after a two-turn rollback, not counting an agent-injected message as a turn', async () => {
     const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
     const aborted = message(7, 'user', '<turn_aborted>x</turn_aborted>')
     const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
@@ -124,7 +124,7 @@ describe('Codex', () => {
     expect(report.messages.added).toBe(2)
   })
 
-  it('replaces a stored title that was derived from agent-injected text', async () => {
+  it('replaces a stored title taken from agent-injected instructions with the user’s first prompt on re-import', async () => {
     const key = '47aa2dba-d9e2-4c8d-809f-001680289e32'
     await storeAsIs({ source: 'codex', key, title: 'AGENTS.md instructions for /home/mirela/allotment', messages: [] })
     await importInto(store, join(folder, 'codex-plugins.jsonl'))
@@ -132,7 +132,7 @@ describe('Codex', () => {
   })
 })
 
-describe('Claude Code', () => {
+describe('importing Claude Code sessions', () => {
   const line = (n: number, type: string, content: unknown) => ({
     type,
     uuid: `u${n}`,
@@ -180,7 +180,7 @@ describe('Claude Code', () => {
   })
 })
 
-it('keeps stored messages whose positions shift when other messages are deleted in the source program', async () => {
+it('keeps the ids of stored LM Studio messages on re-import after an earlier message was deleted in that app', async () => {
   const chat = (...texts: string[]) => ({
     'a.conversation.json': {
       name: 'Chat',
@@ -198,12 +198,12 @@ it('keeps stored messages whose positions shift when other messages are deleted 
   expect(await listed()).toMatchObject([{ messages: 4, branches: 1 }])
 })
 
-it('converts the time zone of a Cursor timestamp', async () => {
+it('converts a Cursor timestamp with a time zone to the right UTC creation time', async () => {
   const { conversations } = await importInto(store, join(folder, 'cursor-timestamp.jsonl'))
   expect(conversations[0]?.created).toBe(Date.UTC(2026, 8, 8, 10, 11))
 })
 
-it('distinguishes Cline’s tool results from the user’s feedback', async () => {
+it('imports a Cline tool result as a tool message, and feedback inside a tool result as a user message', async () => {
   const user = (...texts: string[]) => ({ role: 'user', content: texts.map((text) => ({ type: 'text', text })) })
   const [task] = await read({
     'history.json': [
@@ -236,7 +236,7 @@ it('keeps a Cline prompt that is only an image, and collapses a tool’s screens
   expect(task?.messages[2]?.parts.map(({ type }) => type)).toEqual(['attachment'])
 })
 
-it('reconstructs the branches of a pi agent session across entries that are not messages', async () => {
+it('shows only the newest branch of a pi agent session when a model-change entry lies between two messages', async () => {
   const entry = (id: string, parentId: string | null, role: string) => ({
     type: 'message',
     id,
@@ -254,7 +254,7 @@ it('reconstructs the branches of a pi agent session across entries that are not 
 it.each([
   [' 항목을 검색함', ['날씨']],
   [' için arama yapıldı', ['elma', 'armut', 'kiraz']],
-])('removes the activity “%s” from the end of Gemini prompts', async (ending, prompts) => {
+])('removes the localized activity suffix “%s” from Gemini prompts', async (ending, prompts) => {
   const records = prompts.map((prompt, n) => ({
     header: 'Gemini Apps',
     products: ['Gemini Apps'],
@@ -283,7 +283,7 @@ it('tells the user to download the ZIP files when given only the manifest of a C
   await expect(read({ 'manifest-1.json': manifest })).rejects.toMatchObject({ fault: { reason: { code: 'claude-manifest' } } })
 })
 
-it('skips and reports a link in an archive, and imports the rest', async () => {
+it('skips a symbolic link in a ZIP archive with a warning, and imports the other file', async () => {
   const zip = craftZip([
     { name: 'pi.jsonl', data: readFileSync(join(folder, 'pi-session.jsonl'), 'utf8') },
     { name: 'latest.jsonl', data: 'pi.jsonl', mode: 0o120777 },

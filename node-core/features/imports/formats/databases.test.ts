@@ -62,7 +62,7 @@ it.each(['wal', 'delete'])(
   },
 )
 
-it('applies an uploaded database’s write-ahead log, and warns if it is missing', async () => {
+it('imports the changes in an uploaded SQLite database’s -wal file, and warns when that file is not included', async () => {
   runOpencode()
   addPrompt(1)
   const alone = await importInto(store, sourceOf({ 'opencode.db': readFileSync(path) }))
@@ -74,7 +74,7 @@ it('applies an uploaded database’s write-ahead log, and warns if it is missing
   expect(both.report).toMatchObject({ messages: { total: 3, added: 1 }, warnings: [] })
 })
 
-it('reports a locked database', async () => {
+it('fails the import with database-locked when another program holds an exclusive lock on the database', async () => {
   runOpencode('delete').exec('BEGIN EXCLUSIVE')
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'database-locked', fault: { ref: 'opencode.db' } })
 }, 20_000)
@@ -83,7 +83,7 @@ it.each([
   ['opencode.db', readFileSync(fixture).subarray(0, 1500)],
   ['renamed.sqlite', readFileSync(fixture).fill(0xff, 100, 512)],
   ['state.vscdb', Buffer.alloc(4096, 7)],
-])('reports the corrupt database %s', async (name, bytes) => {
+])('fails the import with database-damaged for the corrupt database %s', async (name, bytes) => {
   writeFileSync(join(data, name), bytes)
   await expect(importInto(store, join(data, name))).rejects.toMatchObject({
     fault: { ref: name, reason: { code: 'database-damaged' } },
@@ -95,7 +95,7 @@ it('does not execute an SQL view that has the name of an expected table', async 
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'import-unknown-format' })
 })
 
-it('merges a child session into its parent session, and reports a malformed database row', async () => {
+it('merges an opencode child session into its parent, and lists a row with invalid JSON as unreadable', async () => {
   runOpencode().exec(`INSERT INTO session (id, parent_id) VALUES ('child', 'ses_bca23028');
     INSERT INTO part VALUES ('broken', 'msg_1', '', 0, 0, '{')`)
   addPrompt(1, 'child')
@@ -107,7 +107,7 @@ it('merges a child session into its parent session, and reports a malformed data
   expect(shownTurns(conversations[0])).toHaveLength(2)
 })
 
-it('imports Goose’s sessions', async () => {
+it('imports a session from Goose’s SQLite database with its prompt, tool call and tool result', async () => {
   program = new Database(join(data, 'sessions.db')).exec(`
     CREATE TABLE sessions (id, name, working_dir, created_at, updated_at);
     CREATE TABLE messages (id INTEGER PRIMARY KEY, session_id, role, content_json, created_timestamp, metadata_json);
@@ -127,7 +127,7 @@ it('imports Goose’s sessions', async () => {
   ])
 })
 
-it('imports both versions of Zed’s threads', async () => {
+it('imports Zed threads stored as JSON or zstd, and lists one with corrupt data as unreadable', async () => {
   program = new Database(join(data, 'threads.db')).exec('CREATE TABLE threads (id, summary, updated_at, data_type, data)')
   const insert = program.prepare("INSERT INTO threads VALUES (?, 'Beds', '2026-09-08T09:00:00Z', ?, ?)")
   const messages = [

@@ -16,10 +16,10 @@ describe('timestamp parsing', () => {
     '2023-11-14T23:13:20+01:00',
     '2023-11-14T22:13:20',
     '2023-11-14 22:13:20',
-  ])('parses %s', (value) => expect(time(value)).toBe(expected))
+  ])('parses %s to the expected Unix time in milliseconds', (value) => expect(time(value)).toBe(expected))
   it('keeps the milliseconds of a timestamp given in fractional seconds', () => expect(time(1700000000.123)).toBe(expected + 123))
   it.each([null, undefined, '', 'yesterday', 0, Number.NaN, 1e300, '99999999999999999999999999', true, {}])(
-    'returns nothing for %s',
+    'returns undefined for the invalid timestamp %s',
     (value) => {
       expect(time(value)).toBeUndefined()
     },
@@ -44,13 +44,13 @@ describe('the microseconds of a timestamp', () => {
 })
 
 describe('collecting unrecognized fields', () => {
-  it('keeps unknown fields that are not blank', () => {
+  it('returns the fields outside the known set, except null and empty ones', () => {
     const source = { id: 1, a: null, b: '', c: [], d: {}, e: false, f: 0, g: [null] }
     expect(unmappedFields(source, new Set(['id']))).toEqual({ e: false, f: 0, g: [null] })
     expect(unmappedFields({ id: 1 }, new Set(['id']))).toBeUndefined()
     expect(copyUnmapped({ x: 1 }, { y: 2 }, new Set())).toEqual({ x: 1, y: 2 })
   })
-  it('recognizes blank values', () =>
+  it('treats null and empty strings, arrays and objects as blank, but not 0, false or a space', () =>
     expect([null, '', [], {}, 0, false, ' '].map(isBlank)).toEqual([true, true, true, true, false, false, false]))
 })
 

@@ -15,7 +15,7 @@ describe('summarizing the structure of a JSON file', () => {
   it('ignores JSON-like text inside strings', () => {
     expect([...shapeOf('{"text":"{\\"mapping\\": 1, \\\\","n":1}').keys()]).toEqual(['text', 'n'])
   })
-  it('accepts text truncated at any position', () => {
+  it('returns only keys of the complete document when the text is truncated at any position', () => {
     const whole = '{"a":[{"b":"c d","e":{"f":null}}],"g":-1.5e3}'
     const keys = [...shapeOf(whole).keys()]
     for (let end = 0; end <= whole.length; end++) {
@@ -31,7 +31,7 @@ describe('summarizing the structure of a JSON file', () => {
   })
 })
 
-describe('choosing candidate files', () => {
+describe('choosing the files to inspect for format detection', () => {
   const file = (path: string) => ({
     path,
     size: 0,

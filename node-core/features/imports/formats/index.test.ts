@@ -14,7 +14,7 @@ describe('detectFormat', () => {
     'gemini',
     'gemini-html',
     'deepseek',
-  ])('detects the format %s', async (name) => {
+  ])('identifies the provider of a generated %s export', async (name) => {
     const { source, truth } = await makeExport(name, { seed: 4, conversations: 3 })
     expect((await detectFormat(source)).source).toBe(truth.format)
   })
@@ -23,10 +23,10 @@ describe('detectFormat', () => {
     [{ 'a.txt': 'hello' }],
     [{ 'a.bin': new Uint8Array([0, 1, 2]) }],
     [{ 'holiday.json': [{ title: 'x', chat: 'y', text: '"mapping":{' }] }],
-  ])('recognizes no format in %j', async (files) => {
+  ])('rejects the unrelated files %j with import-unknown-format', async (files) => {
     await expect(detectFormat(sourceOf(files))).rejects.toMatchObject({ code: 'import-unknown-format' })
   })
-  it('rejects an empty source', async () => {
+  it('rejects a source without files with import-empty', async () => {
     await expect(detectFormat(sourceOf({}))).rejects.toBeInstanceOf(VivimError)
     await expect(detectFormat(sourceOf({}))).rejects.toMatchObject({ code: 'import-empty' })
   })

@@ -28,7 +28,7 @@ describe('keeping unrecognized export fields', () => {
     keepLeftover(kept, raw, new Set(['id']))
     expect(kept.extra).toEqual({ raw: { '': { note: 'aside' }, content: { '1': 'lost' }, 'content.0': { language: 'go' } } })
   })
-  it('leaves a fully imported message unchanged', () => {
+  it('adds no extra data to a message whose fields were all imported', () => {
     const whole = message()
     keepLeftover(whole, { text: 'Hello there' }, new Set())
     expect(whole).toEqual(message())
@@ -43,7 +43,7 @@ it.each(Object.keys(exportFormats))('stores no leftover fields when every field 
   expect(kept).toEqual([])
 })
 
-describe('malicious field names', () => {
+describe('export fields named “__proto__” or “constructor”', () => {
   it('do not pollute prototypes', () => {
     const kept = message()
     keepLeftover(
@@ -64,7 +64,7 @@ const first = async (format: Format, file: unknown): Promise<Message> => {
 const gpt = (raw: unknown) => first(chatgpt, [{ id: 'c', mapping: { m: { id: 'm', parent: null, children: [], message: raw } } }])
 const user = { role: 'user' }
 
-describe('no exported data is lost', () => {
+describe('preserving unusual export data', () => {
   it.each([
     ['content', { author: user, content: 'Hi you' }, 'Hi you'],
     ['parts', { author: user, content: { content_type: 'text', parts: 'Hi you' } }, 'Hi you'],
@@ -73,10 +73,10 @@ describe('no exported data is lost', () => {
     ['message', 'Hi you', 'Hi you'],
     ['author', { author: 'me', content: { content_type: 'text', parts: [] } }, 'me'],
     ['metadata', { author: user, metadata: 'facts', content: { content_type: 'text', parts: [] } }, 'facts'],
-  ])('chatgpt: keeps a %s of an unexpected type as an unknown part', async (kind, raw, value) => {
+  ])('chatgpt: keeps a “%s” value of an unexpected type as an unknown part', async (kind, raw, value) => {
     expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
   })
-  it('chatgpt: keeps citations without text, a call’s language and the developer role', async () => {
+  it('chatgpt: keeps the developer role, a tool call’s language and citations without text as extra data', async () => {
     const content = { content_type: 'code', language: 'json', text: 'go' }
     const found = await gpt({ author: { role: 'developer' }, recipient: 'web', content, metadata: { citations: [{ n: 7 }] } })
     expect(found.extra).toMatchObject({
@@ -97,7 +97,7 @@ describe('no exported data is lost', () => {
     const odd = await read('T', [{ type: 'text', text: 'T', citations: { url: 'u' } }])
     expect(odd.extra).toEqual({ raw: { 'content.0.citations': { url: 'u' } } })
   })
-  it('librechat: keeps text alongside content, annotations and file ids', async () => {
+  it('librechat: keeps annotations, file ids and a “text” field that differs from “content” as extra data', async () => {
     const content = [{ type: 'text', text: { value: 'One', annotations: [{ cites: 'page 3' }] }, tool_call_ids: ['t1'] }]
     const files = [{ file_id: 'f9', filepath: '/a.png', filename: 'a.png', source: 'local', context: 'agents' }]
     const raw = { messageId: 'm', parentMessageId: null, isCreatedByUser: true, text: 'Another', content, files }
@@ -111,7 +111,7 @@ describe('no exported data is lost', () => {
       },
     })
   })
-  it('open webui: keeps content alongside output, annotations and citations alongside sources', async () => {
+  it('open webui: keeps annotations, citations and a “content” field that differs from “output” as extra data', async () => {
     const output = [
       { type: 'message', status: 'cut', content: [{ type: 'output_text', text: 'One', annotations: [{ url: 'u1' }] }] },
     ]
@@ -126,7 +126,7 @@ describe('no exported data is lost', () => {
       },
     })
   })
-  it('deepseek: keeps content alongside fragments, file status and an answer’s results', async () => {
+  it('deepseek: keeps file status, search results and a “content” field that differs from “fragments” as extra data', async () => {
     const fragments = [{ type: 'RESPONSE', content: 'One', results: [{ url: 'u1' }] }]
     const raw = { fragments, content: 'Another', files: [{ id: 'f', file_name: 'a', status: 'OK', token_usage: 5 }] }
     const chat = {
@@ -139,7 +139,7 @@ describe('no exported data is lost', () => {
       raw: { '': { content: 'Another' }, 'fragments.0.results.0': { url: 'u1' } },
     })
   })
-  it('chatgpt: keeps flags inside known fields, and microsecond times', async () => {
+  it('chatgpt: keeps flags nested in reasoning and image metadata, and a timestamp’s microseconds, as extra data', async () => {
     const found = await gpt({
       author: user,
       create_time: 1700000000.123456,
@@ -151,7 +151,7 @@ describe('no exported data is lost', () => {
     const seen = await gpt({ author: user, content: { content_type: 'multimodal_text', parts: [asset] } })
     expect(JSON.stringify(seen.extra)).toContain('"edited":true')
   })
-  it('grok: keeps metadata of files and thoughts', async () => {
+  it('grok: keeps unknown attachment fields and a timestamp’s microseconds as extra data', async () => {
     const response = {
       _id: 'm',
       sender: 'human',
@@ -165,7 +165,7 @@ describe('no exported data is lost', () => {
       micros: { time: 901 },
     })
   })
-  it('le chat, jan and lm studio: keeps extra fields of chunks, contents and steps', async () => {
+  it('le chat, jan and lm studio: keeps unknown fields of a message’s content blocks as extra data', async () => {
     const chunk = { type: 'text', text: 'Hi you', tone: 'warm', starred: true }
     const chat = [{ id: 'm', chatId: 'c', role: 'user', content: 'Hi you', contentChunks: [chunk] }]
     expect((await first(lechat, chat)).extra).toEqual({ raw: { 'contentChunks.0': { tone: 'warm', starred: true } } })
@@ -184,7 +184,7 @@ describe('no exported data is lost', () => {
     const studio = { name: 'T', createdAt: 1, tokenCount: 1, messages: [{ versions: [version], currentlySelected: 0 }] }
     expect((await first(lmstudio, studio)).extra).toEqual({ raw: { 'content.0': { pinned: true } } })
   })
-  it('claude code and codex: keeps extra fields of result blocks, and counts progress lines', async () => {
+  it('claude code and codex: keeps unknown fields of content blocks, and the number of progress lines, as extra data', async () => {
     const base = { sessionId: 's', uuid: 'u', timestamp: '2026-01-02T03:04:05.000Z' }
     const session = [
       {
@@ -222,7 +222,7 @@ describe('no exported data is lost', () => {
     const rollout = (await readAll(codex, sourceOf({ 'rollout-x.jsonl': lines(payloads) }))).conversations[0]
     expect(rollout?.messages[0]?.extra).toEqual({ raw: { 'line 2.content.0': { locale: 'en', trusted: false } } })
   })
-  it('gemini and copilot: keeps older names and verbs, file metadata and extra columns', async () => {
+  it('gemini and copilot: keeps the “Bard” header, the title’s verb, file metadata and extra CSV columns as extra data', async () => {
     const record = {
       header: 'Bard',
       title: 'Asked Hi you',
@@ -240,7 +240,7 @@ describe('no exported data is lost', () => {
     const rows = await readAll(copilot, sourceOf({ 'copilot.csv': csv }))
     expect(rows.conversations[0]?.messages[0]?.extra).toEqual({ 'Rating': '5', 'column 6': 'more' })
   })
-  it('keeps the inner title of an Open WebUI chat, and the sender in design chats and group chats', async () => {
+  it('keeps an Open WebUI chat’s second title, and senders in Claude design chats and ChatGPT group chats, as extra data', async () => {
     const chat = { title: 'Old', history: { messages: { m: { role: 'user', content: 'Hi you' } }, currentId: 'm' } }
     const web = await readAll(openwebui, sourceOf({ 'c.json': [{ id: 'c', title: 'New', chat }] }))
     expect(web.conversations[0]).toMatchObject({ title: 'New', extra: { chat: { title: 'Old' } } })

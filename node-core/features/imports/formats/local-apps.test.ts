@@ -5,7 +5,7 @@ import { activePath } from '../rules.ts'
 import { jan } from './jan/jan.ts'
 import { lmstudio } from './lmstudio/lmstudio.ts'
 
-describe('lm studio', () => {
+describe('importing LM Studio chats', () => {
   const single = (role: string, text: string) => ({ type: 'singleStep', role, content: [{ type: 'text', text }] })
   const versions = (currentlySelected: number, ...all: unknown[]) => ({ versions: all, currentlySelected })
   const chat = (messages: unknown[]) => ({
@@ -49,7 +49,7 @@ describe('lm studio', () => {
     if (conversation) expect(activePath(conversation).map(({ id }) => id)).toEqual(['0.1', '1.0'])
   })
 
-  it('reads the steps of an answer, and files', async () => {
+  it('converts a multi-step answer to reasoning, tool and text parts, and attaches the user’s image file', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -112,7 +112,7 @@ describe('lm studio', () => {
     for (const word of ['"tokens":5', 'sandbox', 'toolCallSucceeded']) expect(kept).toContain(word)
   })
 
-  it('reports an invalid chat, and ignores other files', async () => {
+  it('lists a malformed or truncated chat file as unreadable, and ignores unrelated JSON files', async () => {
     const { conversations, unreadable } = await readAll(
       lmstudio,
       sourceOf({
@@ -126,7 +126,7 @@ describe('lm studio', () => {
   })
 })
 
-describe('jan', () => {
+describe('importing Jan threads', () => {
   const message = (id: string, role: string, content: unknown, more: object = {}) =>
     JSON.stringify({
       id,
@@ -149,7 +149,7 @@ describe('jan', () => {
     metadata: { is_favorite: true, project: { id: 'p', name: 'Garden' } },
   }
 
-  it('reads a thread with its messages, calls and pictures', async () => {
+  it('reads a thread’s title, model and project, and its messages with reasoning, tool calls and images', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -201,7 +201,7 @@ describe('jan', () => {
     ])
   })
 
-  it('accepts either file alone, reports damaged lines, and continues', async () => {
+  it('imports a thread file or a messages file by itself, and lists a truncated line as unreadable', async () => {
     const messages = sourceOf({
       download: [message('u', 'user', text('a')), '{"id":', message('a', 'assistant', text('b'))].join('\n'),
     })

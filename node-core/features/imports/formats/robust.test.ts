@@ -63,7 +63,7 @@ function wellFormed(conversation: Conversation): void {
 }
 
 describe.each(names)('the %s importer', (name) => {
-  it('reads the intact remainder of a corrupted export', async () => {
+  it('does not throw and returns only well-formed conversations when values in an export are randomly corrupted', async () => {
     const { source } = await makeExport(name, { seed: 9, conversations: 3 })
     const format = formats.find((each) => each.name === name)
     if (!format) throw new Error('no such format')

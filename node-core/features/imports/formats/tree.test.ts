@@ -36,7 +36,7 @@ describe('ordering a message tree', () => {
     expect(shown([node('a', null, ['b']), node('b', null)])).toBe('>a a>b')
     expect(shown([node('a', null), node('b', 'a', ['a'])])).toBe('>a a>b')
   })
-  it('reports a cycle with a reason that names a message', () => {
+  it('returns an error that names a message when the parent links form a cycle', () => {
     expect(shown([node('a', null), node('b', 'c'), node('c', 'b')])).toMatch(/cycle \(at b\)/)
     expect(shown([node('a', 'a')])).toMatch(/cycle/)
   })

@@ -34,7 +34,7 @@ const reported = ({ id, role, time, parts }: { id: string; role: string; time?: 
 })
 
 describe.each(cases)('the %s importer', (name, format) => {
-  it('imports as many items as the test generator created, also from later exports, with stable ids', async () => {
+  it('reads the expected counts from a generated export, and the same earlier messages from a later export', async () => {
     let grown = 0
     for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })

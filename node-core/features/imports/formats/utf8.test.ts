@@ -23,7 +23,7 @@ async function broken(file: ExportFile, word: string): Promise<{ file: ExportFil
 }
 
 describe.each(Object.keys(exportFormats) as ExportFormat[])('the %s importer', (name) => {
-  it('drops invalid UTF-8, reports its position, and keeps the rest', async () => {
+  it('reports the byte offset of invalid UTF-8, and skips only the affected entry unless the whole file is unreadable', async () => {
     const { source } = await makeExport(name, { seed: 3, conversations: 6 })
     const format = await detectFormat(source)
     const before = await readAll(format, source)

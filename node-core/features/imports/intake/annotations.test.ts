@@ -35,8 +35,8 @@ async function opened() {
   return { store, id, again }
 }
 
-describe('re-imported user annotations', () => {
-  it('are restored when there are no local ones', async () => {
+describe('the user’s titles, tags and notes in an imported export', () => {
+  it('are applied to a conversation that has none, and a second import writes nothing', async () => {
     const { store, id, again } = await opened()
     await again()
     const found = await store.call('conversations.get', { conversation: id })
@@ -47,7 +47,7 @@ describe('re-imported user annotations', () => {
     expect(store.commits()).toBe(before)
   })
 
-  it('keep a note’s original time when the file gives a plausible one', async () => {
+  it('keep a note’s exported timestamps, but use the current time for missing, negative or future ones', async () => {
     const { store, id } = await opened()
     const intake = createIntake(store.intakeParts(store.random(16)))
     const now = store.clock.now()
@@ -104,7 +104,7 @@ describe('re-imported user annotations', () => {
       ])
   })
 
-  it('do not override later changes', async () => {
+  it('do not undo a later rename, tag removal or note deletion when imported again', async () => {
     const { store, id, again } = await opened()
     await again()
     await store.call('conversations.edit', { conversation: id, title: 'Newer' })

@@ -17,7 +17,7 @@ async function opened(quota: number) {
 }
 
 describe('the files of an import', () => {
-  it('count against the quota, and a file that exceeds it leaves no data behind', async () => {
+  it('count against the storage quota, and one that exceeds it fails with quota-exceeded and is not stored', async () => {
     const { store, files, counted } = await opened(1000)
     const run = files()
     const first = await run.store(stream(600))
@@ -33,7 +33,7 @@ describe('the files of an import', () => {
     await expect(store.call('notes.create', { text: 'long '.repeat(100) })).rejects.toMatchObject({ code: 'quota-exceeded' })
   })
 
-  it('stop being read once they exceed the whole quota', async () => {
+  it('fail with quota-exceeded without being read to the end when larger than the storage quota', async () => {
     const { files } = await opened(1000)
     let read = 0
     const endless = async function* () {

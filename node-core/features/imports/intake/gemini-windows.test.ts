@@ -62,7 +62,7 @@ const outcome = async (store: TestStore, source: ExportSource) => {
 describe.each([
   ['JSON', asJson],
   ['HTML', asHtml],
-])('overlapping exports of one activity log, as %s', (_, logOf) => {
+])('overlapping exports of one Gemini activity log, as %s', (_, logOf) => {
   const early = [0, 10, 20, 30]
   const late = [20, 30, 40, 50, 300]
   const whole = [thread(0, 10, 20, 30, 40, 50), thread(300)]
@@ -100,7 +100,7 @@ describe.each([
     expect(await threadsIn(store)).toEqual([thread(0, 10, 20, 30), thread(40, 50)])
   })
 
-  it('remove only their own turns when undone', async () => {
+  it('leave the second export’s turns in place when the import of the first is undone', async () => {
     const store = await testStore()
     const first = await store.run(logOf(early))
     await store.run(logOf(late))

@@ -38,7 +38,7 @@ const sound = async (store: TestStore): Promise<void> => {
   expect([await dumpRows(store), await dumpShown(store)]).toEqual(before)
 }
 
-describe('import intake', () => {
+describe('storing imported conversations', () => {
   it('merges a conversation that appears twice in one export', async () => {
     const store = await testStore()
     const first = conversation('a', [message('1', 'one')])
@@ -121,7 +121,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('restores a conversation whose earlier import is undone between comparison and commit', async () => {
+  it('stores a re-imported conversation even if its earlier import is undone just before the new one commits', async () => {
     const store = await testStore()
     const one = conversation('a', [message('1', 'one')])
     const first = await store.import([one])
@@ -134,7 +134,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('shows nothing from an import that was undone before its last batch arrived', async () => {
+  it('hides conversations that are written after their import was already undone', async () => {
     const store = await testStore()
     const importId = store.random(16)
     const intake = createIntake(store.intakeParts(importId))
@@ -148,7 +148,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('stops the import at the first failure that is not specific to one conversation', async () => {
+  it('rejects the flush and every further conversation with storage-full after a write fails on a full disk', async () => {
     const store = await testStore()
     const parts = store.intakeParts(store.random(16))
     const intake = createIntake({
@@ -185,7 +185,7 @@ describe('import intake', () => {
     await sound(store)
   })
 
-  it('stores a very large conversation in a single event', async () => {
+  it('stores all 900 messages of a 38 MB conversation within the limit of 1,000 parts per event', async () => {
     const store = await testStore()
     const messages = Array.from({ length: 900 }, (_, n) => message(String(n), `${n} ${'medlar '.repeat(6000)}`))
     const { counts } = await store.import([conversation('a', messages), conversation('b', [message('1', 'one')])])
@@ -195,7 +195,7 @@ describe('import intake', () => {
     expect(parts?.parts).toBeLessThanOrEqual(1000)
   })
 
-  it('keeps unusual times, numbers and lone surrogates, and reports them unchanged on re-import', async () => {
+  it('normalizes invalid timestamps and lone surrogates, and counts the conversation as unchanged on re-import', async () => {
     const store = await testStore()
     const odd = conversation(
       'a',
@@ -252,7 +252,7 @@ describe('an import', () => {
     },
   })
 
-  it('reports a conversation that cannot be stored, and continues', async () => {
+  it('lists conversations with too deep nesting or an overlong title as unreadable, and imports the others', async () => {
     const store = await testStore()
     const { report } = await store.run(
       sourceOf({
@@ -282,7 +282,7 @@ describe('an import', () => {
     await sound(store)
   })
 
-  it('reports each repair and its location', async () => {
+  it('warns with the file position about each message whose parent is missing, up to 100 warnings', async () => {
     const store = await testStore()
     const { report } = await store.run(
       sourceOf({ 'conversations.json': [entry('a', 'one', {}, 'gone'), entry('b', 'two', {}, 'client-created-root')] }),
@@ -300,7 +300,7 @@ describe('an import', () => {
   })
 })
 
-it('stores and finds every message of a conversation that fills several search segments', async () => {
+it('stores and finds all 300 messages of a conversation that spans two search index segments', async () => {
   await using store = await testStore()
   const messages = Array.from({ length: 300 }, (_, n) => ({
     id: `m${n}`,

@@ -18,7 +18,7 @@ const check = async (name: string, bytes: Uint8Array | string): Promise<{ bytes:
   await validateSource(await given(name, bytes))
 
 describe('checking a source before import', () => {
-  it('accepts intact sources and counts their bytes', async () => {
+  it('returns the byte count and no warnings for valid JSON, JSONL and ZIP files', async () => {
     const json = '[{"a":"x\\"y"}]'
     expect(await check('conversations.json', json)).toEqual({ bytes: 14, warnings: [] })
     expect(await check('upload', json)).toEqual({ bytes: 14, warnings: [] })
@@ -34,7 +34,7 @@ describe('checking a source before import', () => {
     expect(await check('export.zip', archive)).toEqual({ bytes: 14 + 4 + 8 + 1000, warnings: [] })
   })
 
-  it('reports progress', async () => {
+  it('calls the progress callback repeatedly, ending at the file’s total size', async () => {
     const seen: [number, number][] = []
     await validateSource(await given('a.json', `[${'1,'.repeat(400_000)}1]`), undefined, (done, total) =>
       seen.push([done, total]),
@@ -70,11 +70,11 @@ describe('checking a source before import', () => {
       craftZip([{ name: 'a.json', data: Buffer.alloc(1e6), deflate: true, unpacked: 10 }]),
       '“a.json”',
     ],
-  ])('refuses a bad source with the error %s: %s', async (code, name, bytes, place) => {
+  ])('fails with %s for an invalid %s, and says where the fault is', async (code, name, bytes, place) => {
     await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
   })
 
-  it('reports the position of invalid UTF-8 in text, but not in attachments', async () => {
+  it('warns with the byte offset of invalid UTF-8 in a JSON file, but not in an image', async () => {
     const latin = Buffer.from('[{"a":"caf\xe9"}]', 'latin1')
     const { warnings } = await check('conversations.json', latin)
     expect(warnings).toEqual([{ ref: 'conversations.json', reason: importReason('not-utf8-throughout', { byte: 10 }) }])
@@ -95,7 +95,7 @@ describe('checking a source before import', () => {
     expect(elements).toEqual([{ index: 0, error: importReason('entry-large', { size: size - 2, limit: 67_108_864 }) }])
   })
 
-  it('stops when it is cancelled', async () => {
+  it('rejects with “cancelled” when its signal is already aborted', async () => {
     await expect(validateSource(await given('a.json', '[1]'), AbortSignal.abort())).rejects.toMatchObject({ code: 'cancelled' })
   })
 })

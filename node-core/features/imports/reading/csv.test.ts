@@ -28,7 +28,7 @@ describe('csvRows', () => {
     )
   })
 
-  it('reads plain fields, empty ones, stray quotes and blank lines', async () => {
+  it('parses unquoted and empty fields, keeps a quote inside an unquoted field, and skips blank lines', async () => {
     expect(await rowsOf('Conversation,Time\r\n\r\na b,\n,x"y\n""')).toEqual([
       ['Conversation', 'Time'],
       ['a b', ''],
@@ -37,7 +37,7 @@ describe('csvRows', () => {
     ])
   })
 
-  it('refuses a file that ends inside quotes, or a row above the limit', async () => {
+  it('throws for a file that ends inside a quoted field, or a row larger than the size limit', async () => {
     await expect(rowsOf('a,b\nc,"d\n')).rejects.toMatchObject({
       code: 'import-damaged',
       detail: expect.stringContaining('row 2'),

@@ -7,13 +7,13 @@ import { htmlCells } from './html.ts'
 const cellsOf = async (html: string): Promise<string[]> => await collect(htmlCells(memoryFile('My.html', html), 'cell'))
 
 describe('htmlCells', () => {
-  it('returns the unchanged content of each outermost element with the class', async () => {
+  it('yields the raw inner HTML of each outermost element that has the given CSS class', async () => {
     const page =
       '<html><DIV class="a cell b"><div>in<div class="cell">x</div></div>1<br/>&amp;é</DIV><p class="cells">no</p><div class=cell>2</div>'
     expect(await cellsOf(page)).toEqual(['<div>in<div class="cell">x</div></div>1<br/>&amp;é', '2'])
   })
 
-  it('is not misled by comments, scripts and attributes', async () => {
+  it('ignores tags that appear inside comments, scripts and attribute values', async () => {
     const page =
       '<!-- <div class="cell">a</div> --><script>"<div class=cell>b</div>"</script><p title=\'<div class="cell">\'>c</p><div class=\'cell\' title="</div>">d<!-- </div> --></div>'
     expect(await cellsOf(page)).toEqual(['d<!-- </div> -->'])
@@ -37,7 +37,7 @@ describe('htmlCells', () => {
     )
   })
 
-  it('rejects a page truncated inside a cell, an oversized one and an empty one', async () => {
+  it('throws for a page that is empty, ends inside a matching element, or has one larger than the size limit', async () => {
     await expect(cellsOf('<div class="cell">a')).rejects.toMatchObject({ code: 'import-damaged' })
     await expect(cellsOf('')).rejects.toMatchObject({ code: 'import-empty' })
     const endless = htmlCells(memoryFile('My.html', `<div class="cell">${'x'.repeat(1000)}`), 'cell', { limit: 100 })

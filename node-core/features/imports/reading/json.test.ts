@@ -90,13 +90,13 @@ describe('jsonElements', () => {
     expect(await valuesOf('[]')).toEqual([])
   })
 
-  it('yields an object at the path as one element, and nothing for a missing path', async () => {
+  it('yields an object at the given key path as one element, and nothing when no list or object is there', async () => {
     expect(await valuesOf('{"a":{"b":{"c":1}},"z":2}', { at: ['a', 'b'] })).toEqual([{ c: 1 }])
     expect(await valuesOf('{"b":{"a":[1]},"a":2}', { at: ['a'] })).toEqual([])
     expect(await valuesOf('[{"a":[1]}]', { at: ['a'] })).toEqual([])
   })
 
-  it('reports a malformed element, and reads the others', async () => {
+  it('yields an error for each array element that is invalid JSON, and the values of the others', async () => {
     const found = await read(memoryFile('x.json', '[{"a":1},{"a":tru},{"b" 2},{"c":"\n"},{"d":3} x,,[4]]'))
     expect(found.map((element) => ('value' in element ? element.value : 'error'))).toEqual([
       { a: 1 },
@@ -110,7 +110,7 @@ describe('jsonElements', () => {
     expect(JSON.stringify(found)).not.toContain('tru')
   })
 
-  it('skips an oversized element without buffering it', async () => {
+  it('yields an entry-large error for an element over the size limit, and the values of the others', async () => {
     const big = Buffer.from(`[{"a":1},"${'x'.repeat(100_000)}",{"b":2}]`)
     const found = await read(chunked(big, [1000]), { limit: 50_000 })
     expect(found).toEqual([
@@ -120,7 +120,7 @@ describe('jsonElements', () => {
     ])
   })
 
-  it('reports nesting that would exhaust a reader’s stack', async () => {
+  it('yields an entry-deep error for an element nested over 10,000 levels, and reads the next one', async () => {
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
     const found = await read(memoryFile('x.json', `[${deep},1]`))
     expect(found).toEqual([
@@ -155,14 +155,14 @@ describe('jsonElements', () => {
     ['{1:2}', 'import-damaged', 'at byte 1'],
     ['{"a":[1]"b":2}', 'import-damaged', 'at byte 8'],
     ['["abc', 'import-damaged', 'inside a string, at byte 5'],
-  ])('rejects the malformed document %j', async (text, code, place) => {
+  ])('rejects the malformed document %j with an error that names the file and the fault', async (text, code, place) => {
     const error = await failureOf(read(memoryFile('inner/conversations.json', Buffer.from(text, 'latin1'))))
     expect(error).toMatchObject({ code })
     expect(error.message).toContain('“inner/conversations.json”')
     expect(error.message).toContain(place)
   })
 
-  it('stops when it is cancelled', async () => {
+  it('throws “cancelled” when its signal aborts between two elements', async () => {
     const abort = new AbortController()
     const elements = jsonElements(memoryFile('x.json', '[1,2]'), { signal: abort.signal })
     await elements.next()

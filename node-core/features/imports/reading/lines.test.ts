@@ -5,7 +5,7 @@ import { collect } from './collect.ts'
 import { exportFile, memoryFile } from './export-file.ts'
 import { lines } from './lines.ts'
 
-describe('lines', () => {
+describe('reading a text file line by line', () => {
   it('yields every non-blank line, however the input is split into chunks', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 30 }).map((text) => text.replace(/[\r\n\0\ufeff]/g, ''))
     await fc.assert(
@@ -29,7 +29,7 @@ describe('lines', () => {
     )
   })
 
-  it('reports a line above the limit and continues', async () => {
+  it('yields an entry-large error for a line over the size limit, then reads the next line', async () => {
     const file = memoryFile('a.jsonl', `{"a":1}\n${'x'.repeat(500)}\n{"b":2}`)
     expect(await collect(lines(file, { limit: 100 }))).toEqual([
       { number: 1, text: '{"a":1}' },
@@ -38,7 +38,7 @@ describe('lines', () => {
     ])
   })
 
-  it('drops a byte order mark, and reports the position of invalid UTF-8', async () => {
+  it('drops a byte order mark, and yields an error with the byte offset for a line with invalid UTF-8', async () => {
     const bytes = Buffer.concat([Buffer.from('\ufeffa\nb'), Buffer.from([0xe2, 0x82, 0x0a]), Buffer.from('c \ufffd')])
     expect(await collect(lines(memoryFile('a.jsonl', bytes)))).toEqual([
       { number: 1, text: 'a' },
@@ -47,7 +47,7 @@ describe('lines', () => {
     ])
   })
 
-  it('accepts a last line truncated inside a character', async () => {
+  it('yields a replacement character when the file ends in the middle of a UTF-8 sequence', async () => {
     const cut = Buffer.from('{"a":"€').subarray(0, -1)
     expect(await collect(lines(memoryFile('a.jsonl', cut)))).toEqual([{ number: 1, text: '{"a":"\ufffd' }])
     expect(await collect(lines(memoryFile('a.jsonl', Buffer.concat([Buffer.of(0xff), cut]))))).toEqual([
@@ -55,7 +55,7 @@ describe('lines', () => {
     ])
   })
 
-  it('rejects empty or binary input', async () => {
+  it('throws for a file that is empty, contains a NUL byte or is UTF-16', async () => {
     await expect(collect(lines(memoryFile('a.jsonl', '')))).rejects.toMatchObject({ code: 'import-empty' })
     await expect(collect(lines(memoryFile('a.jsonl', 'ab\0')))).rejects.toMatchObject({ code: 'import-damaged' })
     await expect(collect(lines(memoryFile('a.jsonl', Buffer.from('\ufeffab', 'utf16le'))))).rejects.toThrow('UTF-16')

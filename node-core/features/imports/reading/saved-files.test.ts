@@ -40,7 +40,7 @@ it.each([
   ['a.md', Buffer.from('\ufeffcafé €5', 'utf16le')],
   ['a.md', Buffer.from('café €5', 'utf16le').swap16()],
   ['a.md', Buffer.from('café \x805', 'latin1')],
-])('unpacks or decodes the file %s to the same text (%#)', async (name, bytes) =>
+])('unpacks or decodes the file %s to its original text (case %#)', async (name, bytes) =>
   expect(await read(name, bytes)).toEqual(['a.md: café €5']),
 )
 
@@ -57,12 +57,12 @@ it.each([
   expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }),
 )
 
-it('skips a link in a tar archive', async () => {
+it('skips a symbolic link in a tar archive and reads the regular file', async () => {
   const files = await read('a', await tar({ name: 'link', type: 'symlink', linkname: 'b' }, { name: 'b' }))
   expect(files).toEqual([expect.stringMatching(/^b: /)])
 })
 
-it('reads every frame of a zstd file, however its bytes arrive', async () => {
+it('decompresses every frame of a multi-frame zstd file, at any input chunk size', async () => {
   const text = fc.oneof(
     fc.string(),
     fc.nat(300_000).map((length) => 'a'.repeat(length)),
@@ -93,7 +93,7 @@ it.each(
   'en en-GB de fr fr-CA es pt ca it nl pl cs hr hu ro fi da sv tr el ru uk bg ar-EG he hi bn th vi id ms ja ko zh zh-TW'.split(
     ' ',
   ),
-)('reads dates written in %s', (locale) => {
+)('parses a date and time formatted for the locale %s back to the same instant', (locale) => {
   const format = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', timeZone: 'UTC' })
   fc.assert(
     fc.property(fc.noBias(fc.integer({ min: 1.6e9, max: 1.9e9 })), (seconds) => {

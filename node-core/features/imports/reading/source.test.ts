@@ -43,7 +43,7 @@ describe('opening files as an import source', () => {
     expect(bare.name).toBe('conversations.json')
   })
 
-  it('lists several inputs under their own names', async () => {
+  it('prefixes the paths from several archives with each archive’s name, and numbers duplicate names', async () => {
     const source = await open([file('a.zip', chatgpt), file('a.zip', chatgpt), file('C:\\x\\chat.json', '{}')])
     expect(pathsOf(source)).toEqual([
       'a.zip!/conversations.json',
@@ -55,21 +55,24 @@ describe('opening files as an import source', () => {
     expect(source.name).toBe('a.zip and 2 more')
   })
 
-  it.each([[false], [true]])('opens a nested archive that is part of the export (compressed: %s)', async (deflate) => {
-    const outer = craftZip([
-      { name: 'Conversations__abc-chatgpt-0001.zip', data: chatgpt, deflate },
-      { name: 'README.txt', data: 'Your data' },
-    ])
-    await using source = await open([file('portal.zip', outer)])
-    expect(pathsOf(source)).toEqual([
-      'Conversations__abc-chatgpt-0001.zip!/conversations.json',
-      'Conversations__abc-chatgpt-0001.zip!/user.json',
-      'README.txt',
-    ])
-    expect(await textOf(source, 'Conversations__abc-chatgpt-0001.zip!/conversations.json')).toBe('[1]')
-  })
+  it.each([[false], [true]])(
+    'lists and reads the files of an export ZIP nested in another ZIP (compressed: %s)',
+    async (deflate) => {
+      const outer = craftZip([
+        { name: 'Conversations__abc-chatgpt-0001.zip', data: chatgpt, deflate },
+        { name: 'README.txt', data: 'Your data' },
+      ])
+      await using source = await open([file('portal.zip', outer)])
+      expect(pathsOf(source)).toEqual([
+        'Conversations__abc-chatgpt-0001.zip!/conversations.json',
+        'Conversations__abc-chatgpt-0001.zip!/user.json',
+        'README.txt',
+      ])
+      expect(await textOf(source, 'Conversations__abc-chatgpt-0001.zip!/conversations.json')).toBe('[1]')
+    },
+  )
 
-  it('does not open the user’s own archives inside an export', async () => {
+  it('lists a ZIP file that the user attached to a chat as one file, without unpacking it', async () => {
     const own = craftZip([{ name: '../x', data: 'y' }])
     const source = await open([
       file(
@@ -119,7 +122,7 @@ describe('opening files as an import source', () => {
     await expect(open([file('a.zip', 'no archive')])).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('closes its inputs and temporary files once, on close and on failure', async () => {
+  it('closes its input and temporary files exactly once, on disposal and when opening fails', async () => {
     const closed: string[] = []
     const watched = (name: string, access: RandomAccess): RandomAccess => ({
       ...access,
@@ -158,7 +161,7 @@ describe('opening files as an import source', () => {
     expect(closed.toSorted()).toEqual(['discarded', 'outer'])
   })
 
-  it('stops when it is cancelled', async () => {
+  it('rejects with “cancelled” when its signal is already aborted', async () => {
     await expect(openSource([file('a.zip', chatgpt)], spool, defaultLimits, AbortSignal.abort())).rejects.toMatchObject({
       code: 'cancelled',
     })
@@ -180,7 +183,7 @@ describe('opening a folder as an import source', () => {
   const openFolder = (limits?: Partial<SourceLimits>): Promise<ExportSource & AsyncDisposable> =>
     open([{ kind: 'folder', path: folder }], limits)
 
-  it('lists files in order, without hidden ones, and opens the archives', async () => {
+  it('lists files sorted by path, skips .git and .DS_Store, and includes the contents of ZIP files', async () => {
     await put('manifest-1.json', '{}')
     await put('data-part-0.zip', chatgpt)
     await put('data-part-1.zip', chatgpt)
@@ -220,7 +223,7 @@ describe('opening a folder as an import source', () => {
     })
   })
 
-  it('fails clearly for a file that shrank, and reads a file that grew at its original length', async () => {
+  it('throws import-damaged for a file that shrank after listing, and reads a file that grew only to its listed size', async () => {
     await put('a.json', '[1,2,3]')
     await put('b.jsonl', '{"a":1}\n')
     await using source = await openFolder()
@@ -248,13 +251,13 @@ describe('opening a folder as an import source', () => {
     await expect(open([{ kind: 'folder', path: join(folder, 'a.json') }])).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it.skipIf(process.platform === 'win32')('does not block on a named pipe', async () => {
+  it.skipIf(process.platform === 'win32')('rejects a named pipe with an error instead of blocking on it', async () => {
     execFileSync('mkfifo', [join(folder, 'pipe')])
     await expect(fileAccess(join(folder, 'pipe'))).rejects.toMatchObject({ code: 'bad-request' })
     await expect(openFolder()).rejects.toMatchObject({ code: 'import-empty' })
   })
 
-  it('reads a local file at any position', async () => {
+  it('reads a byte range of a local file, and returns fewer bytes or none past its end', async () => {
     await put('a.json', '0123456789')
     const access = await fileAccess(join(folder, 'a.json'))
     expect(access.size).toBe(10)

@@ -26,7 +26,7 @@ async function yazlZip(files: Record<string, { data: Buffer; compress: boolean }
 }
 
 describe('openZip', () => {
-  it('reads back the entries of an archive', async () => {
+  it('returns the original names and bytes of the entries in any ZIP or ZIP64 archive', async () => {
     const name = fc.stringMatching(/^[a-zé][a-z0-9 _.-]{0,12}$/)
     const data = fc.record({
       data: fc.uint8Array({ maxLength: 2000 }).map((bytes) => Buffer.from(bytes)),
@@ -43,7 +43,7 @@ describe('openZip', () => {
     )
   })
 
-  it('reads the first bytes of an entry, opens a new stream per call, and reads uncompressed entries in place', async () => {
+  it('lets an entry be read repeatedly or only at its start, and at an offset when it is uncompressed', async () => {
     const long = 'abc'.repeat(300_000)
     const [packed, stored] = await open(
       craftZip([
@@ -61,7 +61,7 @@ describe('openZip', () => {
     expect(Buffer.from((await (await stored?.inPlace())?.read(3, 3)) ?? []).toString()).toBe('abc')
   })
 
-  it('reads prefixes of barely compressible entries', async () => {
+  it('returns exactly the first n bytes of a deflated entry of random data, for lengths up to and past its size', async () => {
     const data = randomBytes(300_000)
     const [file] = await open(craftZip([{ name: 'a', data, deflate: true }]))
     for (const n of [0, 1, 1000, 70_000, 299_999, 300_000, 400_000]) {
@@ -69,7 +69,7 @@ describe('openZip', () => {
     }
   })
 
-  it('skips folders and operating system metadata, and normalizes names', async () => {
+  it('skips directory entries, __MACOSX and .DS_Store, and removes “./” and double slashes from paths', async () => {
     const files = await open(
       craftZip([
         { name: './' },
@@ -223,7 +223,7 @@ describe('openZip', () => {
     expect(read).toBeLessThanOrEqual(1000)
   })
 
-  it('rejects a wrong size or checksum', async () => {
+  it('throws import-damaged when reading an entry whose declared size or CRC is wrong', async () => {
     const data = randomBytes(5000)
     for (const lie of [{ crc: 1 }, { unpacked: 6000 }]) {
       const [file] = await open(craftZip([{ name: 'a.json', data, deflate: true, ...lie }]))
@@ -242,7 +242,7 @@ describe('openZip', () => {
     expect(looksZipped(Buffer.from('[1]'))).toBe(false)
   })
 
-  it('stops when it is cancelled', async () => {
+  it('throws “cancelled” when the signal aborts while an entry is being streamed', async () => {
     const [file] = await open(craftZip([{ name: 'a.json', data: randomBytes(3_000_000), deflate: true }]))
     const abort = new AbortController()
     const reading = (async () => {

@@ -50,7 +50,7 @@ it('keeps watching a folder that was deleted and recreated between two scans', a
   await expect.poll(() => received).toBeGreaterThan(0)
 })
 
-it('reports a folder that it cannot watch, and continues', () => {
+it('returns false instead of throwing when asked to watch a folder that does not exist', () => {
   changes = changeWatcherFactory(false)(() => {})
   rmSync(folder.path, { recursive: true })
   expect(changes.cover([folder.path])).toBe(false)

@@ -36,7 +36,7 @@ describe('the rules for watched folders', () => {
     for (const path of others) expect([path, isCandidate('exports', path)]).toEqual([path, false])
   })
 
-  it('recognize an unpacked export by its top-level files', () => {
+  it('recognize a folder as an unpacked export by marker files such as conversations.json', () => {
     const exports: [string, string][] = [
       ['0f3c-2026-11-02-chatgpt', 'conversations.json'],
       ['chatgpt', 'conversations-000.json'],
@@ -58,7 +58,7 @@ describe('the rules for watched folders', () => {
     for (const [folder, name] of others) expect([folder, isUnpacked(folder, [name])]).toEqual([folder, false])
   })
 
-  it('wait until files stop changing', () => {
+  it('treat a file as ready to import only when it is not empty and has been unchanged for the settling time', () => {
     const file = { path: 'a', size: 1, modified: 1_000_000, state: '' }
     expect(isSettled(file, SETTLE_MS - 1, 1_001_000)).toBe(false)
     expect(isSettled(file, SETTLE_MS, 1_001_000)).toBe(true)
@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('split a failed batch to isolate the bad file, and retry later when the files are not at fault', () => {
+  it('split a failed batch of files, mark a single bad file as failed, and retry later after a disk, quota or internal error', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

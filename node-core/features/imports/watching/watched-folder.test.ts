@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedFolder } from './watched-folder.ts'
 
-it('scans again soon when a file changed during a scan', async () => {
+it('scans the folder a second time when a file changes while a scan is running', async () => {
   const place = temporaryFolder()
   const path = join(place.path, 'downloads')
   mkdirSync(path)

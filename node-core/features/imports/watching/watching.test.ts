@@ -106,7 +106,7 @@ describe('watched folders', () => {
     await whole[Symbol.asyncDispose]()
   })
 
-  it('keep their state across a restart', async () => {
+  it('import only the new session after a restart, and import nothing once removed', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const first = kit()
     await first.watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -202,7 +202,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('try a broken file once, report it, and retry when it changes', async () => {
+  it('list a damaged file as failed after one attempt, and import it once its content changes', async () => {
     const broken = Buffer.from(chatgpt('Broken')).subarray(0, -20)
     writeFileSync(join(downloads, 'export.json'), broken)
     const { watching, idle, imports, run } = kit()
@@ -219,7 +219,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('isolate the one file among many that makes an import fail', async () => {
+  it('import the other eight files when one of nine makes the import fail, and list that one as failed', async () => {
     for (let n = 0; n < 9; n++) put(`s${n}.jsonl`, session(`s${n}`, `Pattern ${n}`))
     const { watching, idle, imports, jobs } = kit({
       start: (paths) => paths.some((path) => path.endsWith('s4.jsonl')),
@@ -234,7 +234,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('wait for a missing folder, and resume when it returns', async () => {
+  it('show a not-found error while the folder is missing, and resume without a second import when it returns', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -250,7 +250,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('do nothing while the disk is nearly full or background work is paused', async () => {
+  it('import nothing while the disk is nearly full or background work is paused, and catch up afterwards', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     let free = 10
     const { watching, workPolicy, idle, imports, run } = kit({ free: async () => free })
@@ -292,7 +292,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('let a manually started import run first', async () => {
+  it('interrupt their running import for one that the user starts, and finish it afterwards', async () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({

@@ -30,7 +30,7 @@ const withPicture = (key: string, blob: string, fields: Partial<Conversation> = 
   ...fields,
 })
 
-describe('deleted content', () => {
+describe('erasing deleted content', () => {
   let store: TestStore
   let picture: string
   const at = (key: string) => store.idOf({ source: 'chatgpt', key })
@@ -54,7 +54,7 @@ describe('deleted content', () => {
     ).id
   })
 
-  it('is erased from every event that contains a copy of it', async () => {
+  it('removes the content from every event that contains a copy of it', async () => {
     await store.import([withPicture('a', picture)])
     const { account, keys } = store
     const other = await otherDevice(store, 1)
@@ -71,7 +71,7 @@ describe('deleted content', () => {
     expect(await leftoverTombstones(store.reader, account.id, keys)).toEqual([])
   })
 
-  it('is removed with all its annotations, and frees its quota', async () => {
+  it('removes a deleted conversation’s tags, notes and search entries too, and frees its storage quota', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -114,7 +114,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('shrinks the database file, not only its rows', async () => {
+  it('shrinks the conversation and content tables below 30% of their size when all conversations are deleted', async () => {
     const keys = Array.from({ length: 100 }, (_, n) => `k${n}`)
     const noise = () => Buffer.from(store.random(1500)).toString('base64')
     await store.import(keys.map((key) => withPicture(key, picture, { title: `Quince ${noise()}` })))
@@ -127,7 +127,7 @@ describe('deleted content', () => {
       expect([name, (after.get(name) ?? 0) / bytes]).toEqual([name, expect.toSatisfy((part: number) => part < 0.3)])
   })
 
-  it('leaves an image and a project in place while another conversation still uses them', async () => {
+  it('keeps an image and a project until the last conversation that uses them is deleted', async () => {
     await store.import([withPicture('a', picture), withPicture('b', picture)])
     await store.call('conversations.delete', { conversation: at('a') })
     expect(await orphans()).toEqual([])
@@ -140,7 +140,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('comes back without the user’s earlier edits and tags when it is imported again', async () => {
+  it('lets a deleted conversation be imported again, without the user’s earlier edits and tags', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -164,7 +164,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('is erased together with a newer version that is imported during the deletion', async () => {
+  it('also removes a newer version of the conversation that is imported during the deletion', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     const { append } = store.writer
@@ -185,7 +185,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('includes every earlier version of a deleted note', async () => {
+  it('removes every earlier version of a deleted note', async () => {
     const { id } = await store.call('notes.create', { text: 'walnut' })
     await store.call('notes.update', { note: id, text: 'walnut and hazel' })
     await store.call('notes.delete', { note: id })
@@ -200,7 +200,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('from an undone import is erased after the retention period, unless another import also contains it', async () => {
+  it('removes an undone import’s conversations after the retention period, except those that another import contains', async () => {
     const other = withPicture('b', picture)
     const first = await store.import([withPicture('a', picture), other])
     const second = await store.import([other])
@@ -241,7 +241,7 @@ describe('deleted content', () => {
     await sound()
   })
 
-  it('is not erased when another import includes it in the meantime', async () => {
+  it('keeps an undone import’s conversation when another import includes it just before the erasure', async () => {
     const one = withPicture('a', picture)
     const first = await store.import([one])
     await store.undo(first.id)
@@ -262,7 +262,7 @@ describe('deleted content', () => {
   })
 })
 
-it('can be deleted even when the account is over its quota', async () => {
+it('works even when the account is over its storage quota', async () => {
   await using store = await testStore()
   const { id: conversation } = await store.call('library.capture', { text: 'too much' })
   await store.writer.write([{ sql: 'UPDATE account SET quota = 1', parameters: [] }])

@@ -10,7 +10,7 @@ const setOf = (list: readonly number[]): NumberSet => {
 }
 
 describe('NumberSet', () => {
-  it('holds the same numbers as a Set, in order', () => {
+  it('matches a built-in Set after additions, deletions and unions, and iterates in ascending order', () => {
     fc.assert(
       fc.property(numbers, numbers, numbers, (added, removed, others) => {
         const model = new Set(added)

@@ -30,7 +30,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items).toEqual([again])
   })
 
-  it('is hidden without errors when a deletion has erased its text', async () => {
+  it('is left out of the list without an error when its stored name was erased, and can be added again', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     for (const tag of ['fruit', 'bread']) await store.call('tags.add', { target: ids[0], tag })

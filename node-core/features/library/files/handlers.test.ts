@@ -26,7 +26,7 @@ const ask = async (store: TestStore, blob: BlobId) => {
   return await handlers['blobs.get']({ blob }, { account: account.did, signal } as Parameters<(typeof handlers)['blobs.get']>[1])
 }
 
-it('reports a file as pending until it syncs from another node, and an unknown file as not found', async () => {
+it('answers blob-awaited for an attachment not yet synced from another node, and blob-not-found for an unknown one', async () => {
   const { id } = await first.blobs.put(
     first.account.did,
     (async function* () {

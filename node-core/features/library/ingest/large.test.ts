@@ -20,14 +20,14 @@ it.each([
   [0, undefined],
   [1000, 5],
   [2001, undefined],
-])('computes the same fingerprint as released versions for a conversation of %i messages', async (length, asOf) => {
+])('computes the same content hash as released versions for a conversation of %i messages', async (length, asOf) => {
   const encoded = await encodeConversation(conversationOf(length, asOf ? { asOf, title: 'Long' } : {}), async () => 'none')
   const pairs = encoded.messages.map(({ entry }) => [entry.id, entry.hash])
   const json = JSON.stringify([encoded.fields, encoded.blobs, pairs, ...(asOf ? [asOf] : [])])
   expect(Buffer.from(encoded.fingerprint).toString('hex')).toBe(hash('sha256', json))
 })
 
-it('reads and searches a conversation of 16,000 messages that was encrypted one part at a time', {
+it('imports a conversation of 16,000 messages, and can read and find its last message', {
   timeout: 60_000,
 }, async () => {
   await using store = await testStore()

@@ -21,7 +21,7 @@ const migrate = (store: TestStore): Promise<void> =>
       .map((sql) => ({ sql, parameters: [] })),
   )
 
-it('rebuilds the search index in steps after an upgrade, and finds everything exactly once meanwhile', async () => {
+it('rebuilds the search index in steps after an upgrade, without returning duplicate results between steps', async () => {
   await using store = await testStore()
   const total = async () => (await store.call('search.find', { q: 'fern' })).total
   await store.import(chats)
@@ -38,7 +38,7 @@ it('rebuilds the search index in steps after an upgrade, and finds everything ex
   expect(totals.slice(2)).toEqual([100, 121])
 })
 
-it('replays the event log after an upgrade if it contains a conversation that never reached the library', async () => {
+it('marks the library for a rebuild after an upgrade when an imported conversation is in the event log but not its tables', async () => {
   await using store = await testStore()
   await store.import(chats.slice(0, 1))
   await store.writer.write([{ sql: 'DELETE FROM contribution', parameters: [] }])

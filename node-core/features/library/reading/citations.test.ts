@@ -3,7 +3,7 @@ import type { Json } from '../../../contract/content.ts'
 import { citationsOf } from './citations.ts'
 
 describe('citations', () => {
-  it('are parsed from every provider’s format', () => {
+  it('are converted from ChatGPT, Claude, OpenAI, Open WebUI and Grok formats to numbered sources with text ranges', () => {
     const text = 'Soil holds water.\ue200cite\ue202turn0\ue201 Rain helps【3†source】 and sun.'
     const marker = '\ue200cite\ue202turn0\ue201'
     const chatgpt: Json[] = [

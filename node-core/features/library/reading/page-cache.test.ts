@@ -18,8 +18,8 @@ async function filled(from: number, to: number): Promise<PageCache> {
   return cache
 }
 
-describe('the page cache', () => {
-  it('returns a stored page on every read', async () => {
+describe('the cache of conversation pages', () => {
+  it('returns each stored page unchanged on repeated reads', async () => {
     const cache = await filled(100, 140)
     for (let round = 0; round < 20; round++) for (let n = 100; n < 140; n++) expect(shown(cache, String(n))).toBe(text(n))
     expect(cache.get('100')?.body.etag).toBe('1')
@@ -38,21 +38,21 @@ describe('the page cache', () => {
     expect(shown(cache, '899')).toBe(text(899))
   })
 
-  it('compresses similar pages to hold many more than would fit uncompressed', async () => {
+  it('holds over 120 similar pages by compressing them, including the newest one', async () => {
     const cache = await filled(100, 900)
     const kept = Array.from({ length: 800 }, (_, n) => n + 100).filter((n) => shown(cache, String(n)) === text(n))
     expect(kept.length).toBeGreaterThan(120)
     expect(kept.at(-1)).toBe(899)
   })
 
-  it('keeps an update to a cached page’s generation number across later reads', async () => {
+  it('keeps a change to a cached page’s metadata across later reads', async () => {
     const cache = await filled(100, 110)
     const page = cache.get('105')
     if (page) page.about.generation = 7
     for (let n = 0; n < 20; n++) expect(cache.get('105')?.about.generation).toBe(7)
   })
 
-  it('never returns a stale version, even one that is still being compressed', async () => {
+  it('never returns an overwritten version of a page, even while the new one is still being compressed', async () => {
     const cache = await filled(100, 110)
     for (let n = 0; n < 8; n++) cache.get('105')
     cache.set('105', facts(2), text(2))
@@ -62,7 +62,7 @@ describe('the page cache', () => {
     for (let n = 0; n < 20; n++) expect([cache.get('105')?.about.version, shown(cache, '105')]).toEqual([3, text(3)])
   })
 
-  it('drops pages that arrive faster than they can be compressed', async () => {
+  it('does not cache the last pages of a burst that arrives faster than it can be compressed', async () => {
     const cache = createPageCache(room)
     for (let n = 100; n < 200; n++) cache.set(String(n), facts(), text(n))
     await cache.settled()

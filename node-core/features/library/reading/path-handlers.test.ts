@@ -52,7 +52,7 @@ async function walked<Name extends keyof typeof conversations>(
 }
 
 describe('pages of a conversation’s content blocks (units)', () => {
-  it('report their offset, and start at the requested position', async () => {
+  it('start at the requested index, cursor or block id, and include their offset and the total', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const all = await store.call('conversations.units', { conversation: id })
@@ -99,8 +99,8 @@ describe('pages of a conversation’s content blocks (units)', () => {
   })
 })
 
-describe('the outline', () => {
-  it('lists the visible questions and headings with their positions', async () => {
+describe('a conversation’s outline', () => {
+  it('lists the user’s visible questions and the Markdown headings, each with the index of its content block', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const { items, next } = await store.call('conversations.outline', { conversation: id })
@@ -121,7 +121,7 @@ describe('the outline', () => {
     expect(pages.map((page) => page.items)).toEqual([items.slice(0, 2), items.slice(2, 4), items.slice(4)])
   })
 
-  it('follows the requested branch', async () => {
+  it('lists the headings of the active branch by default, and of another branch when its last message is given', async () => {
     const { store, id } = await filled({
       ...conversation,
       messages: [
@@ -177,7 +177,7 @@ describe('the outline', () => {
     ['#', 1, ''],
     ['one\ntwo\n===\n\n', 1, 'one two'],
     ['\n  #### `x` \\* ####  \n', 4, 'x *'],
-  ])('finds the headings in %j', (unit, level, text) => {
+  ])('extracts the level and plain text of the Markdown heading %j', (unit, level, text) => {
     expect(headingOf(unit)).toEqual({ level, text })
   })
 })

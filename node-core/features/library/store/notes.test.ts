@@ -182,7 +182,7 @@ describe('a note of many edits', () => {
 })
 
 describe('a note’s revision marker', () => {
-  it('lets an edit based on an older revision merge with deletions made before and after that revision', async () => {
+  it('lets an edit based on an older revision merge without bringing back text deleted before or after that revision', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })
@@ -190,7 +190,7 @@ describe('a note’s revision marker', () => {
     expect((await store.call('notes.update', { note: one.id, text: 'zaXc', revision: two.revision })).text).toBe('zaX')
   })
 
-  it('fits the API’s size limit after any number of writers', async () => {
+  it('is still accepted by the API after 199 successive edits', async () => {
     const store = await testStore()
     let note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 200; n++)
@@ -200,7 +200,7 @@ describe('a note’s revision marker', () => {
 })
 
 it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])(
-  'is the same as the one Yjs would compute for an unedited note (%#)',
+  'consists of the text’s hash and the Yjs state vector for an unedited note (case %#)',
   (text) => {
     const update = initialTextUpdate(0xfedcba98, text)
     const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])

@@ -23,7 +23,7 @@ describe('splitting Markdown into blocks', () => {
     expect(split(' \n\n')).toEqual([['prose', ' \n\n']])
   })
 
-  it('recognizes every block kind', () => {
+  it('classifies headings, prose, code, lists, quotes, tables, math, images and HTML by kind', () => {
     const text = [
       '# Title',
       'Intro\nline.',
@@ -56,7 +56,7 @@ describe('splitting Markdown into blocks', () => {
     ])
   })
 
-  it('handles carriage returns as line endings', () => {
+  it('recognizes code blocks and tables in text with CRLF line endings', () => {
     expect(kinds('a\r\n\r\n```js\r\nx\r\n```\r\n| a |\r\n| - |\r\n| 1 |\r\n')).toEqual(['prose', 'code', 'table'])
     expect(blocksOf('```js\r\nx\r\ny\r\n```\r\n')[0]).toMatchObject({ code: 'x\r\ny', language: 'js' })
   })
@@ -67,20 +67,20 @@ describe('splitting Markdown into blocks', () => {
         .filter((block) => block.kind === 'code')
         .map((block) => [block.language, block.code])
 
-    it('is the text between the fences', () => {
+    it('yields the text between its fences as the code, and the lower-cased language name', () => {
       expect(code('Look:\n```Python title="x"\n\na\n\n```\nafter')).toEqual([['python', '\na\n']])
       expect(code('~~~\n```\n~~~~\n')).toEqual([[undefined, '```']])
       expect(code('````markdown\n```js\nx\n```\n````')).toEqual([['markdown', '```js\nx\n```']])
       expect(code('```\n```')).toEqual([[undefined, '']])
     })
-    it('loses the indentation of its fence', () => {
+    it('has the opening fence’s indentation removed from each line', () => {
       expect(code('  ```c++\n  a\n    b\nc\n  ```')).toEqual([['c++', 'a\n  b\nc']])
     })
     it('runs to the end of the text when the fence is not closed', () => {
       expect(code('```js\na\n\nb')).toEqual([['js', 'a\n\nb']])
       expect(code('```js')).toEqual([['js', '']])
     })
-    it('is not started by text that only resembles a fence', () => {
+    it('is not opened or closed by backticks that do not form a valid fence', () => {
       expect(kinds('``` not ` code\nmore')).toEqual(['prose'])
       expect(kinds('``x``\n``')).toEqual(['prose'])
       expect(kinds('```\na\n    ```\n``` x\nb\n```\nc')).toEqual(['code', 'prose'])
@@ -91,7 +91,7 @@ describe('splitting Markdown into blocks', () => {
     })
   })
 
-  describe('lists', () => {
+  describe('Markdown lists', () => {
     it('form one block together with nested items, loose items and lazy continuation lines', () => {
       expect(kinds('- a\nlazy\n\n  inside\n  1. b\n\n- c\n\nafter')).toEqual(['list', 'prose'])
       expect(kinds('1. a\n- b\n2. c')).toEqual(['list'])
@@ -99,7 +99,7 @@ describe('splitting Markdown into blocks', () => {
     it('end when a different kind of list starts after a blank line', () => {
       expect(kinds('- a\n\n1. b\n\n1) c')).toEqual(['list', 'list', 'list'])
     })
-    it('interrupt a paragraph only as they do in Markdown', () => {
+    it('can interrupt a paragraph with “1.” or “* ”, but not with “1986.” or emphasis', () => {
       expect(kinds('In\n1986. was')).toEqual(['prose'])
       expect(kinds('So:\n1. a')).toEqual(['prose', 'list'])
       expect(kinds('So:\n* a')).toEqual(['prose', 'list'])
@@ -120,7 +120,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('| a |\n| x |')).toEqual(['prose'])
   })
 
-  it('treats a formula as a block only when it is on its own lines', () => {
+  it('treats a $$ or LaTeX display formula as a math block only when it is on its own lines', () => {
     expect(kinds('$$a$$ and $$b$$')).toEqual(['prose'])
     expect(kinds('costs $$ 5\n\nand no more')).toEqual(['prose', 'prose'])
     expect(kinds('So\n$$ a\n\nb $$\nthen')).toEqual(['prose', 'math', 'prose'])
@@ -135,7 +135,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('[![a](b) x](c)')).toEqual(['prose'])
   })
 
-  it('ends an HTML block by the rule for its kind', () => {
+  it('ends an HTML comment or script block at its closing marker, and other HTML blocks at a blank line', () => {
     expect(kinds('<!-- a\n\nb -->\nafter')).toEqual(['html', 'prose'])
     expect(kinds('<details>\n<summary>x</summary>\n\n```js\ny\n```\n\n</details>')).toEqual(['html', 'code', 'html'])
     expect(kinds('<https://example.org>\n\n<b>x</b>\n\n<thinking>\nx')).toEqual(['prose', 'prose', 'html'])
@@ -146,7 +146,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('> a\nlazy\n> ```\n> x\n> ```\n\n> b\n# c')).toEqual(['quote', 'quote', 'heading'])
   })
 
-  it('splits any text losslessly and deterministically', () => {
+  it('covers any text with contiguous blocks, and returns the same blocks on a second call', () => {
     const piece = fc.constantFrom(
       '```',
       '~~~',

@@ -19,7 +19,7 @@ const every: Part[] = [
 ]
 
 describe('splitting a message into content blocks (unitsOf)', () => {
-  it('splits text parts and keeps every other part whole', () => {
+  it('splits a text part into Markdown blocks, and makes one block of every other part', () => {
     const units = unitsOf(message(...every))
     expect(units.map((unit) => [unit.index, unit.part, unit.kind, unit.text])).toEqual([
       [0, 0, 'prose', 'Look:\n\n'],
@@ -38,11 +38,11 @@ describe('splitting a message into content blocks (unitsOf)', () => {
     expect(units.map((unit) => unit.language).filter((language) => language !== undefined)).toEqual(['js', 'python', 'html'])
   })
 
-  it('returns no units for a message without parts', () => {
+  it('returns no blocks for a message without parts', () => {
     expect(unitsOf(message())).toEqual([])
   })
 
-  it('splits every text part losslessly, with consecutive indexes', () => {
+  it('returns consecutively numbered blocks whose texts join to the original text', () => {
     const text = fc
       .array(fc.constantFrom('a', '\n', '```', '- ', '| a |\n|-|\n', '$$', ' '), { maxLength: 30 })
       .map((all) => all.join(''))
@@ -66,7 +66,7 @@ describe('splitting a message into content blocks (unitsOf)', () => {
   })
 })
 
-describe('searchTextOf', () => {
+describe('extracting a message’s searchable text (searchTextOf)', () => {
   it('includes the words of every part, but no raw data', () => {
     expect(searchTextOf(message(...every)).split('\n')).toEqual([
       'Look:',
@@ -93,7 +93,7 @@ describe('searchTextOf', () => {
     ])
   })
 
-  it('truncates tool output at a character boundary', () => {
+  it('truncates tool output to 32,768 UTF-16 code units without splitting a surrogate pair', () => {
     const long = searchTextOf(message({ type: 'tool-result', text: `x${'😀'.repeat(20_000)}` }))
     expect(long.length).toBe(32 * 1024 - 1)
     expect(long.isWellFormed()).toBe(true)
@@ -101,7 +101,7 @@ describe('searchTextOf', () => {
     expect(searchTextOf(message({ type: 'unknown', kind: 'x', raw: many })).length).toBe(32 * 1024)
   })
 
-  it('handles input nested deeper than the call stack', () => {
+  it('extracts the text from tool input nested 100,000 levels deep without a stack overflow', () => {
     let deep: Json = 'bottom'
     for (let n = 0; n < 100_000; n++) deep = [deep]
     expect(searchTextOf(message({ type: 'tool-call', name: 'dig', input: deep }))).toBe('dig\nbottom')

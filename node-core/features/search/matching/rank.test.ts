@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TopHits } from './rank.ts'
 
-describe('top result selection', () => {
-  it('matches a full sort, with ties ordered by document', () => {
+describe('selecting the top search hits', () => {
+  it('returns the same hits as sorting all of them by score, with ties ordered by document number', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60, size: 'max' }),

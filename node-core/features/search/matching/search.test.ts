@@ -81,7 +81,7 @@ describe('a search', () => {
     expect((await search('🐛')).hits).toEqual([])
   })
 
-  it('matches a full scan in results and order, however the documents are split into segments', async () => {
+  it('returns the same ordered hits as a brute-force scan, however the index is split into segments', async () => {
     await fc.assert(
       fc.asyncProperty(anyDocuments, anySizes, anyQuery, anyFilter, fc.boolean(), (documents, sizes, text, filter, typing) =>
         eachInNewStore(async () => {
@@ -96,7 +96,7 @@ describe('a search', () => {
     )
   })
 
-  it('keeps the same order across pages', async () => {
+  it('returns the same ordered hits page by page as in a single request', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyDocuments,
@@ -125,7 +125,7 @@ describe('a search', () => {
     )
   })
 
-  it('puts the newest first when asked', async () => {
+  it('sorts hits by descending time when the order is “newest”', async () => {
     await append(storage, [document(1, 0, 'fugue', { time: 5 }), document(1, 1, 'fugue', { time: 9 })])
     await append(storage, [document(2, 0, 'fugue', { time: 7 })])
     const { hits } = await search('fugue', { order: 'newest' })
@@ -246,7 +246,7 @@ describe('a search', () => {
     expect((await other.search(parseQuery('fugue'), { limit: 5 })).hits).toEqual([])
   })
 
-  it('gives the same results after its memory is released', async () => {
+  it('still finds remaining documents and hides deleted ones after the index’s in-memory state is released', async () => {
     await append(storage, [document(1, 0, 'a fugue'), document(1, 1, 'a sonnet')])
     await remove(storage, 1, [0])
     expect(names((await search('a')).hits)).toEqual(['1/1'])
@@ -254,7 +254,7 @@ describe('a search', () => {
     expect(names((await search('a')).hits)).toEqual(['1/1'])
   })
 
-  it('stops when it is cancelled', async () => {
+  it('rejects with an abort error when its signal is already aborted', async () => {
     await append(storage, [document(1, 0, 'a fugue')])
     await expect(index.search(parseQuery('fugue'), { limit: 5 }, AbortSignal.abort())).rejects.toThrow('aborted')
   })
@@ -283,7 +283,7 @@ describe('the search index on disk', () => {
     await expect(search('fugue')).rejects.toMatchObject({ code: 'seal-broken' })
   })
 
-  it('reports a missing block', async () => {
+  it('makes a search fail with storage-corrupt when its blocks are missing', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await storage.transaction((tx) => tx.run('DELETE FROM search_block'))
     await expect(search('fugue')).rejects.toMatchObject({ code: 'storage-corrupt' })

@@ -62,7 +62,7 @@ describe('a merge of index segments', () => {
     expect(await merge()).toBe(false)
   })
 
-  it('yields to other work on its thread every few steps', async () => {
+  it('yields to the event loop after fewer than ten database operations', async () => {
     await appendMany(400)
     let turn = 0
     let ticking = true
@@ -106,13 +106,13 @@ describe('a merge of index segments', () => {
     expect(await count('search_block')).toBe(1)
   })
 
-  it('stops when it is cancelled', async () => {
+  it('rejects and leaves all documents searchable when its signal is already aborted', async () => {
     await appendMany(5)
     await expect(merge(storage, AbortSignal.abort())).rejects.toThrow('aborted')
     expect(await found('fugue')).toHaveLength(5)
   })
 
-  it('is abandoned when the index is cleared during it', async () => {
+  it('fails with a conflict and leaves the index empty when the index is cleared while it runs', async () => {
     await appendMany(5)
     const clearing: Transactor = {
       ...failing(Number.POSITIVE_INFINITY),
@@ -164,7 +164,7 @@ describe('a merge of index segments', () => {
     expect(merged).toBe(true)
   })
 
-  it('removes deleted words from disk on request', async () => {
+  it('removes the words of deleted documents from the stored index when the purge option is set', async () => {
     const words = async () => {
       const rows = await storage.all<{ segment: Uint8Array; n: number; sealed: Uint8Array }>(
         'SELECT segment, n, sealed FROM search_block',
@@ -191,7 +191,7 @@ describe('a merge of index segments', () => {
   })
 })
 
-describe('the merge plan', () => {
+describe('choosing index segments to merge', () => {
   const rows = (...sizes: number[]) =>
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
@@ -200,13 +200,13 @@ describe('the merge plan', () => {
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
   })
-  it('includes smaller segments in a merge, and excludes larger ones', () => {
+  it('picks eight segments of similar size plus a smaller one, and leaves out a much larger one', () => {
     expect(sizes(planMerge(rows(90_000, 1000, 1000, 1000, 7, 1000, 1000, 1000, 1000, 1000), defaultMergePolicy))).toEqual([
       7,
       ...Array.from({ length: 8 }, () => 1000),
     ])
   })
-  it('stays within its memory budget', () => {
+  it('picks no more of 1,000 segments than fit in 32 MiB of merge buffers', () => {
     const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), defaultMergePolicy)
     expect(chosen.length).toBeGreaterThan(8)
     expect(chosen.length * 256 * 1024).toBeLessThanOrEqual(32 * 1024 * 1024)

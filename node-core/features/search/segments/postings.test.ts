@@ -10,7 +10,7 @@ function placesOf(documents: Uint32Array, wanted: Uint32Array): number[] {
   return keys
 }
 
-it('collects term positions for exactly the requested documents', () => {
+it('returns a word’s positions in exactly those requested documents that contain it', () => {
   const some = fc.uniqueArray(fc.nat(400), { maxLength: 300, size: 'max' }).map((all) => Uint32Array.from(all).sort())
   fc.assert(
     fc.property(some, some, (documents, wanted) => {
@@ -20,7 +20,7 @@ it('collects term positions for exactly the requested documents', () => {
   )
 })
 
-it('checks only a few of the requested documents when the search word is rare', () => {
+it('reads fewer than 1,000 of 100,000 candidate document ids when the search word occurs in only one', () => {
   let looks = 0
   const all = Uint32Array.from({ length: 100_000 }, (_, n) => n)
   const wanted = new Proxy(all, {

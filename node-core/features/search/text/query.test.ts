@@ -38,7 +38,7 @@ describe('query parsing', () => {
     expect(parseQuery(text)).toEqual({ required, excluded })
   })
 
-  it('optionally treats the last word as a prefix until a space follows', () => {
+  it('treats the last word as a prefix when lastIsPrefix is set, unless a space or closing quote follows', () => {
     const typing = { lastIsPrefix: true }
     expect(parseQuery('the data', typing).required).toEqual([word('the'), word('data', { prefix: true, typos: 1 })])
     expect(parseQuery('the data ', typing).required).toEqual([word('the'), word('data', { typos: 1 })])
@@ -56,7 +56,7 @@ describe('query parsing', () => {
     expect(parseQuery('"🔥 done"').required).toEqual([phrase('🔥', 'done')])
   })
 
-  it('returns a query for any input', () => {
+  it('never throws or yields an empty term for arbitrary input, and keeps at most 32 required terms', () => {
     fc.assert(
       fc.property(
         fc.string({

@@ -19,7 +19,7 @@ function shown(text: string, query: string, length?: number): string {
 }
 const filler = 'lorem ipsum dolor sit amet '.repeat(40)
 
-describe('a snippet', () => {
+describe('a search result snippet', () => {
   it.each([
     ['Bread: Sourdough, at last', 'sourdough', 'Bread: [Sourdough], at last'],
     ['Un CAFÉ noir', 'cafe', 'Un [CAFÉ] noir'],
@@ -37,7 +37,7 @@ describe('a snippet', () => {
     ['nothing here', 'absent', 'nothing here'],
     ['plain -without words', 'plain -words', '[plain] -without words'],
     ['', 'word', ''],
-  ])('is built from %j for the query %j', (text, query, expected) => {
+  ])('of the text %j highlights only the matches of the query %j', (text, query, expected) => {
     expect(shown(text, query)).toBe(expected)
   })
 

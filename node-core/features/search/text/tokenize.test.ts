@@ -26,7 +26,7 @@ function tokens(text: string, asked = false): Token[] {
 }
 const terms = (text: string, asked = false) => tokens(text, asked).map(({ term }) => term)
 
-describe('tokenizing', () => {
+describe('tokenizing text for search', () => {
   it.each([
     ['Hello, World 42!', ['hello', 'world', '42']],
     ['naïve CAFÉ Ångström', ['naive', 'cafe', 'angstrom']],
@@ -51,7 +51,7 @@ describe('tokenizing', () => {
     ['Brand™ © 2024 what‼ 1️⃣', ['brand', '2024', 'what', '1']],
     ['', []],
     ['\ud800 lone \udc00', ['lone']],
-  ])('splits %j into terms', (text, expected) => {
+  ])('splits %j into the expected normalized terms', (text, expected) => {
     expect(terms(text)).toEqual(expected)
   })
 
@@ -73,7 +73,7 @@ describe('tokenizing', () => {
     expect(terms('crème brûlée'.normalize('NFD'))).toEqual(terms('crème brûlée'))
   })
 
-  it('indexes the parts of a code identifier at the identifier’s position', () => {
+  it('indexes a camelCase identifier both whole and by its words, all at the same position', () => {
     expect(tokens('let getUserName2 = HTTPServer').map(({ term, position, source }) => [term, position, source])).toEqual([
       ['let', 0, 'let'],
       ['getusername2', 1, 'getUserName2'],
@@ -98,7 +98,7 @@ describe('tokenizing', () => {
     }
   })
 
-  it('processes any text to its end, with the right offset for each term', () => {
+  it('yields non-empty terms in consecutive positions for any text, each traceable to a substring of it', () => {
     const anyText = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       fc.string({ unit: 'grapheme', maxLength: 200 }),
@@ -120,7 +120,7 @@ describe('tokenizing', () => {
     )
   })
 
-  it('gives the same terms across batch boundaries in long texts', () => {
+  it('gives the same terms for a phrase repeated 2,000 times as for each repetition by itself', () => {
     const text = 'one twoThree 東京 '.repeat(2000)
     expect(terms(text)).toEqual(Array.from({ length: 2000 }, () => terms('one twoThree 東京 ')).flat())
     expect(tokens(text).at(-1)?.position).toBe(2000 * 4 - 1)

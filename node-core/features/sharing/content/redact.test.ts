@@ -42,7 +42,7 @@ it.each([
   ['mysql --password ', 'hunter22'],
   ['https://files.example.org/a?sig=', filler(40)],
   ['https://discord.com/api/webhooks/123456789012345678/', filler(68)],
-])('redacts the secret after %s', async (start, secret) => {
+])('redacts the credential that follows “%s”', async (start, secret) => {
   expect(await redacted(start + secret)).toBe(`${start}[redacted secret]`)
 })
 
@@ -73,7 +73,7 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
-it('redacts a long text in another thread', async () => {
+it('redacts a long text without blocking the event loop, and rejects an unknown phone region', async () => {
   const text = 'at +44 20 7946 0958\n'.repeat(3000)
   await redacted('Loads the rules')
   const events: string[] = []
@@ -123,7 +123,7 @@ it('redacts the user’s list of private words, matching short ones only as whol
   expect(await redacted('AcmeCorp pays Al always', { words: ['acme', 'al'] })).toBe('[redacted]Corp pays [redacted] always')
 })
 
-it('lets the user undo a redaction and add one', async () => {
+it('leaves a detected value unredacted when it is listed in “keep”, and redacts a phrase listed in “redact”', async () => {
   const text = 'Ask Dr. Who at a@example.org'
   const keep = (await redact([{ text }], {})).redactions.map(({ id }) => id)
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')

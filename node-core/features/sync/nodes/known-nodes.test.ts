@@ -6,7 +6,7 @@ import { dropNode, parseNodeAddress, putNode, readNodes } from './known-nodes.ts
 const secret = 'A'.repeat(43)
 
 describe('the address of a node', () => {
-  it('is parsed into scheme, host, port and a pairing link’s secret', () => {
+  it('is parsed into a base URL, with http as the default scheme, and the secret of a pairing link', () => {
     expect(parseNodeAddress('192.168.1.5:4747')).toEqual({ url: 'http://192.168.1.5:4747', secret: undefined })
     expect(parseNodeAddress('https://vivim.example.org/')).toEqual({ url: 'https://vivim.example.org', secret: undefined })
     expect(parseNodeAddress(`http://[::1]:4747/#pair=${secret}`)).toEqual({ url: 'http://[::1]:4747', secret })

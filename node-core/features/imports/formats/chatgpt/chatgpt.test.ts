@@ -4,7 +4,7 @@ import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { idOfPointer } from './assets.ts'
 import { chatgpt } from './chatgpt.ts'
 
-describe('messages', () => {
+describe('importing ChatGPT messages', () => {
   it('uses the message’s model, and falls back to the conversation’s', async () => {
     const { conversations } = await read(
       conversation(
@@ -18,7 +18,7 @@ describe('messages', () => {
     )
     expect(conversations[0]?.messages.map(({ model }) => model)).toEqual([undefined, 'usual', 'own'])
   })
-  it('tolerates absent status and weight, string times and unknown fields', async () => {
+  it('reads a message that has no status or weight and a timestamp given as a string, and keeps its unknown fields', async () => {
     const {
       status: _,
       weight: __,
@@ -38,7 +38,7 @@ describe('messages', () => {
       extra: { novelty: { a: 1 }, author: { metadata: { real: 1 } } },
     })
   })
-  it('keeps unusual message statuses', async () => {
+  it('keeps a non-default status, weight, end_turn and channel in the message’s extra fields', async () => {
     expect(
       (
         await one(
@@ -53,9 +53,9 @@ describe('messages', () => {
   })
 })
 
-describe('conversations', () => {
+describe('importing ChatGPT conversations', () => {
   const hello = raw('m', { content_type: 'text', parts: ['x'] })
-  it('reads the title, times, project, flags and remaining fields', async () => {
+  it('reads the timestamps, project, and archived and starred flags, and keeps unknown fields as extra data', async () => {
     const { conversations } = await read(
       conversation([hello], {
         title: null,
@@ -88,7 +88,7 @@ describe('conversations', () => {
       extra: { gizmo_id: 'g-abc' },
     })
   })
-  it('skips broken conversations and reports their position', async () => {
+  it('skips a conversation that is null, has no messages or has a parent cycle, and lists it by its position in the file', async () => {
     const cycle = conversation([hello])
     cycle['mapping'] = { a: { parent: 'b', message: hello }, b: { parent: 'a', message: hello } }
     const lost = conversation([hello], { conversation_id: 'lost' })
@@ -113,7 +113,7 @@ describe('conversations', () => {
     )
     expect(conversations.map(({ title }) => title)).toEqual(['A', 'C'])
   })
-  it('accepts an object that wraps the list, and any file name', async () => {
+  it('accepts a file of any name whose list is wrapped in a “conversations” object', async () => {
     const source = sourceOf({ 'backup.txt': { conversations: [conversation([hello])] } })
     expect(await chatgpt.detect(source)).toBe(1)
     expect((await readAll(chatgpt, source)).conversations).toHaveLength(1)
@@ -171,7 +171,7 @@ describe('conversations', () => {
   })
 })
 
-describe('assets', () => {
+describe('importing ChatGPT attachments', () => {
   const picture = (pointer: string) =>
     raw(
       'm',
@@ -196,7 +196,7 @@ describe('assets', () => {
       { 'library_files.json': { x: { id: 'libfile_7', file_id: 'file_1', file_name: 'cat.png' } } },
     ],
     ['sediment://abc#file_1#p_0.jpg', 'file_1.dat', {}],
-  ])('finds %s in %s', async (pointer, path, tables) => {
+  ])('resolves the asset pointer %s to the exported file %s', async (pointer, path, tables) => {
     const { conversations, attached } = await readAll(
       chatgpt,
       sourceOf({ 'conversations.json': [conversation([picture(pointer)])], [path]: png, ...tables }),
@@ -215,7 +215,7 @@ describe('assets', () => {
     expect(attached).toEqual(['file_1.dat'])
     expect(conversations[0]?.messages.map(({ parts }) => parts[0])).toMatchObject([{ mime: 'image/png' }, { mime: 'image/png' }])
   })
-  it('keeps a reference to a missing file unchanged', async () => {
+  it('keeps an attachment’s pointer, without content, when its file is missing from the export', async () => {
     const { conversations } = await read(conversation([picture('sediment://file_1')]))
     expect(conversations[0]?.messages[0]?.parts).toEqual([
       { type: 'attachment', kind: 'image', name: 'file_1', mime: 'application/octet-stream', pointer: 'sediment://file_1' },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { one, raw } from '../../../../../tests/kit/exports/chatgpt.ts'
 
-describe('message content types', () => {
-  it('reads text and code', async () => {
+describe('importing ChatGPT message content', () => {
+  it('converts text content to text parts without the empty ones, and code content to a code part with its language', async () => {
     expect(await one(raw('m', { content_type: 'text', parts: ['Hi', '', 'there'] }))).toEqual({
       id: 'm',
       parent: null,
@@ -17,7 +17,7 @@ describe('message content types', () => {
       (await one(raw('m', { content_type: 'code', language: 'python', text: '6*7' }, { recipient: 'python' }))).parts,
     ).toEqual([{ type: 'code', language: 'python', text: '6*7' }])
   })
-  it('joins an image with its metadata, and appends files that no part references', async () => {
+  it('takes an image’s name and type from the attachment metadata, and appends files that only the metadata lists', async () => {
     const message = await one(
       raw(
         'm',
@@ -68,7 +68,7 @@ describe('message content types', () => {
       attachments: { file_1: { fileTokenCount: 7 } },
     })
   })
-  it('reads voice: transcription, recording and video frames', async () => {
+  it('converts a voice message to its transcript, audio attachments and an image attachment per video frame', async () => {
     const { parts } = await one(
       raw('m', {
         content_type: 'multimodal_text',
@@ -117,7 +117,7 @@ describe('message content types', () => {
       { type: 'reasoning', text: '', summary: 'Thought for 3s' },
     ])
   })
-  it('reads quoted content as quote parts', async () => {
+  it('converts tether_quote and sonic_webpage content to quote parts with their title and URL', async () => {
     expect(await one(raw('m', { content_type: 'tether_quote', url: 'u', domain: 'd', title: 't', text: 'x' }))).toMatchObject({
       parts: [{ type: 'quote', text: 'x', title: 't', url: 'u' }],
       extra: { content: { domain: 'd' } },
@@ -164,7 +164,7 @@ describe('message content types', () => {
       { content_type: 'citable_code_output', output_str: 'ok' },
       { type: 'tool-result', name: 'python', text: 'ok' },
     ],
-  ])('reads tool output as collapsed: %j', async (content, part) => {
+  ])('converts the tool output %j to a collapsed tool result', async (content, part) => {
     expect(await one(raw('m', content, { author: { role: 'tool', name: 'python' } }))).toMatchObject({
       role: 'tool',
       author: 'python',
@@ -182,7 +182,7 @@ describe('message content types', () => {
     )
     expect(message.folded).toBeUndefined()
   })
-  it('reads tool calls and canvas content', async () => {
+  it('converts code addressed to a tool into a tool call, and a canvas document into an artifact', async () => {
     expect(await one(raw('m', { content_type: 'code', language: 'json', text: '{"q":1}' }, { recipient: 'web' }))).toMatchObject({
       folded: true,
       parts: [{ type: 'tool-call', name: 'web', input: '{"q":1}' }],

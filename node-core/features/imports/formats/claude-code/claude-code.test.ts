@@ -40,8 +40,8 @@ async function readOne(...lines: (Json | string)[]) {
   return { ...read, conversation }
 }
 
-describe('claude code', () => {
-  it('merges a multi-line answer into one message, with tool results in order', async () => {
+describe('importing Claude Code sessions', () => {
+  it('merges the JSONL lines of one answer into a single message, with reasoning, tool call, result and text in order', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'What is here?'),
       answer('a1', 'u1', 'msg_1', { type: 'thinking', thinking: 'Look.', signature: 'sig' }),
@@ -114,7 +114,7 @@ describe('claude code', () => {
     expect(countConversation(conversation).branches).toBe(1)
   })
 
-  it('hides meta lines, and collapses compaction summaries', async () => {
+  it('hides lines marked isMeta, and imports context compaction summaries as collapsed system messages', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Caveat: …', { isMeta: true }),
       {
@@ -153,7 +153,7 @@ describe('claude code', () => {
     expect(JSON.stringify(conversation)).not.toContain(data)
   })
 
-  it('chooses the highest-priority title when a session has several', async () => {
+  it('prefers a custom title, then the latest AI title, then the agent name, then the summary', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const summary = { type: 'summary', summary: 'Summed up', leafUuid: 'a1' }
     const agent = { type: 'agent-name', agentName: 'Named', sessionId: id }
@@ -271,7 +271,7 @@ describe('claude code', () => {
     expect(inline.conversation.messages.find(({ id }) => id === 's1')).toMatchObject({ parent: 'a1', folded: true })
   })
 
-  it('preserves unrecognized lines, and the text of a truncated line', async () => {
+  it('keeps lines of an unknown type and the text of a truncated line in the conversation’s extra data', async () => {
     const snapshot = { type: 'file-history-snapshot', messageId: 'u1', snapshot: { trackedFileBackups: {} } }
     const { conversation, unreadable } = await readOne(
       snapshot,
@@ -322,7 +322,7 @@ describe('claude code', () => {
     expect((await readAll(claudeCode, source)).conversations[0]?.messages).toHaveLength(1)
   })
 
-  it('reads the public samples, including a malformed one without parent links', async () => {
+  it('imports the claude-code-log sample sessions without errors, including one with malformed lines', async () => {
     const read = async (name: string) => {
       const file = readFileSync(new URL(`../../../../../tests/fixtures/claude-code-log/${name}.jsonl`, import.meta.url))
       const {

@@ -33,7 +33,7 @@ const one = async (raw: Raw): Promise<Message> => {
   return found
 }
 
-describe('messages', () => {
+describe('importing Claude messages', () => {
   it('uses the content blocks rather than the plain text field when a message has both', async () => {
     const found = await one(
       message('m', [
@@ -159,7 +159,7 @@ describe('messages', () => {
   })
 })
 
-describe('conversations', () => {
+describe('importing Claude conversations', () => {
   const root = '00000000-0000-4000-8000-000000000000'
   const text = [{ type: 'text', text: 'x' }]
   const parents = async (raw: Raw) =>
@@ -175,7 +175,7 @@ describe('conversations', () => {
       ),
     ).toEqual(['>a', 'a>b', 'a>c'])
   })
-  it('links the messages of older exports in sequence, under either field name', async () => {
+  it('chains messages without parent ids in file order, whether listed under “chat_messages” or “messages”', async () => {
     expect(await parents(conversation([message('a', text), message('b', text), message('b', text)]))).toEqual([
       '>a',
       'a>b',
@@ -237,7 +237,7 @@ describe('conversations', () => {
   })
 })
 
-describe('other files in the export', () => {
+describe('importing the other files of a Claude export', () => {
   it('reads projects and memories as documents', async () => {
     const { conversations, documents } = await readAll(
       claude,

@@ -27,7 +27,7 @@ async function readOne(files: Record<string, unknown>) {
   return { ...read, conversation }
 }
 
-describe('codex', () => {
+describe('importing Codex sessions', () => {
   it('attaches reasoning, tool calls and tool results to the answer that they belong to', async () => {
     const { conversation } = await readOne({
       [file]: jsonl(
@@ -87,7 +87,7 @@ describe('codex', () => {
     for (const echo of ['user_message', 'agent_reasoning']) expect(kept).not.toContain(echo)
   })
 
-  it('keeps events with extra information, images and compaction summaries', async () => {
+  it('keeps an inline image, a compaction summary, an unknown item and text that appears only in an event line', async () => {
     const { conversation, attached } = await readOne({
       [file]: jsonl(
         meta,
@@ -119,7 +119,7 @@ describe('codex', () => {
     expect(countConversation(conversation).unknownTypes).toBe(1)
   })
 
-  it('reads both older file formats', async () => {
+  it('reads the two legacy formats, JSONL of bare items and a single JSON object, to the same messages', async () => {
     const items = [
       message('user', 'Hi'),
       { type: 'reasoning', summary: [], id: 'rs' },
@@ -147,7 +147,7 @@ describe('codex', () => {
     }
   })
 
-  it('takes titles from the session index, and ignores other files', async () => {
+  it('takes a session’s latest title from session_index.jsonl, and ignores history.jsonl', async () => {
     const { conversation, unreadable } = await readOne({
       [file]: jsonl(meta, item(1, message('user', 'Hi'))),
       'session_index.jsonl': jsonl({ id, thread_name: 'Old name' }, { id, thread_name: 'Greeting' }),

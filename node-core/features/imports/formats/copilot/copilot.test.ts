@@ -12,7 +12,7 @@ const newest = [
 ]
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
-describe('copilot', () => {
+describe('importing a Copilot CSV export', () => {
   it('reverses the rows of a newest-first CSV instead of sorting them, and separates interleaved conversations', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
@@ -39,7 +39,7 @@ describe('copilot', () => {
     expect(await ids(...repeated.slice(0, 3))).toEqual(before.slice(1))
   })
 
-  it('keeps the order of an oldest-first file, and reads the alternative layout', async () => {
+  it('reads an oldest-first file with the columns CreatedAt, MessageContent, Author and ChatName in its original order', async () => {
     const other =
       'CreatedAt,MessageContent,Author,ChatName\n6/15/2025 10:00:01 +00:00,Hi,user,Trip\n6/15/2025 10:00:03 +00:00,Hello,Microsoft Copilot,Trip\n'
     const {
@@ -51,7 +51,7 @@ describe('copilot', () => {
     ])
   })
 
-  it('reports rows that are too short, and ignores other CSV files', async () => {
+  it('lists a row with too few fields as unreadable, and ignores CSV files with unrelated columns', async () => {
     const { conversations, unreadable } = await readAll(
       copilot,
       sourceOf({ 'a.csv': csv('Trip,2025-06-15T10:00:01', ...newest), 'b.csv': 'name,value\n1,2\n' }),

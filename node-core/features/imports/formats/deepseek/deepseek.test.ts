@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { readAll, sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { deepseek } from './deepseek.ts'
 
-describe('deepseek', () => {
-  it('reads fragments, files and branches of the account’s export', async () => {
+describe('importing DeepSeek conversations', () => {
+  it('reads the text, reasoning, search results, attachments and branches of an account export', async () => {
     const node = (id: string, parent: string | null, children: string[], message: unknown) => [
       id,
       { id, parent, children, message },
@@ -103,7 +103,7 @@ describe('deepseek', () => {
       },
     ])
   })
-  it('reads the API response format of the web app', async () => {
+  it('reads a conversation from a saved API response of the web app, with its branches and reasoning', async () => {
     const source = sourceOf({
       'saved.json': {
         code: 0,

@@ -28,7 +28,7 @@ const shown = ({ conversations }: Awaited<ReturnType<typeof read>>) =>
   )
 
 describe('Gemini conversations grouped from activity records', () => {
-  it('are split after a half-hour gap, are labelled, and stay in time order', async () => {
+  it('are split at a gap of over 30 minutes, marked as inferred, and keep their messages in time order', async () => {
     const found = await read(record(0, 'one'), record(29, 'two'), record(60, 'three'))
     expect(shown(found)).toEqual(['u:three a:answer to three', 'u:one a:answer to one u:two a:answer to two'])
     expect(found.conversations[1]).toMatchObject({
@@ -50,19 +50,19 @@ describe('Gemini conversations grouped from activity records', () => {
     expect(grown?.messages).toHaveLength(6)
     expect(grown?.messages.slice(0, 4)).toEqual(before.conversations[0]?.messages)
   })
-  it('deduplicate a repeated record, even across two files', async () => {
+  it('contain a repeated record only once, even when it appears in two files', async () => {
     const records = [record(1, 'same'), record(1, 'same'), record(1, 'other')]
     const { conversations } = await readAll(gemini, sourceOf({ [place]: records, 'b/Gemini/MyActivity.json': records }))
     expect(conversations.map(({ messages }) => messages.length)).toEqual([4])
   })
-  it('are complete regardless of file order', async () => {
+  it('are the same when the records in the file are shuffled', async () => {
     const records = Array.from({ length: 12 }, (_, index) => record(index * 20 + (index > 5 ? 100 : 0), `p${index}`))
     const sorted = await read(...records)
     const shuffled = await read(...[5, 11, 0, 3, 9, 1, 7, 2, 10, 4, 8, 6].map((index) => records[index] ?? {}))
     const byKey = (found: typeof sorted) => [...found.conversations].sort((a, b) => a.key.localeCompare(b.key))
     expect(byKey(shuffled)).toEqual(byKey(sorted))
   })
-  it('split any records only at time gaps, whatever their order', () => {
+  it('are split exactly where the time gap exceeds the threshold, for random timestamps in any order', () => {
     const seed = 20261105
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 40 * 60_000 * 6 }), { maxLength: 60 }), (times) => {
@@ -107,10 +107,10 @@ describe('Gemini activity records', () => {
     )
     expect(shown(found)).toEqual(['u:real a:answer to real'])
   })
-  it('without an answer become a single question', async () => {
+  it('without an answer are imported as a user message alone', async () => {
     expect(shown(await read(record(0, 'nobody there', { safeHtmlItem: undefined })))).toEqual(['u:nobody there'])
   })
-  it('keep citations, files and unknown fields', async () => {
+  it('are imported with their citations, attachments and unknown fields', async () => {
     const { conversations, attached } = await readAll(
       gemini,
       sourceOf({
@@ -146,7 +146,7 @@ describe('Gemini activity records', () => {
       },
     ])
   })
-  it('may have the answer as plain text', async () => {
+  it('with the answer in a plain text field instead of HTML are imported with that text unchanged', async () => {
     const found = await read(record(0, 'q', { safeHtmlItem: undefined, text: 'a < b' }))
     expect(found.conversations[0]?.messages[1]?.parts[0]).toMatchObject({ type: 'text', text: expect.stringContaining('a < b') })
   })
@@ -160,7 +160,7 @@ describe('a Gemini export in HTML', () => {
       'Takeout/Meine Aktivitäten/Gemini-Apps/MeineAktivitäten.html': `<html><head><style>${'p{} '.repeat(30_000)}</style></head><body>${cells.join('')}</body></html>`,
       'Takeout/Meine Aktivitäten/Gemini-Apps/foto.png': new Uint8Array(2),
     })
-  it('is parsed in the user’s language, including files and multi-line prompts', async () => {
+  it('is parsed when written in German, including its dates, attachments and multi-line prompts', async () => {
     const source = page(
       cell(
         'Eingegebener Prompt: Zweite &amp; letzte<br>Frage<br>1 Datei angehängt.<br>- <a href="foto.png">foto.png</a><br>15.03.2026, 18:05:00 MEZ<br><p>Ja<br>klar</p><div>Ende</div>',
@@ -178,7 +178,7 @@ describe('a Gemini export in HTML', () => {
       { role: 'assistant', parts: [{ text: expect.stringMatching(/^Ja\s+klar\s+Ende$/) }] },
     ])
   })
-  it('keeps the order when timestamps cannot be parsed', async () => {
+  it('yields its turns oldest first even when their timestamps cannot be parsed', async () => {
     const found = await readAll(
       gemini,
       page(cell('Prompted two<br>gestern<br><p>b</p>'), cell('Prompted one<br>vorgestern<br><p>a</p>')),
@@ -186,7 +186,7 @@ describe('a Gemini export in HTML', () => {
     expect(found.conversations).toHaveLength(1)
     expect(shown(found)[0]).toMatch(/^u:one.*u:two/s)
   })
-  it('produces the same ids as the JSON export', async () => {
+  it('gives a conversation the same key as the JSON export does', async () => {
     const html = await readAll(gemini, page(cell('Prompted\u00a0one  two<br>Jan 2, 2026, 10:00:00\u202fAM UTC<br><p>x</p>')))
     const json = await read(record(0, 'one two'))
     expect(html.conversations[0]?.key).toBe(json.conversations[0]?.key)
@@ -209,8 +209,8 @@ describe('readTitle', () => {
     ['Consulta los precios', 'Consulta los precios'],
     ['Neznámé sloveso: co?', 'Neznámé sloveso: co?'],
     ['Promptedness', 'Promptedness'],
-  ])('extracts the prompt from %s', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
-  it('skips titles that are not conversation turns', () => {
+  ])('extracts the user’s prompt from the activity title “%s”', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
+  it('returns undefined for a feedback or unrecognized title of a record that has no answer', () => {
     expect(readTitle('Gave feedback: Good response', false)).toBeUndefined()
     expect(readTitle('Neco jineho', false)).toBeUndefined()
     expect(readTitle('Prompted alone', false)).toBe('alone')
@@ -235,8 +235,10 @@ describe('parseActivityTime', () => {
     ['2024. 1. 15. 오후 1:33:45 KST', '2024-01-15T04:33:45Z'],
     ['15.1.2024 klo 12.33.45 EET', '2024-01-15T10:33:45Z'],
     ['١٥‏/٠١‏/٢٠٢٤ ١٢:٣٣:٤٥ UTC', '2024-01-15T12:33:45Z'],
-  ])('parses %s', (line, iso) => expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }))
-  it('reports an unknown time zone by name', () =>
+  ])('converts the localized timestamp “%s” to the right UTC time', (line, iso) =>
+    expect(parseActivityTime(line)).toMatchObject({ time: utc(iso) }),
+  )
+  it('reads a time with an unknown zone abbreviation as UTC, and returns that abbreviation', () =>
     expect(parseActivityTime('15 Jan 2024 12:33:45 XYZT')).toMatchObject({ time: utc('2024-01-15T12:33:45Z'), zone: 'XYZT' }))
   it.each([
     'hello',
@@ -244,5 +246,5 @@ describe('parseActivityTime', () => {
     'Version 15.01.2024',
     'at 1:2:3 on 99 Foo 2024',
     'The meeting on Jan 15, 2024 at 12:33:45 went on and on and on and on',
-  ])('returns no time for %s', (line) => expect(parseActivityTime(line)).toBeUndefined())
+  ])('returns undefined for “%s”, which is not a timestamp line', (line) => expect(parseActivityTime(line)).toBeUndefined())
 })

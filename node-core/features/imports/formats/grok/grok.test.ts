@@ -33,8 +33,8 @@ const backend = (responses: unknown[], head: object = {}) => ({
   ],
 })
 
-describe('grok', () => {
-  it('reads sender names in any spelling, and reads branches, reasoning, citations and files', async () => {
+describe('importing a Grok export', () => {
+  it('maps the senders “human”, “ASSISTANT” and “grok-3” to roles, and reads branches, reasoning, citations and files', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -92,7 +92,7 @@ describe('grok', () => {
     expect(unreadable).toEqual([{ ref: 'data.json #1 “No id”', reason: 'it has no id (no “conversation.id”)' }])
   })
 
-  it('keeps workspaces, tasks and posts as documents', async () => {
+  it('imports projects and media posts as documents', async () => {
     const { documents, conversations } = await readAll(
       grok,
       sourceOf({
@@ -116,7 +116,7 @@ describe('grok', () => {
     ])
   })
 
-  it('parses every timestamp format', () => {
+  it('parses BSON, ISO 8601 and Unix timestamps, and returns undefined for invalid ones', () => {
     expect(
       [
         bson(1.75e12),

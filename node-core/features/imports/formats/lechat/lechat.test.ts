@@ -18,7 +18,7 @@ const message = (name: string, role: string, second: number, more: object = {}) 
   ...more,
 })
 
-describe('le chat', () => {
+describe('importing a Le Chat export', () => {
   it('orders messages by time, and reads content chunks, canvases, quotes and files', async () => {
     const {
       conversations: [chat],
@@ -89,7 +89,7 @@ describe('le chat', () => {
     ])
   })
 
-  it('keeps branches where messages have parents', async () => {
+  it('imports two answers with the same parentId as separate branches', async () => {
     const {
       conversations: [chat],
     } = await readAll(
@@ -105,7 +105,7 @@ describe('le chat', () => {
     expect(chat?.messages.map(({ parent }) => parent)).toEqual([null, 'u', 'u'])
   })
 
-  it('reports invalid messages and a truncated file, and continues', async () => {
+  it('lists an invalid message and a truncated file as unreadable, and still imports the valid chat', async () => {
     const other = id.replace('0a', '1b')
     const { conversations, unreadable } = await readAll(
       lechat,

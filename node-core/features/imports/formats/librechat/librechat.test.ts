@@ -22,7 +22,7 @@ async function readOne(files: Record<string, unknown>) {
   return { ...read, conversation }
 }
 
-describe('librechat', () => {
+describe('importing a LibreChat export', () => {
   it('records the export time separately from the last update time', async () => {
     const chat = { conversationId: 'c1', endpoint: 'openAI', title: 'T', messages: [message('u1', none, true, 'Hi')] }
     const { conversation } = await readOne({ 'c.json': { ...chat, exportAt: '2025-07-01T00:00:00.000Z' } })
@@ -32,7 +32,7 @@ describe('librechat', () => {
       expect((await readOne({ 'c.json': { ...chat, exportAt } })).conversation.asOf).toBeUndefined()
   })
 
-  it('reads nested trees as it reads flat lists', async () => {
+  it('gives the same conversation for a nested messagesTree as for a flat message list', async () => {
     const flat = {
       conversationId: 'c1',
       endpoint: 'openAI',
@@ -79,7 +79,7 @@ describe('librechat', () => {
     expect((await readOne({ 'c.json': nested })).conversation).toEqual(conversation)
   })
 
-  it('reads content parts, files and errors', async () => {
+  it('reads a message’s reasoning, text, tool calls, attached image and error flag', async () => {
     const { conversation, attached } = await readOne({
       'files/photo.png': 'png',
       'c.json': {
@@ -139,7 +139,7 @@ describe('librechat', () => {
     ])
   })
 
-  it('reports a cycle, repairs a missing parent, and ignores other files', async () => {
+  it('lists a parent cycle and a truncated file as unreadable, and makes a message whose parent is missing a root', async () => {
     const { conversations, unreadable } = await readAll(
       librechat,
       sourceOf({

@@ -43,7 +43,7 @@ async function readOne(...chats: unknown[]) {
   return { ...read, conversation }
 }
 
-describe('open webui', () => {
+describe('importing an Open WebUI export', () => {
   it('imports answers from parallel models as sibling messages, and keeps multiple roots, tags, folders and flags', async () => {
     const { conversation } = await readOne(
       chat(
@@ -76,7 +76,7 @@ describe('open webui', () => {
     expect(countConversation(conversation).branches).toBe(2)
   })
 
-  it('repairs an invalid current-message id, and missing parents, roles and child lists', async () => {
+  it('infers a missing parent and role, makes an orphaned message a root, and drops an invalid current-message id', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -98,7 +98,7 @@ describe('open webui', () => {
     expect(activePath(conversation).map(({ id }) => id)).toEqual(['u1', 'a1'])
   })
 
-  it('reports a cycle and a chat without messages, and continues', async () => {
+  it('lists a chat with a parent cycle or without messages as unreadable, and imports the next one', async () => {
     const { conversation, unreadable } = await readOne(
       chat([node('x', 'y', 'user', '1'), node('y', 'x', 'assistant', '2')]),
       { id: 'none', title: 'Empty', chat: { title: 'Empty' } },
@@ -186,7 +186,7 @@ describe('open webui', () => {
 })
 
 describe('parsing <details> blocks in message text', () => {
-  it('extracts reasoning, calls and code from the text, in order', () => {
+  it('converts reasoning, tool call and code blocks to message parts, in order with the text around them', () => {
     const content = [
       '<details type="reasoning" done="true" duration="3">',
       '<summary>Thought for 3 seconds</summary>',
@@ -224,7 +224,7 @@ describe('parsing <details> blocks in message text', () => {
     ])
       expect(detailParts(text)).toEqual([{ type: 'text', text }])
   })
-  it('recognizes reasoning between markers', () => {
+  it('converts text between <think> tags to a reasoning part', () => {
     expect(detailParts('<think>\nHmm\n</think>\n\nYes')).toEqual([
       { type: 'reasoning', text: 'Hmm' },
       { type: 'text', text: 'Yes' },

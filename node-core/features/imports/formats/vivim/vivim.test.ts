@@ -34,8 +34,8 @@ async function foundIn(files: Record<string, unknown>): Promise<ImportItem[]> {
   return all
 }
 
-describe('a VIVIM export', () => {
-  it('is detected before any other format, also inside a folder', async () => {
+describe('importing a VIVIM export', () => {
+  it('detects the format by its manifest, even in a subfolder or when a conversation resembles another format', async () => {
     expect(
       await detectFormat(
         sourceOf({ 'x/vivim-export.json': manifest(), 'x/conversations/a.json': { ...conversation, chat: { history: {} } } }),
@@ -86,7 +86,7 @@ describe('a VIVIM export', () => {
     ])
   })
 
-  it('continues past modified files, and does not attach a truncated file', async () => {
+  it('lists invalid conversation and annotation files as unreadable, reads the valid one, and omits a truncated attachment', async () => {
     const found = await foundIn({
       'vivim-export.json': manifest({ incomplete: [{ path: `blobs/${blob}.txt`, what: 'the file is damaged' }] }),
       'conversations/a.json': '{"source":',
@@ -108,7 +108,7 @@ describe('a VIVIM export', () => {
     expect(JSON.stringify(found[3])).not.toContain('blob"')
   })
 
-  it('is rejected when its version is newer or its manifest is incomplete', async () => {
+  it('fails when the manifest has a newer format version or lacks required fields', async () => {
     await expect(readAll(vivim, sourceOf({ 'vivim-export.json': manifest({ version: 2 }) }))).rejects.toMatchObject({
       code: 'import-unknown-format',
     })
