@@ -100,7 +100,7 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     await page.getByRole('button', { name: 'Set up as a new device instead' }).click()
     await page
       .getByRole('alertdialog')
-      .getByText(/(2 changes have|1 change has) not been sent to your node/)
+      .getByText(/(2 changes have|1 change has) not been sent to your computer/)
       .waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('alertdialog').getByRole('button', { name: 'Cancel' }).click()

@@ -41,7 +41,7 @@ async function opened(node: Serving, locale: string): Promise<Page> {
   await page.goto(node.link)
   await page.getByRole('navigation', { name: 'Main navigation' }).waitFor()
   await page.goto(`${node.origin}/settings/devices`)
-  await page.getByRole('heading', { name: 'Your other nodes' }).waitFor()
+  await page.getByRole('heading', { name: 'Your other computers' }).waitFor()
   return page
 }
 const button = (where: Page | Locator, name: string): Locator => where.getByRole('button', { name, exact: true })
@@ -55,7 +55,7 @@ async function pairing(): Promise<string> {
   return code ?? ''
 }
 const ask = async (code: string): Promise<void> => {
-  await button(b, 'Add a node').click()
+  await button(b, 'Add a computer').click()
   await dialog(b).getByLabel('Pairing link or address').fill(secure)
   await dialog(b).getByLabel('Pairing code (if you have no link)').fill(code)
   await button(dialog(b), 'Request access').click()
@@ -134,7 +134,7 @@ describe('other nodes in the settings', () => {
   it('are shown as unreachable with the number of unsent changes when down, and catch up on “Sync now”', async () => {
     const { port } = new URL(there.origin)
     await there.stop()
-    await b.getByText('The node cannot be reached. Retrying automatically.').waitFor()
+    await b.getByText('The computer cannot be reached. Retrying automatically.').waitFor()
     const http = await signIn((await second.done(['link', '--json'])).json().link)
     await http.json('notes.create', { text: 'while the first was gone' })
     await b.getByText('1 change to send').waitFor()

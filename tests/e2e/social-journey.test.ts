@@ -56,6 +56,7 @@ it('adds a friend and shares part of a conversation, which the friend finds by s
   await dialog.locator('button:enabled', { hasText: /^Share$/ }).waitFor()
   await press(dialog, 'Share')
   await dialog.getByRole('heading', { name: 'Delivered' }).waitFor()
+  await dialog.getByRole('link', { name: 'Bo @bo', exact: true }).waitFor()
   await accessible(ada.page)
   await press(dialog, 'Done')
 

@@ -95,6 +95,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     await eventually(() => deliveryOf(owner, ownersPost)).toMatchObject({
       total: 3,
       delivered: 2,
+      received: expect.toSatisfy((people: { id: string }[]) => people.length === 2 && people.every(({ id }) => id !== ada.did)),
       outstanding: [{ person: { id: ada.did }, state: hasMailbox ? 'on-its-way' : 'waiting' }],
     })
     await owner.stop()

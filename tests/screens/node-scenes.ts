@@ -64,10 +64,10 @@ const scene = (name: string, language: string, act: (page: Page) => Promise<void
 
 export const nodeScenes: readonly Scene[] = [
   scene('settings-nodes', 'en', (page) => page.getByText('https://vivim.example.org', { exact: true }).scrollIntoViewIfNeeded()),
-  scene('settings-nodes-german', 'de', (page) => page.getByText('Deine anderen Knoten').scrollIntoViewIfNeeded()),
-  scene('settings-nodes-arabic', 'ar', (page) => page.getByText('عقدك الأخرى').scrollIntoViewIfNeeded()),
+  scene('settings-nodes-german', 'de', (page) => page.getByText('Deine anderen Computer').scrollIntoViewIfNeeded()),
+  scene('settings-nodes-arabic', 'ar', (page) => page.getByText('حواسيبك الأخرى').scrollIntoViewIfNeeded()),
   scene('settings-nodes-add', 'en', async (page) => {
-    await page.getByRole('button', { name: 'Add a node' }).click()
+    await page.getByRole('button', { name: 'Add a computer' }).click()
     await page.getByRole('dialog').getByRole('textbox').first().waitFor()
   }),
   scene('settings-nodes-compare', 'en', adding({ event: 'authority', data: { fingerprint: authority } })),

@@ -1,5 +1,5 @@
 /** Compares who should have a share with who was sent it, and queues the difference. */
-import { type DeliveryState, MAX_OUTSTANDING_LISTED } from '../../contract/api/social/delivery.ts'
+import { MAX_OUTSTANDING_LISTED, type ShareDelivery } from '../../contract/api/social/delivery.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
@@ -91,7 +91,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
 }
 
 /** Who has the share's current edition. People whom it was not queued for yet, for example on another node, are waiting. */
-export async function deliveryOf(deps: SharingDeps, access: Access): Promise<DeliveryState | null> {
+export async function deliveryOf(deps: SharingDeps, access: Access): Promise<ShareDelivery | null> {
   const { account, share, progress } = access
   if (stateOf(access) !== 'active' || progress.returned) return null
   const sent = await sentTo(deps.context.records(account), share.id)
@@ -100,7 +100,9 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Del
   const isSettled = isCurrent && share.policy.circles.length === 0
   const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
   for (const id of recipients) if (!isCurrent || !sent.get(id)) outstanding.set(id, { state: 'waiting', error: null })
-  return deliveryStateOf(deps.people, account, recipients, outstanding)
+  const state = await deliveryStateOf(deps.people, account, recipients, outstanding)
+  const received = recipients.filter((id) => !outstanding.has(id)).slice(0, MAX_OUTSTANDING_LISTED)
+  return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
 }
 
 /** Who has not confirmed a revocation. That includes everyone who still counts as sent to, until the home node has acted. */

@@ -3,6 +3,7 @@ import { Link } from 'wouter'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { shortHandle } from '../format/short-handle.ts'
 import css from './social.module.css'
 import { useImage } from './use-image.ts'
 
@@ -33,7 +34,7 @@ export const PersonNames = ({ person: { name, handle }, bio }: { person: Person;
   <span className={css.names}>
     <b dir="auto">{name}</b>
     <span className={css.soft} dir="ltr">
-      @{handle}
+      {shortHandle(handle)}
     </span>
     {bio && (
       <span className={css.bio} dir="auto">

@@ -1,12 +1,14 @@
 import { Bookmark, Globe, Heart, Lock, MessageCircle, Repeat2 } from 'lucide-react'
 import { type MouseEvent, memo, type ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
+import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
 import { ContinueButton } from '../continue-button.tsx'
+import { shortHandle } from '../format/short-handle.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
 import { errorText } from '../notice.tsx'
 import { useToast } from '../overlays/toasts.tsx'
@@ -26,7 +28,7 @@ export function Entry({ author, facts, children }: { author: Person; facts: Reac
       <div className={css.byline}>
         <Link href={profilePath(author.id)} className={css.author}>
           <b dir="auto">{author.name}</b>
-          <span dir="ltr">@{author.handle}</span>
+          <span dir="ltr">{shortHandle(author.handle)}</span>
         </Link>
         {facts}
       </div>
@@ -55,7 +57,7 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     <>
       <span className={css.audience}>
         <AudienceIcon size={12} aria-hidden />
-        <bdi>{post.circle?.name ?? text(`social.audience.${audience}`)}</bdi>
+        <bdi>{post.circle ? <CircleName {...post.circle} /> : text(`social.audience.${audience}`)}</bdi>
       </span>
       <Link href={`/post/${id}`} className={css.time}>
         <TimeAgo time={post.published} />
@@ -85,6 +87,11 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     </article>
   )
 })
+
+/** A post stores the name that its circle had. That name is shown only once the user is no longer in the circle. */
+function CircleName({ id, name }: { id: string; name: string }) {
+  return useRead(circles['circles.list'], { limit: 200 }).data?.items.find((one) => one.id === id)?.name ?? name
+}
 
 function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
   const text = useText()

@@ -5,7 +5,7 @@ import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Markdown } from '../content/markdown/markdown.tsx'
-import { stripMarkdown } from '../format/strip-markdown.ts'
+import { plainText } from '../format/plain-text.ts'
 import css from './post.module.css'
 import { useImage } from './use-image.ts'
 
@@ -13,14 +13,11 @@ import { useImage } from './use-image.ts'
 const commentLimits = { above: 180, alone: 400 }
 const MAX_PICTURES = 4
 
-/** Without Markdown's syntax and the dollar signs around formulas. */
-const plain = (markdown: string): string =>
-  stripMarkdown({ text: markdown.slice(0, 400), marks: [] }).text.replaceAll(/\$(?! )([^$\n]*[^$\s])\$(?!\d)/g, '$1')
-
 /** The short form of a post: its comment, and the title, model and first answer of its conversation. */
 export function PostExcerpt({ post: { id, content, limited, updated } }: { post: FeedItem }) {
   const text = useText()
   const { title, comment, warning, model, units, attachments, quote } = content
+  const plain = (markdown: string): string => plainText(markdown, text('places.formula'))
   const path = `/post/${id}`
   if (warning || limited)
     return (

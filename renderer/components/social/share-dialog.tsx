@@ -23,7 +23,7 @@ import { ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
-import { Outstanding, stateOf } from './share-state.tsx'
+import { Recipients, stateOf } from './share-state.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
 
@@ -191,7 +191,7 @@ function Sent({ sent, close }: { sent: Share; close: () => void }) {
   const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
   return (
     <Modal title={stateOf(share, text)[0]} close={close}>
-      <Outstanding share={share} />
+      <Recipients share={share} />
       <ShareLink share={share} />
       <p className={css.soft}>{text('social.share.keep')}</p>
       <div className={dialog.actions}>

@@ -5,11 +5,11 @@ import { conversations } from '../../../node-core/contract/api/library/conversat
 import type { SharePreview, ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { requiredChoices } from '../../../node-core/text/share-choices.ts'
-import { useText } from '../../app/language/language.tsx'
+import { type Text, useText } from '../../app/language/language.tsx'
 import type { Unit } from '../../queries/library/units.ts'
 import { usePages } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
-import { stripMarkdown } from '../format/strip-markdown.ts'
+import { plainText } from '../format/plain-text.ts'
 import { Pending } from './controls.tsx'
 import { isTicked, type Selection, withTicks } from './part-selection.ts'
 import own from './share-parts.module.css'
@@ -42,8 +42,14 @@ export function ShareParts({ parts, ...props }: Props & { parts: SharePreview['p
   )
 }
 
-const wordsOf = ({ title, name, text, code }: Unit): string =>
-  title || name || (code?.slice(0, 200) ?? stripMarkdown({ text: text.slice(0, 300), marks: [] }).text).trim()
+function wordsOf({ kind, title, name, text: markdown, code }: Unit, text: Text): string {
+  const formula = text('places.formula')
+  return title || name || (kind === 'math' ? formula : (code?.slice(0, 200).trim() ?? plainText(markdown, formula)))
+}
+
+/** The same label as in the preview and the post. */
+const speakerOf = ({ role, model }: Unit, text: Text): string =>
+  role === 'tool' ? text('library.role.tool') : (role === 'assistant' && model) || text(`content.speaker.${role}`)
 
 function PartList({ conversation, source, change }: Props) {
   const text = useText()
@@ -75,12 +81,12 @@ function PartList({ conversation, source, change }: Props) {
           const ticked = parts.filter((part) => isTicked(source, part)).map(({ id }) => id)
           const set = (ids: typeof ticked): void => change(withTicks(source, all, head.message, ids))
           const isAll = ticked.length === parts.length
-          const speaker = head.author ?? text(`library.role.${head.role}`)
+          const speaker = head.author ?? speakerOf(head, text)
           return (
             <fieldset key={head.message} className={css.group} aria-label={speaker}>
               <Tick
                 speaker={speaker}
-                words={parts.length === 1 && parts[0] ? wordsOf(parts[0]) : ''}
+                words={parts.length === 1 && parts[0] ? wordsOf(parts[0], text) : ''}
                 state={isAll || (ticked.length > 0 && 'mixed')}
                 toggle={() => set(isAll ? [] : parts.map(({ id }) => id))}
               />
@@ -88,7 +94,7 @@ function PartList({ conversation, source, change }: Props) {
                 parts.map((part) => (
                   <Tick
                     key={part.id}
-                    words={wordsOf(part) || '…'}
+                    words={wordsOf(part, text) || '…'}
                     state={ticked.includes(part.id)}
                     toggle={() => set(toggled(ticked, part.id))}
                   />

@@ -29,18 +29,31 @@ export function ShareState({ share }: { share: Share }) {
   )
 }
 
-/** The recipients who do not have the share yet. */
-export function Outstanding({ share }: { share: Share }) {
+/** Who is still waiting for the share, then who has it. */
+export function Recipients({ share: { state, delivery } }: { share: Share }) {
   const text = useText()
-  if (share.state !== 'active' || !share.delivery?.outstanding.length) return null
+  if (state !== 'active' || !delivery) return null
+  const { outstanding, received, total } = delivery
+  const unlisted = total - outstanding.length - received.length
   return (
     <>
-      {share.delivery.outstanding.map(({ person, state }) => (
+      {outstanding.map(({ person, state }) => (
         <PersonRow key={person.id} person={person}>
           <span className={css.soft}>{text(`places.state.${state}`)}</span>
         </PersonRow>
       ))}
-      <p className={css.soft}>{text(share.delivery.state === 'failed' ? 'places.state.failed.text' : 'places.state.later')}</p>
+      {received.map((person) => (
+        <PersonRow key={person.id} person={person}>
+          <span className={css.state}>
+            <CheckCheck size={14} aria-hidden />
+            {text('places.state.received')}
+          </span>
+        </PersonRow>
+      ))}
+      {unlisted > 0 && <p className={css.soft}>{text('places.state.unlisted', { count: unlisted })}</p>}
+      {outstanding.length > 0 && (
+        <p className={css.soft}>{text(delivery.state === 'failed' ? 'places.state.failed.text' : 'places.state.later')}</p>
+      )}
     </>
   )
 }

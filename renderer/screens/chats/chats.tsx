@@ -9,7 +9,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useNow } from '../../app/clock.tsx'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { Button, IconButton } from '../../components/button.tsx'
+import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
@@ -41,9 +41,10 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
       <div className={css.list}>
         <header className={css.bar}>
           <h1>{text('chat.title')}</h1>
-          <IconButton label={text('chat.new')} onClick={() => setComposing(true)}>
-            <SquarePen size={20} aria-hidden />
-          </IconButton>
+          <Button kind="quiet" onClick={() => setComposing(true)}>
+            <SquarePen size={16} aria-hidden />
+            {text('chat.new')}
+          </Button>
         </header>
         <nav aria-label={text('chat.title')}>
           {!!requests.items?.length && (

@@ -4,6 +4,7 @@ import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
+import { shortHandle } from '../../components/format/short-handle.ts'
 import { Checkbox, Field, Form, Modal, PagedList, TextArea } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
@@ -35,7 +36,7 @@ export function NewChat({ close }: { close: () => void }) {
         >
           <Field label={text('chat.name')} name="name" required maxLength={200} />
           <PagedList pages={contacts}>
-            {({ id, name, handle }) => <Checkbox key={id} name="member" value={id} label={`${name} (@${handle})`} />}
+            {({ id, name, handle }) => <Checkbox key={id} name="member" value={id} label={`${name} (${shortHandle(handle)})`} />}
           </PagedList>
           <TextArea label={text('chat.others')} name="others" autoCapitalize="none" />
         </Form>

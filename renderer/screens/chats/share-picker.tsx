@@ -86,9 +86,9 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
   const shown = enabled ? preview.data : undefined
   return (
     <>
+      <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       {preview.error && <ErrorNotice error={preview.error} />}
       {shown && <Preview preview={shown} source={source} change={change} />}
-      <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       <p className={social.soft}>{text('chat.share.copy')}</p>
       <div className={`${dialog.actions} ${social.footer}`}>
         <Button onClick={close}>{text('app.cancel')}</Button>

@@ -1,4 +1,5 @@
 /** One chat: its header, messages and composer. */
+
 import { ArrowLeft, ChevronDown, Info, Lock } from 'lucide-react'
 import { Fragment, useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import { useIntl } from 'react-intl'
@@ -9,6 +10,7 @@ import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { shortHandle } from '../../components/format/short-handle.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
@@ -87,7 +89,7 @@ export function Thread({ id }: { id: string }) {
           </h1>
           <span className={social.soft}>
             <bdi className={css.subtitle}>
-              {peer ? `@${peer.handle}` : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}
+              {peer ? shortHandle(peer.handle) : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}
             </bdi>
           </span>
         </div>

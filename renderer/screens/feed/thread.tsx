@@ -47,6 +47,7 @@ export default function ThreadScreen({ id }: { id: string }) {
 function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
   const text = useText()
   const target = useLocationProperty(() => location.hash.slice(1))
+  const [sent, setSent] = useState<string>()
   const ids = new Set(replies.map((reply) => reply.id))
   const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
   const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
@@ -57,11 +58,13 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
           <ReceivedPost key={post.updated} post={post} limit={FIRST_UNITS} />
         </PostCard>
         {under(null).map((reply) => (
-          <ReplyCard key={reply.id} reply={reply} post={post} current={reply.id === target} />
+          <ReplyCard key={reply.id} reply={reply} post={post} current={reply.id === target} justSent={reply.id === sent} />
         ))}
       </div>
       {post.permissions.comment || post.own ? (
-        <ReplyForm id={post.id} focused={target === 'reply'} />
+        <div className={own.reply}>
+          <ReplyForm id={post.id} focused={target === 'reply'} sent={setSent} />
+        </div>
       ) : (
         <p className={css.soft}>{text('places.post.closed')}</p>
       )}
@@ -70,7 +73,7 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
   )
 }
 
-function ReplyCard({ reply, post, current }: { reply: Reply; post: FeedItem; current: boolean }) {
+function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: FeedItem; current: boolean; justSent: boolean }) {
   const { id, author, parent, published, warning, verified } = reply
   const text = useText()
   const [replying, setReplying] = useState(false)
@@ -78,6 +81,9 @@ function ReplyCard({ reply, post, current }: { reply: Reply; post: FeedItem; cur
   useEffect(() => {
     if (current) card.current?.focus()
   }, [current])
+  useEffect(() => {
+    if (justSent) card.current?.scrollIntoView({ block: 'nearest' })
+  }, [justSent])
   const body = <Markdown text={reply.text} id={id} />
   const facts = (
     <>
@@ -117,7 +123,7 @@ function ReplyCard({ reply, post, current }: { reply: Reply; post: FeedItem; cur
   )
 }
 
-function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent?: () => void }) {
+function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent: (reply: string) => void }) {
   const text = useText()
   const [draft = '', setDraft] = useSavedDraft(`reply ${id}`)
   const { mutate, error, isPending } = useAction()
@@ -132,9 +138,9 @@ function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent?:
         event.preventDefault()
         if (isPending || !draft.trim()) return
         mutate(async (call) => {
-          await call(feed['feed.reply'], { id, text: draft })
+          const reply = await call(feed['feed.reply'], { id, text: draft })
           setDraft('')
-          sent?.()
+          sent(reply.id)
         })
       }}
     >

@@ -69,7 +69,6 @@ export default function Help() {
     wrong: (
       <>
         <p>{text('help.wrong.text')}</p>
-        <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
         <Link href="/settings/status">{text('help.wrong.link')}</Link>
       </>
     ),

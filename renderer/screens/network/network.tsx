@@ -106,15 +106,17 @@ function Deliveries() {
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   if (!data?.home.device) return null
   const { home, pending, failed, items } = data
-  const isDone = home.here && pending + failed === 0
+  const isEmpty = pending + failed === 0
   return (
     <PageSection title={text('social.network.deliveries')}>
-      <p>{isDone ? text('friends.delivered') : text('social.network.queue', { pending, failed, name: home.name ?? '' })}</p>
+      {isEmpty && home.here && <p>{text('friends.delivered')}</p>}
+      {!isEmpty && <p>{text('social.network.queue', { pending, failed })}</p>}
+      {!home.here && <p>{text('social.network.elsewhere', { name: home.name ?? '' })}</p>}
       {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
         <div key={to} className={css.row}>
           <Contact id={to} />
           <span className={css.soft}>
-            {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('social.pending')}
+            {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('places.state.waiting')}
           </span>
         </div>
       ))}

@@ -29,7 +29,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
     <div className={css.card}>
       {made && (current?.state ?? 'open') === 'open' && (made.reachable || reach !== 'internet') ? (
         <>
-          <p>{text(made.reachable ? 'friends.invite.send' : 'friends.invite.nearby')}</p>
+          <p>{text('friends.invite.send')}</p>
+          {!made.reachable && <p>{text('friends.invite.nearby')}</p>}
           <InviteLink link={made.link} message={text('friends.invite.message', { name, link: made.link })} />
           <p className={css.soft}>{text('friends.invite.installer')}</p>
         </>

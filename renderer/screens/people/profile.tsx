@@ -7,6 +7,7 @@ import { type PersonDetails, type Profile, people } from '../../../node-core/con
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { shortHandle } from '../../components/format/short-handle.ts'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Fold, Modal, Pending } from '../../components/social/controls.tsx'
@@ -47,17 +48,15 @@ function Person({ id, own }: { id: string; own: Profile }) {
           <h1 dir="auto">{name}</h1>
           <div className={css.row}>
             <span className={css.soft} dir="ltr">
-              @{handle}
+              {shortHandle(handle)}
             </span>
             {person.follower === 'accepted' && <span className={css.badge}>{text('places.people.follows-you')}</span>}
             {!self && <PresenceDot id={id} label />}
           </div>
         </div>
-        {!self && (
-          <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
-            <Ellipsis size={18} aria-hidden />
-          </IconButton>
-        )}
+        <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
+          <Ellipsis size={18} aria-hidden />
+        </IconButton>
       </header>
       {more && <MoreActions person={person} />}
       {bio && <p dir="auto">{bio}</p>}
@@ -142,6 +141,16 @@ const Actions = ({ person }: { person: PersonDetails }) => (
   </div>
 )
 
+function Addresses({ person: { id, handle } }: { person: PersonDetails }) {
+  const text = useText()
+  return (
+    <Fold title={text('social.details')}>
+      <code dir="ltr">@{handle}</code>
+      <code dir="ltr">{id}</code>
+    </Fold>
+  )
+}
+
 function MoreActions({ person }: { person: PersonDetails }) {
   const text = useText()
   const { id: who, blocked } = person
@@ -152,6 +161,12 @@ function MoreActions({ person }: { person: PersonDetails }) {
       action={(call) => call(people[`people.${verb}`], { who })}
     />
   )
+  if (person.self)
+    return (
+      <div className={css.card}>
+        <Addresses person={person} />
+      </div>
+    )
   return (
     <div className={css.card}>
       {!blocked && (
@@ -163,9 +178,7 @@ function MoreActions({ person }: { person: PersonDetails }) {
       )}
       <div>
         <ReportForm who={who} />
-        <Fold title={text('social.details')}>
-          <code dir="ltr">{who}</code>
-        </Fold>
+        <Addresses person={person} />
       </div>
     </div>
   )

@@ -21,14 +21,17 @@ import {
   Zap,
 } from 'lucide-react'
 import { type KeyboardEvent, type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
+import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useNow } from '../../app/clock.tsx'
 import { appCommands } from '../../app/commands/commands.ts'
 import { takeBufferedKeys } from '../../app/commands/key-buffer.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import { formatWhen } from '../../components/format/day.ts'
 import { sourceNames } from '../../components/format/source-name.ts'
 import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
@@ -36,7 +39,7 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import dialog from '../../components/overlays/dialog.module.css'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
-import { maxQueryLength, useHits } from '../../queries/library/search.ts'
+import { type Hit, maxQueryLength, useHits } from '../../queries/library/search.ts'
 import { useRecentlyOpened } from '../library/recent.ts'
 import { addressOf, groupHits, type HitGroup } from './hit-groups.ts'
 import { matchCommands } from './match-commands.ts'
@@ -45,6 +48,7 @@ import { type PaletteCommand as Command, paletteCommands as commands } from './p
 import { setPendingQuery } from './pending-query.ts'
 import { rememberSearch } from './recent.ts'
 import { socialAddressOf } from './social-address.ts'
+import { withoutTitle } from './without-title.ts'
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -72,7 +76,7 @@ export default function Palette({ close }: { close: () => void }) {
   const socialFound =
     typed === ''
       ? []
-      : (socialHits.data?.pages[0]?.items.flatMap(({ social, snippet }) => (social ? { social, snippet } : [])) ?? [])
+      : (socialHits.data?.pages[0]?.items.flatMap(({ social, snippet, time }) => (social ? { social, snippet, time } : [])) ?? [])
   const { named, others } = useMemo(
     () => matchCommands(host.offers('commands.do') ? [...commands, ...appCommands] : commands, typed, text),
     [host, typed, text],
@@ -181,16 +185,8 @@ export default function Palette({ close }: { close: () => void }) {
             ))}
           </Group>
           <Group name={text('search.social')} shown={socialFound.length > 0 && !hits.isLoading}>
-            {socialFound.map(({ social, snippet }) => (
-              <Item key={social.id} icon={<Users size={16} strokeWidth={1.75} aria-hidden />} act={() => openSocial(social)}>
-                <span className={css.name} dir="auto">
-                  {social.title ?? social.person.name}
-                </span>
-                {social.title && social.title !== social.person.name && <small dir="auto">{social.person.name}</small>}
-                <span className={css.snippet} dir="auto">
-                  <Highlighted {...stripMarkdown(snippet)} />
-                </span>
-              </Item>
+            {socialFound.map((hit) => (
+              <SocialItem key={hit.social.id} {...hit} open={() => openSocial(hit.social)} />
             ))}
           </Group>
           <Group name={text('search.palette.commands')} shown={others.length > 0}>
@@ -257,6 +253,34 @@ function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
   )
 }
 
+function Facts({ name, time }: { name: string | null | undefined; time: Hit['time'] | undefined }) {
+  const intl = useIntl()
+  const now = useNow(60_000)
+  return (
+    <small>
+      <bdi>{name}</bdi>
+      {name && time ? ' · ' : null}
+      {time ? <bdi>{formatWhen(time, now, intl)}</bdi> : null}
+    </small>
+  )
+}
+
+type SocialItemProps = Pick<Hit, 'snippet' | 'time'> & { social: SocialHit; open: () => void }
+
+function SocialItem({ social: { title, person }, snippet, time, open }: SocialItemProps) {
+  return (
+    <Item icon={<Users size={16} strokeWidth={1.75} aria-hidden />} act={open}>
+      <span className={css.name} dir="auto">
+        {title ?? person.name}
+      </span>
+      <Facts name={title && title !== person.name ? person.name : undefined} time={time} />
+      <span className={css.snippet} dir="auto">
+        <Highlighted {...stripMarkdown(withoutTitle(snippet, title))} />
+      </span>
+    </Item>
+  )
+}
+
 function FoundItem({ found: { conversation, title, hits }, open }: { found: HitGroup; open: () => void }) {
   const text = useText()
   const snippet = hits[0]?.snippet
@@ -265,7 +289,7 @@ function FoundItem({ found: { conversation, title, hits }, open }: { found: HitG
       <span className={css.name} dir="auto">
         {title ? <Highlighted {...title} /> : (conversation?.title ?? text('library.untitled'))}
       </span>
-      {conversation && <small>{sourceNames[conversation.source]}</small>}
+      <Facts name={conversation && sourceNames[conversation.source]} time={hits[0]?.time} />
       {snippet && (
         <span className={css.snippet} dir="auto">
           <Highlighted {...stripMarkdown(snippet)} />

@@ -10,6 +10,7 @@ import { Avatar } from '../../components/social/person.tsx'
 import type { Hit } from '../../queries/library/search.ts'
 import css from './search.module.css'
 import { socialAddressOf } from './social-address.ts'
+import { withoutTitle } from './without-title.ts'
 
 interface SocialResultsProps {
   hits: readonly Hit[]
@@ -56,7 +57,7 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
                 ))}
               </span>
               <span className={css.snippet} dir="auto">
-                <Highlighted {...(kind === 'post' || kind === 'reply' ? stripMarkdown(snippet) : snippet)} />
+                <Highlighted {...(kind === 'post' || kind === 'reply' ? stripMarkdown(withoutTitle(snippet, title)) : snippet)} />
               </span>
             </Link>
           </li>

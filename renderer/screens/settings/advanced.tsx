@@ -56,6 +56,7 @@ export function AdvancedSection() {
         <PageSection title={text('settings.advanced.commands')}>
           <Command line="vivim status" hint={text('settings.advanced.data')} />
           <Command line="vivim config get" hint={text('settings.advanced.config')} />
+          <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
           <Command line="vivim doctor --rebuild" hint={text('settings.advanced.rebuild')} />
           <Command line="vivim account quota 20GB" hint={text('settings.advanced.quota')} />
           <Command line="vivim --help" hint={text('settings.advanced.help')} />

@@ -4,7 +4,6 @@ import { useText } from '../../app/language/language.tsx'
 import { useReachable } from '../../app/live-context.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
-import { CommandHint } from '../../components/command-hint.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
@@ -40,12 +39,12 @@ export function StatusSection() {
       <StatusWarnings status={status} />
       <StatusFacts status={status} />
       <UpdatesPart />
-      <PageSection title={text('settings.status.closer')}>
-        {may && <Maintenance kind="verify" />}
-        {may && <Maintenance kind="rebuild" />}
-        <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
-        <CommandHint />
-      </PageSection>
+      {may && (
+        <PageSection title={text('settings.status.closer')}>
+          <Maintenance kind="verify" />
+          <Maintenance kind="rebuild" />
+        </PageSection>
+      )}
     </Page>
   )
 }

@@ -16,7 +16,7 @@ import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { ShareLink } from '../../components/social/share-link.tsx'
-import { Outstanding, ShareState } from '../../components/social/share-state.tsx'
+import { Recipients, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
@@ -102,7 +102,7 @@ function ShareDetails({ id }: { id: string }) {
     <>
       <h1 dir="auto">{nameOf(share) || text('social.post')}</h1>
       <ShareFacts share={share} />
-      <Outstanding share={share} />
+      <Recipients share={share} />
       {share.stakeholders.map(({ person, answer }) => (
         <PersonRow key={person.id} person={person}>
           <span className={css.badge}>{text(answer ? `social.answer.${answer}` : 'social.pending')}</span>

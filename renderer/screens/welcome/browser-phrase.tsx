@@ -15,6 +15,11 @@ import css from './welcome.module.css'
 /** One word is asked from each third of the 24. */
 const THIRD = 8
 const focus = (element: HTMLElement | null): void => element?.focus()
+/** Centres the words, so that all of them and the button below are clear of the introduction's fixed footer. */
+function reveal(element: HTMLElement | null): void {
+  element?.focus({ preventScroll: true })
+  element?.scrollIntoView({ block: 'center' })
+}
 
 export function BrowserPhrase() {
   const text = useText()
@@ -59,7 +64,7 @@ function Steps() {
     <>
       <p>{text('welcome.phrase.write')}</p>
       <ol
-        ref={focus}
+        ref={reveal}
         tabIndex={-1}
         className={css.words}
         dir="ltr"

@@ -18,8 +18,8 @@ export function ChatsStep() {
         <SampleOffer />
       </div>
       <ActiveImports />
-      <WatchedFolders />
       <PastImports />
+      <WatchedFolders />
       <section className={css.section}>
         <h2>{text('imports.how')}</h2>
         <p className={css.soft}>{text('imports.how.lead')}</p>

@@ -20,6 +20,10 @@ export const deliveryState = z
   })
   .meta({ id: 'DeliveryState' })
 export type DeliveryState = z.output<typeof deliveryState>
+export const shareDelivery = deliveryState
+  .extend({ received: z.array(person).describe(`The first ${MAX_OUTSTANDING_LISTED} recipients who have confirmed it.`) })
+  .meta({ id: 'ShareDelivery' })
+export type ShareDelivery = z.output<typeof shareDelivery>
 
 const home = z.object({
   device: did.nullable().describe('Null until the account has a profile.'),

@@ -6,7 +6,7 @@ import { actions, circleId, consentAnswer, consentRule, decision, permissions, p
 import { postContent, postId, postLimits } from '../../social/post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
-import { deliveryState } from './delivery.ts'
+import { shareDelivery } from './delivery.ts'
 
 export const MAX_PICTURES = 4
 export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
@@ -134,7 +134,7 @@ const share = z
     link: z.string().nullable().describe('The secret link. Relative to this node if it has no public URL.'),
     url: z.string().nullable().describe('The page of a public share.'),
     views: count.describe('Counted only while there is a view limit.'),
-    delivery: deliveryState.nullable().describe('Null unless the share is active and has recipients.'),
+    delivery: shareDelivery.nullable().describe('Null unless the share is active and has recipients.'),
     notTold: z
       .object({ total: count, people: z.array(person).describe('The first 20.') })
       .optional()

@@ -55,7 +55,6 @@ export function Toolbar(props: {
       </IconButton>
       <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} />
       <ShareButton
-        kind="icon"
         label={text('social.share')}
         source={{ items: selected.length > 0 ? [...selected] : [conversation.id], leaf }}
       />
