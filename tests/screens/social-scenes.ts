@@ -40,10 +40,7 @@ export const socialScenes: readonly Scene[] = [
   talk('social-share-parts', 'social', trip, async (page) => {
     await share(page)
     await dialog(page).getByRole('button', { name: 'Choose parts' }).click()
-    await dialog(page)
-      .getByRole('checkbox', { name: /^(claude|gpt|gemini|Answer)\S*$/i })
-      .last()
-      .uncheck()
+    await dialog(page).locator('fieldset[aria-label]').last().getByRole('checkbox').first().uncheck()
     await dialog(page)
       .getByText(/^Sharing (\d+) of (?!\1 )/)
       .waitFor()

@@ -48,7 +48,7 @@ import { type PaletteCommand as Command, paletteCommands as commands } from './p
 import { setPendingQuery } from './pending-query.ts'
 import { rememberSearch } from './recent.ts'
 import { socialAddressOf } from './social-address.ts'
-import { withoutTitle } from './without-title.ts'
+import { socialSnippet } from './social-snippet.ts'
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
@@ -275,7 +275,7 @@ function SocialItem({ social: { title, person }, snippet, time, open }: SocialIt
       </span>
       <Facts name={title && title !== person.name ? person.name : undefined} time={time} />
       <span className={css.snippet} dir="auto">
-        <Highlighted {...stripMarkdown(withoutTitle(snippet, title))} />
+        <Highlighted {...socialSnippet(snippet, title)} />
       </span>
     </Item>
   )

@@ -4,13 +4,12 @@ import { Link } from 'wouter'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { Avatar } from '../../components/social/person.tsx'
 import type { Hit } from '../../queries/library/search.ts'
 import css from './search.module.css'
 import { socialAddressOf } from './social-address.ts'
-import { withoutTitle } from './without-title.ts'
+import { socialSnippet } from './social-snippet.ts'
 
 interface SocialResultsProps {
   hits: readonly Hit[]
@@ -57,7 +56,7 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
                 ))}
               </span>
               <span className={css.snippet} dir="auto">
-                <Highlighted {...(kind === 'post' || kind === 'reply' ? stripMarkdown(withoutTitle(snippet, title)) : snippet)} />
+                <Highlighted {...(kind === 'person' ? snippet : socialSnippet(snippet, title))} />
               </span>
             </Link>
           </li>
