@@ -67,7 +67,7 @@ describe('an API request', () => {
     await expect(requestJson(offline, method, { id: 'a' })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('renews the session once when its token is refused', async () => {
+  it('is retried only once, with a renewed token, after a 401 response', async () => {
     const renewed = server([401, { code: 'unauthenticated' }], [200, { name: 'x' }])
     expect(await createClient(renewed.fetch, access(['old', 'new']), noUpload).call(method, { id: 'a' })).toEqual({ name: 'x' })
     expect(renewed.requests.map((request) => request.headers.get('authorization'))).toEqual(['Bearer old', 'Bearer new'])

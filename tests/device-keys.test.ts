@@ -88,7 +88,7 @@ describe('a device’s keys', () => {
     expect(toBase64url(x25519Of(new Uint8Array(await crypto.subtle.exportKey('raw', carrier))).publicKey)).toBe(encryption)
   })
 
-  it('are not created when the browser does not support them', async () => {
+  it('are not created when the browser lacks Web Crypto or the required key algorithms', async () => {
     expect(await makeDeviceKeys({} as Crypto)).toBeUndefined()
     const generateKey = () => Promise.reject(new DOMException('no', 'NotSupportedError'))
     expect(await makeDeviceKeys({ subtle: { generateKey } } as unknown as Crypto)).toBeUndefined()
@@ -117,7 +117,7 @@ describe('a paired device’s web page', () => {
     expect([page.token(), state.proofs]).toEqual(['token 8', 2])
   })
 
-  it('deletes its key only when the node answers that the device was revoked', async () => {
+  it('deletes its key when the node says the device was revoked, but not when the node does not recognize the device', async () => {
     const { device, state, page } = await setUp()
     state.known = false
     await page.start()

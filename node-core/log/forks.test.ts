@@ -83,7 +83,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('stores only the first event of a second branch sent by the forked device, but all of it when another node relays it', async () => {
+  it('has its second branch stored in full when another node relays it, but only its first event when the forked device sends it', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -126,7 +126,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
 })
 
 describe('an event that reports another device’s forked chain', () => {
-  it('is accepted only when both branches that it names are stored and really conflict', async () => {
+  it('is accepted only when the two branches that it lists are both stored and conflict with each other', async () => {
     const [other, liar] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     const [one, two] = tails.map(({ signed: { id, envelope } }) => ({ first: id, seq: envelope.seq, id }))

@@ -83,7 +83,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is stored only up to its last valid signature when the final signed event is rejected as future-dated', async () => {
+  it('is stored only up to the previous signed event when its last event is rejected for being dated in the future', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     const ahead = other.make('library.tagged', tag('ahead'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] })
@@ -171,14 +171,14 @@ describe('log verification', () => {
     expect(rows.length).toBe(1)
   }
 
-  it('reports event-signature when the last event of a sequence has lost its signature', async () => {
+  it('finds an “event-signature” error when the signature is removed from the last event in the log', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`position = (SELECT max(position) FROM event)`)
     expect(await problems()).toEqual(['event-signature'])
   })
 
-  it('reports event-signature when a device authorization event has lost its own signature', async () => {
+  it('finds an “event-signature” error when the signature is removed from a device authorization event', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 3)])
     await strip(`type = 'device.granted' AND device = (SELECT id FROM device WHERE did = '${other.did}')`)

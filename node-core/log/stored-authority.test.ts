@@ -103,7 +103,7 @@ describe('device authorization in a stored log', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('also invalidates the event that a revocation names as the last valid one when the stored event has another id', async () => {
+  it('treats event N as invalid when a revocation names N as the last valid event but gives the wrong id for it', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

@@ -33,7 +33,7 @@ describe('following the event log', () => {
     expect(seen).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('does not miss a commit between its read and its wait', async () => {
+  it('yields an event that is committed just after a query for new events has found none', async () => {
     const { store, wakeups, tail, append } = await followed()
     const stop = new AbortController()
     // Commits right after each read that found nothing.

@@ -162,7 +162,7 @@ describe('verifying a log', () => {
         [0, 'event-sequence'],
       ],
     ],
-  ])('reports the position and error code for %s', async (_, sql, parameters, expected) => {
+  ])('returns the log position and error code of each invalid event for %s', async (_, sql, parameters, expected) => {
     await change(sql, parameters)
     expect(await codes()).toEqual(expected)
   })

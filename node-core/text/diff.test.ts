@@ -24,7 +24,7 @@ describe('the difference of two texts', () => {
     )
   })
 
-  it('has one change per changed word, in any script', () => {
+  it('has one change per changed word, in both English and Japanese text', () => {
     const wordsOf = (before: string, after: string) =>
       differences(before, after).map(({ from, to, insert }) => [before.slice(from, to), insert])
     expect(wordsOf('rye needs more water, says Ann', 'oats needs more milk, says Ann')).toEqual([
@@ -38,7 +38,7 @@ describe('the difference of two texts', () => {
     expect(wordsOf('one two', 'one new two')).toEqual([['', 'new ']])
   })
 
-  it('is a single replacement when the texts have little in common', () => {
+  it('is one large change when 30,000 consecutive words all differ', () => {
     const [before, after] = ['a', 'b'].map(
       (letter) => `same ${Array.from({ length: 30_000 }, (_, n) => letter + n).join(' ')} end`,
     )

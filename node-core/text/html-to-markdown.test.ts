@@ -75,7 +75,7 @@ describe('htmlToMarkdown', () => {
     )
   })
 
-  it('converts malicious HTML in linear time', () => {
+  it('converts tags nested 20,000 deep to Markdown that is less than four times as long as the HTML', () => {
     // Output stays proportional to input despite deeply nested line prefixes.
     const nested = '<blockquote><ul><li>a'.repeat(20_000)
     expect(htmlToMarkdown(nested).length).toBeLessThan(nested.length * 4)

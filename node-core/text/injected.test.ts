@@ -11,7 +11,7 @@ it.each([
     '<task-notification>\n<status>done</status>\n</task-notification>\nRead the output file to retrieve the result: /tmp/a',
     'output',
   ],
-])('leaves no user text in %j, which a coding agent inserted into the conversation', (text, kind) => {
+])('returns an empty string for %j, which consists only of text that a coding agent inserted', (text, kind) => {
   expect(withoutInjected(text)).toBe('')
   expect(findInjected(text)[0]?.kind).toBe(kind)
 })

@@ -4,7 +4,7 @@ import { createRateLimiter } from './rate-limiter.ts'
 const stopped = { now: () => 0 }
 
 it.each([1000, -1000])(
-  'refuses a key that is over its rate limit, and allows it again once the clock has moved by %i ms',
+  'stops refusing a key that exceeded its per-second rate limit once the clock has moved by %i ms',
   (moved) => {
     let now = 0
     const allow = createRateLimiter({ now: () => now }, 2, 1000)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { recentMap } from './recent-map.ts'
 
-it('evicts the least recently set entry, and only when full', () => {
+it('evicts the least recently written entry when a new key is added to a full map', () => {
   const map = recentMap<number>(2)
   map.set('a', 1)
   map.set('b', 2)

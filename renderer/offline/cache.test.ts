@@ -80,7 +80,7 @@ describe('the offline cache', () => {
     }
   })
 
-  it('completes a write only once it is on disk', async () => {
+  it('writes to IndexedDB with strict durability, so that a completed write is on disk', async () => {
     const started = vi.spyOn(IDBDatabase.prototype, 'transaction')
     const other = await openDatabase(random)
     try {
@@ -124,7 +124,7 @@ describe('the offline cache', () => {
 })
 
 describe('queries on the offline cache', () => {
-  it('list each item once, filtered and paged', async () => {
+  it('list each conversation that matches the filter exactly once across all result pages', async () => {
     for (const n of [1, 2, 3, 4, 5]) await held.put(wholeOf(n, { archived: n === 5, models: [n % 2 ? 'Odd' : 'even'] }), n)
     const all: string[] = []
     for (let cursor: string | null | undefined; cursor !== null; ) {

@@ -12,14 +12,14 @@ describe('offline text search', () => {
     expect(found('ﬁne print', 'fine')).toEqual(['ﬁne'])
   })
 
-  it('matches whole words, and prefixes while typing or on request', () => {
+  it('matches the start of a word only when the query term ends in * or is still being typed', () => {
     expect(found('hydration', 'hydra')).toBeUndefined()
     expect(found('hydration', 'hydra', true)).toEqual(['hydration'])
     expect(found('hydration of rye', 'hydra* rye')).toEqual(['hydration', 'rye'])
     expect(found('dehydration', 'hydra*')).toBeUndefined()
   })
 
-  it('supports phrases and excluded words', () => {
+  it('matches a quoted phrase only in that word order, and rejects text that has a word excluded with a minus sign', () => {
     expect(found('less water, more salt', '"more salt"')).toEqual(['more salt'])
     expect(found('salt, more', '"more salt"')).toBeUndefined()
     expect(found('less water', 'water -less')).toBeUndefined()

@@ -143,7 +143,7 @@ it('sends both the queued offline note and a note written during the first sync 
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
 })
 
-it('syncs from its saved cursor after local and remote changes, without requesting the node’s log heads again', async () => {
+it('resumes syncing from its saved cursor, without asking the node again for the latest event of each device', async () => {
   expect(asked).toContain('sync.heads')
   meanwhile = gone
   await write('Mine')

@@ -65,7 +65,7 @@ it('suspends and deletes an account that another process is serving, without Red
   await expect.poll(async () => (await operator.call('hosting.accounts', {})).items, { timeout: 30_000 }).toHaveLength(1)
 })
 
-it('moves an account into and out of the cluster, and keeps its files in object storage in between', {
+it('keeps an account’s files in object storage after it moves into the cluster, and deletes them when it moves out', {
   timeout: 300_000,
 }, async () => {
   await moveThereAndBack(cluster.url, await newCode(), async () => expect(await storedObjects()).toBeGreaterThan(0))

@@ -54,7 +54,7 @@ beforeEach(async () => {
 })
 afterAll(async () => void (await Promise.all([one?.close(), two?.close()])))
 
-it('gives two processes the same first account and node key, and opens each account in exactly one of them', () => {
+it('opens each account in exactly one of two processes that share the same node identity', () => {
   expect(two.context.host.first).toBe(one.context.host.first)
   expect(two.context.instance.did).toBe(one.context.instance.did)
   expect([ada, bo].map(({ did }) => [one, two].map(({ node }) => node.accounts.includes(did)))).toEqual([

@@ -6,7 +6,7 @@ import { befriend, chatNode } from '../kit/social/chats.ts'
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
 const postgres = postgresForTests()
 
-it('adds logged and cached posts to the search index on PostgreSQL, and removes them again', async () => {
+it('finds a friend’s public and private posts by search on PostgreSQL until the friend revokes them', async () => {
   await using ada = await chatNode({ handle: 'ada' })
   await using bo = await chatNode({ handle: 'bo', settings: await postgres.clusterSettings() })
   await befriend(ada, bo)

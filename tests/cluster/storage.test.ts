@@ -126,7 +126,7 @@ describe('account leases in a cluster', () => {
     }
   })
 
-  it('report their remaining time to the holder only, until they expire', async () => {
+  it('pass a lease check, which returns the time left, only for their holder and only until they expire', async () => {
     const { url, one, two } = await withAccount()
     const ada = 'ada' as Did
     expect(await leaseCheck(one.storage, 'one')(ada)).toSatisfy((left: number) => left > 400_000 && left <= 600_000)
@@ -175,7 +175,7 @@ describe('account leases in a cluster', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([])
   })
 
-  it('reject writes after the connection is lost in a transaction, until resume() is called', async () => {
+  it('block writes after the database connection is lost during a transaction, until storage.resume() is called', async () => {
     const url = await emptySchema()
     let uncertain = 0
     const one = await member(url, 'one', { onUncertainCommit: () => uncertain++ })

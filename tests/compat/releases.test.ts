@@ -32,7 +32,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
   )
 
   const released = gunzipSync(readFileSync(fixture('openapi.json.gz'))).toString()
-  it('keeps that release’s API routes and fields', () => {
+  it('has no breaking change in the current OpenAPI document compared with that release’s', () => {
     const before = JSON.parse(released)
     expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
   })

@@ -64,7 +64,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       expect(node.errors).toEqual([])
     })
 
-    it('delivers a queued share after the upgrade, and continues the circle and the chat', async () => {
+    it('delivers a share queued before the upgrade, and new posts and messages in the existing circle and chat', async () => {
       const start = upgradedNodes()
       await using bo = await start('bo')
       await using ada = await start('ada')
@@ -127,7 +127,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       }
     })
 
-    it.each(Object.entries(samples))('accepts that release’s %s message with every field', (type, { body, reply }) => {
+    it.each(Object.entries(samples))('parses that release’s %s message without losing any field', (type, { body, reply }) => {
       const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
       const kind = kinds.get(type)
       expect({ value: kind?.schema.parse(read(body).value) }).toMatchObject(read(body))

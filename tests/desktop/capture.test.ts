@@ -151,7 +151,7 @@ it('hides the capture window’s text without a prompt when the screen locks, an
   await expect.poll(() => capture.getByRole('textbox', { name: 'Write or paste something' }).inputValue()).toBe('half a thought')
 })
 
-it('asks before closing a locked window that has unsaved text', async () => {
+it('asks before closing a capture window that has unsaved text while the app is locked', async () => {
   const capture = await small()
   await capture.evaluate(() => Reflect.set(globalThis, 'planted', true))
   await app.drive.power('lock-screen')

@@ -78,7 +78,7 @@ describe('a D-Bus call', () => {
     }
   })
 
-  it('decodes its own encoded call, and treats every truncation of it as incomplete', () => {
+  it('is decoded only when all of its bytes are present, and yields undefined when truncated', () => {
     const bytes = encodeCall(nameHasOwner('org.example'), 7)
     for (let cut = 0; cut < bytes.length; cut++) expect(decodeMessage(bytes.subarray(0, cut))).toBeUndefined()
     expect(decodeMessage(bytes)).toEqual({ size: bytes.length, replyTo: undefined, value: undefined })

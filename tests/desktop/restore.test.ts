@@ -64,7 +64,7 @@ const toRestore = async (page: Page) => {
 }
 const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes')).items.map(({ text }: { text: string }) => text)
 
-it('restores a backup into a new app, which continues as a new device', async (test) => {
+it('restores a backup into a fresh installation, which gets the same account but a new device identity', async (test) => {
   await requires(test, 'desktop')
   await using app = await launchApp()
   const page = await app.firstWindow()

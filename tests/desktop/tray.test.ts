@@ -66,7 +66,7 @@ it('shows the node’s status and recent conversation titles in the tray menu', 
   expect(titles).toContain((await recent())[0]?.label.replaceAll('&&', '&'))
 })
 
-it('asks what closing the window should do when there is no tray, saves the answer, and reopens from the tray', async (test) => {
+it('saves the user’s choice to keep the app running when its window is closed on a desktop without a tray', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
@@ -116,7 +116,7 @@ it('opens a window when the app is launched a second time, unless it is launched
   await page.locator('h1').first().waitFor()
 })
 
-it('restarts a crashed node, saves a crash report without the user’s folder path, and stops after five crashes', async (test) => {
+it('restarts the node after each crash until the fifth, and then shows “VIVIM keeps crashing”', async (test) => {
   await requires(test, 'desktop')
   await app.kill('node')
   await expect.poll(async () => (await reports()).length).toBe(1)
@@ -138,7 +138,7 @@ it('restarts a crashed node, saves a crash report without the user’s folder pa
   await expect.poll(statusLine).toBe('Running, on this computer only')
 })
 
-it('turns autostart on and off, hides titles in the tray, and deletes crash reports from the settings', async (test) => {
+it('lets the user switch autostart, hide conversation titles in the tray and delete crash reports on the settings screen', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickTrayMenu(0, ['settings'])
   await expect.poll(() => app.urlOf(page)).toBe('app://vivim/settings/computer')

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import { requires } from '../kit/requires.ts'
 
-it('notifies that the library is locked after a hidden start, and shows a dialog when launched for another data folder', async (test) => {
+it('shows a “Your library is locked” notification instead of a window when started with --hidden', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   const options = { passphrase: null, storage: 'basic_text' } as const

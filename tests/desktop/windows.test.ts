@@ -221,7 +221,7 @@ it('runs a menu command chosen during a page load once the page is ready, and di
   await page.keyboard.press('Escape')
 })
 
-it('shows a system notification without the file name when an import ends while minimized, and opens it on click', async (test) => {
+it('shows a system notification, without the file name, when an import finishes while the window is minimized', async (test) => {
   await requires(test, 'desktop')
   const other = writeExport(app.home, 'grok', { seed: 8, conversations: 2 })
   const bytes = [...(await readFile(other.path))]

@@ -67,7 +67,7 @@ describe('in the desktop app', () => {
         ])
     }))
 
-  it('update controls are unavailable when the system updates the app', () =>
+  it('the update settings have no controls when the operating system is responsible for updating the app', () =>
     within({ 'updates.state': { ...state, by: 'system' } }, async (inside) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('Your system updates this app.', { exact: false }).waitFor()

@@ -8,12 +8,12 @@ describe('the language of the page', () => {
     expect(matchLanguage([])).toBe('en')
   })
 
-  it('formats dates and numbers for the user’s region', () => {
+  it('gets its region from the browser’s first matching locale, such as en-GB for English', () => {
     expect(regionalOf('en', ['de-DE', 'en-GB', 'en-US'])).toBe('en-GB')
     expect(regionalOf('de', ['DE-at'])).toBe('de-AT')
   })
 
-  it('is also used for formatting when the browser’s region is missing or invalid', () => {
+  it('gets no region when the browser’s locale is invalid or belongs to another language', () => {
     expect(regionalOf('ja', ['en-GB'])).toBe('ja')
     expect(regionalOf('en', ['en_US.UTF-8'])).toBe('en')
     expect(regionalOf('en', ['en-US@posix'])).toBe('en')

@@ -9,4 +9,4 @@ it.each([
   [`Cut off: $$${'\\alpha '.repeat(100)}$$`, 'Cut off: [formula]'],
   ['- Book *early*\n- Go', '• Book early\n• Go'],
   ['It costs $5 or $6', 'It costs $5 or $6'],
-])('shows %j without syntax', (markdown, expected) => expect(plainText(markdown, '[formula]')).toBe(expected))
+])('converts the Markdown %j to plain text', (markdown, expected) => expect(plainText(markdown, '[formula]')).toBe(expected))

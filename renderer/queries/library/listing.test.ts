@@ -31,7 +31,7 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
 describe('a paginated conversation list', () => {
-  it('matches the node’s order after conversations are updated or deleted and its pages are reloaded', () => {
+  it('has the same order as the node’s list once it is refetched after conversations were updated or deleted', () => {
     fc.assert(
       fc.property(
         // Distinct times, so that the order is unambiguous.

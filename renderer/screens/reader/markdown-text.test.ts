@@ -19,7 +19,7 @@ const chosen = (message: string, number: number, text: string, index: number, mo
 })
 
 describe('content blocks copied as Markdown', () => {
-  it('keep their exact text and conversation order when they are consecutive', () => {
+  it('are joined in conversation order, with nothing between them, when they are adjacent in one message', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
         const all = texts.map((text, at) => chosen('m', at, text, at))

@@ -88,7 +88,7 @@ describe('Markdown rendered as HTML for other servers', () => {
   it('is a plain <pre> block when the text has thousands of emphasis and link delimiters', () =>
     expect(markdownToHtml('*['.repeat(5000)).text).toMatch(/^<pre>/))
 
-  it('finds hashtags and mentions outside code and links', () => {
+  it('treats #tag and @user@host as a hashtag and a mention, except inside code or a URL', () => {
     expect(namesIn('#été, @a@b.example. `#no` https://c.example/#no d@e.example #1')).toEqual(['#été', '@a@b.example'])
   })
 })

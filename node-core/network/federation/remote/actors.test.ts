@@ -34,7 +34,7 @@ it.each([
   ['missing', 0],
   ['actor', 1],
 ])(
-  'evicts the oldest entry when over 5,000 “%s” URLs are cached, and failed lookups never evict a known actor',
+  'evicts the oldest cached lookup after 5,001 “%s” URLs, where a failed lookup never evicts a successful one',
   async (name, evicted) => {
     const { state, load } = setUp()
     await load('known')

@@ -113,7 +113,7 @@ const text = fc.oneof(
 )
 
 describe('Markdown rendering', () => {
-  it('keeps short table cells on one line, and follows the text direction of the table', () => {
+  it('marks short table cells as non-wrapping, and lays out a table of Arabic text from right to left', () => {
     const table = shown('| Region | A remark |\n|---|---|\n| North | Rain for most of the year |')
     expect(table.match(/<t[hd][^>]*data-short="true"[^>]*>[^<]*/g)?.map(words)).toEqual(['Region', 'A remark', 'North'])
     expect(table).toMatch(/<div[^>]* dir="ltr"/)
@@ -143,7 +143,7 @@ describe('Markdown rendering', () => {
     )
   })
 
-  it('keeps plain words as they are (property)', () => {
+  it('renders random text that has no Markdown syntax unchanged', () => {
     const plain = fc.array(fc.stringMatching(/^[A-Za-zäéßπ日本語؟ע,;:'“”–]{1,12}$/), { minLength: 1, maxLength: 30 })
     fc.assert(fc.property(plain, (all) => void expect(words(shown(all.join(' ')))).toBe(all.join(' '))))
   })
@@ -179,7 +179,7 @@ describe('Markdown rendering', () => {
     expect(shown('Here.[^1]\n\n[^1]: ملاحظة')).toMatch(/<div class="[^"]*note[^"]*" dir="rtl">/)
   })
 
-  it('nests headings below the page’s headings, and preserves list numbering', () => {
+  it('starts a message’s headings at <h3>, and a numbered list at its own first number', () => {
     expect(shown('# a')).toMatch(/^<h3 /)
     expect(shown('## a\n\n#### b\n\n## c\n\n> ### d\n\n# e').match(/<h\d/g)).toEqual(['<h3', '<h4', '<h3', '<h4', '<h3'])
     const steps = '# a\n\n## b\n\n### c\n\n#### d\n\n##### e'

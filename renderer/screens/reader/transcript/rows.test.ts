@@ -74,7 +74,7 @@ describe('transcript rows', () => {
       open: false,
     })
   })
-  it('derives a heading’s depth from the headings above it in its message, not from its markup', () => {
+  it('nests a #### heading only one level below a preceding ## heading of the same message', () => {
     const headings = ['## a', 'words', '#### b', 'c\n---', '### d', '###### e', '# f', '## g']
     const output: Unit[] = headings.map((text, index) => ({
       id: `m-1-${index}` as UnitId,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { accessLevelOf, grantableLevels } from './session-rights.ts'
 
-it('labels a session “read”, “write” or “all”, rounding up so that the label covers all of its permissions', () => {
+it('labels a session with the lowest access level (“read”, “write” or “all”) that covers all of its permissions', () => {
   expect(accessLevelOf(['read'])).toBe('read')
   expect(accessLevelOf(['write'])).toBe('write')
   expect(accessLevelOf(['read', 'write'])).toBe('write')
