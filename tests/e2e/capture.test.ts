@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => here?.[Symbol.asyncDispose]())
 beforeEach((test) => requires(test, 'chromium'))
 
-it('saves a snippet from any screen exactly once, even when the node does not respond', async () => {
+it('keeps a snippet’s text when saving fails offline, and saves the snippet exactly once after reconnecting', async () => {
   const { page, context } = here
   await page.keyboard.press('Control+k')
   await page.getByRole('combobox').fill('New snippet')
@@ -36,7 +36,7 @@ it('saves a snippet from any screen exactly once, even when the node does not re
   for (const tag of ['rye', 'baking']) await page.getByText(tag, { exact: true }).first().waitFor()
 })
 
-it('keeps a snippet saved while offline in its field, and sends it once online, even from another screen', async () => {
+it('retries a snippet that could not be saved offline, and clears its draft, even after the user has left the screen', async () => {
   const { page, context } = here
   const field = page.getByRole('textbox', { name: 'Write or paste something' })
   const elsewhere = () => page.getByRole('link', { name: 'Library' }).first().click()

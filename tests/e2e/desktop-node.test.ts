@@ -96,7 +96,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('answers the app’s “busy” query with false while the windows are locked', async () => {
+  it('tells the app that it is not busy when asked while the windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })

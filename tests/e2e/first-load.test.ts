@@ -67,7 +67,7 @@ it('loads at most 250 KB of script before the library is shown', async () => {
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(most)
 })
 
-it('shows a conversation as soon as the reader’s code loads, without added delay', async () => {
+it('shows a conversation less than 200 ms after the reader’s code has loaded', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))
   const release = await delayRequests(page, /\/assets\/reader-[^/]*\.js$/)

@@ -27,7 +27,7 @@ beforeEach((test) => requires(test, 'chromium'))
 
 const accessible = async () => expect(await axeFindings(page)).toEqual([])
 
-it('guides a new user through confirming the recovery phrase and choosing a backup folder, and ends on sharing and friends', async () => {
+it('guides a new user from confirming the recovery phrase and choosing a backup folder to the “Add a friend” step', async () => {
   await page.getByRole('textbox').first().fill('Ada')
   await press(page, 'Continue')
   await press(page, 'Skip for now')

@@ -111,7 +111,7 @@ describe('the first run', () => {
 })
 
 describe('an import', () => {
-  it('accepts several files dropped anywhere, and reports when they are imported', async () => {
+  it('accepts several files dropped on the search screen, and shows how many conversations each one imported', async () => {
     const exports = [
       writeExport(here.machine.folder, 'openwebui', { seed: 1, conversations: 6 }),
       writeExport(here.machine.folder, 'grok', { seed: 2, conversations: 7 }),
@@ -367,7 +367,7 @@ describe('an upload', () => {
     await expect.poll(() => page.getByText('other.zip').count()).toBe(0)
   })
 
-  it('asks for confirmation before the page closes', async () => {
+  it('that is still in progress makes the browser ask for confirmation before the page closes', async () => {
     await page.route(/\/api\/v1\/imports\?/, () => {})
     await choose('Choose files', join(here.machine.folder, 'other', 'other.zip'))
     await button('Cancel other.zip').waitFor()

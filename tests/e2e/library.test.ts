@@ -66,7 +66,7 @@ const focused = (page: Page) =>
   page.evaluate(() => document.activeElement?.querySelector('[dir="auto"]')?.textContent ?? document.activeElement?.tagName)
 
 describe('the library', () => {
-  it('moves through thousands of conversations by keyboard, and keeps its position while one is read', async () => {
+  it('can be browsed by keyboard with thousands of conversations, and keeps its scroll position while one is read', async () => {
     const page = await open()
     await page.keyboard.press('f')
     await page.keyboard.press('ArrowDown')

@@ -135,7 +135,7 @@ describe('a node in the local network', () => {
     expect(statusOf('GET', '/healthz')).toBe(200)
   })
 
-  it('keeps its root certificate across a restart, and disables network access on request', async () => {
+  it('keeps its root certificate across a restart, and refuses network connections after “tls off”', async () => {
     const before = (await machine.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     await node.stop()
     node = await machine.serve(['--port', port])

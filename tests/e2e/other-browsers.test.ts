@@ -40,7 +40,7 @@ it.for(['webkit', 'firefox'] as const)(
   },
 )
 
-it('the built UI calls no API from a list that the oldest supported browsers lack, such as Promise.try', () => {
+it('the built UI calls none of the APIs known to be missing in the oldest supported browsers, such as Promise.try', () => {
   // The build lowers syntax for these browsers, but not library calls.
   const tooNew =
     /\b(Promise\.try|URL\.parse|RegExp\.escape|Iterator\.from|ReadableStream\.from|Error\.isError|Math\.sumPrecise|(Async)?DisposableStack|getOrInsert\w*)\(|\.(keys|values|entries)\(\)\.(map|filter|flatMap|toArray|find|some|every|reduce|take|drop|forEach)\(/g

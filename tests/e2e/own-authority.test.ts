@@ -60,7 +60,7 @@ describe('a node with its own certificate authority', () => {
     await expect.poll(async () => (await nodeOf()).behind, longPoll).toEqual({ here: 0, there: 0 })
   })
 
-  it('can be added through a running node’s API, and “device sync-node” succeeds only while it is up', async () => {
+  it('can be added through another node’s API, and “device sync-node” there fails while the added node is stopped', async () => {
     await second.done(['device', 'remove-node', secure])
     const local = socketClient(socketOf(second), undefined)
     const events = async (authority: string | undefined) => {

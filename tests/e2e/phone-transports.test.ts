@@ -76,7 +76,7 @@ it('hides pairing, sign-in, content, events and files from a proxy, which cannot
   }
 })
 
-it('starts encrypting requests on a phone that was paired without encryption, and ends the session that the proxy could see', async () => {
+it('ends the session whose token a proxy has seen, and hides later requests, when a phone turns on “Encrypt requests”', async () => {
   await using stack = new AsyncDisposableStack()
   const node = await stack.use(await newMachine()).serve()
   const proxy = stack.use(await recordingProxy(node.origin))

@@ -127,7 +127,7 @@ describe('a tag', () => {
     await page.unroute(/\/tags/)
   })
 
-  it('field opened from the selection toolbar returns focus to the toolbar, and clearing the selection returns it to the text', async () => {
+  it('field returns focus to the selection toolbar on Escape, and “Clear selection” then moves focus to the text', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })

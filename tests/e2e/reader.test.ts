@@ -111,7 +111,7 @@ const scrollTo = (share: number): Promise<void> =>
   }, share)
 
 describe('the reader', () => {
-  it('shows the conversation with secondary content collapsed, and hidden messages only on request', async () => {
+  it('collapses a conversation’s intermediate steps, and shows hidden messages only on request', async () => {
     await open('bread')
     await withText('Why does my dough').waitFor()
     await expect.poll(() => page.getByText('You are a baker.').count()).toBe(0)
@@ -126,7 +126,7 @@ describe('the reader', () => {
     await page.getByText('You are a baker.').waitFor()
   })
 
-  it('shows a message for an empty conversation and for a missing one', async () => {
+  it('explains that an empty conversation has no messages, and shows “Conversation not found” for an unknown id', async () => {
     await open('nothing')
     await page.getByText('The export contains a title but no messages.').waitFor()
     expect(await axeFindings(page)).toEqual([])
@@ -485,7 +485,7 @@ describe('annotating and printing in the reader', () => {
     await field.waitFor({ state: 'detached' })
   })
 
-  it('prints a fully loaded conversation with the browser’s print command, and a notice when only part is loaded', async () => {
+  it('adds an “Only the visible content is printed” notice when the browser prints a partly loaded conversation', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
     const paper = page.locator('[data-print="ready"]')
@@ -504,7 +504,7 @@ describe('annotating and printing in the reader', () => {
     await page.getByText('Only the visible content').waitFor({ state: 'detached' })
   })
 
-  it('prints the whole conversation, and deletes it permanently after confirmation', async () => {
+  it('prints all of a long conversation on Ctrl+P, and shows “Conversation not found” once it has been deleted', async () => {
     await open('long')
     await page.evaluate(() => {
       const words = ['Question 0', 'let five = 833', 'Question 833']

@@ -70,7 +70,7 @@ describe('an empty machine', () => {
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
-  it('replaces a stolen root key and revokes the stolen machine, which can rejoin with the recovery phrase', async () => {
+  it('that has recovered the account can replace the root key, which revokes a stolen machine until it is recovered too', async () => {
     await using here = await empty.serve()
     await using there = await old.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]

@@ -229,7 +229,7 @@ describe('the command palette', () => {
 })
 
 describe('search', () => {
-  it('shows results while typing, opens one by keyboard, and restores its state on return', async () => {
+  it('restores the query, the results and the focused result when the user goes back from an opened result', async () => {
     const page = await open('/search')
     await expect.poll(() => field(page).evaluate((one) => one === document.activeElement)).toBe(true)
     await page.keyboard.type('beans water')
@@ -256,7 +256,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('applies “next result” key presses made past the last loaded result once the next page arrives', async () => {
+  it('moves focus to the intended result once it loads, when “next result” was pressed past the last loaded one', async () => {
     const page = await open('/search')
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()

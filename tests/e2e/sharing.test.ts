@@ -37,7 +37,7 @@ async function compose(comment: string, audience: string) {
   return dialog
 }
 
-it('creates a profile, follows, and joins a circle', async () => {
+it('lets one user create a profile and a circle, and another user follow them and accept an invitation to the circle', async () => {
   await ada.go('Circles')
   await ada.page.getByLabel('Display name').fill('Ada')
   await ada.page.getByLabel('Username').fill('ada')
@@ -147,7 +147,7 @@ it('shows a link share to a visitor without an account, until it is revoked', as
   await visitor.getByText('This link has expired').waitFor()
 })
 
-it('keeps a draft across Escape and a reload, and posts a picture with its description to a contact found by name', async () => {
+it('restores a draft post with its picture and recipient after Escape and a reload, and delivers it when shared', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = ada.page.getByRole('dialog')

@@ -28,7 +28,7 @@ afterAll(async () => {
 })
 const local = (machine: Machine) => socketClient(socketOf(machine), undefined)
 
-it('a machine recovered after a root key replacement gets all data back once the other node also has the recovery phrase', async () => {
+it('a machine recovered after a root key replacement can sync only once the phrase is also entered on the other node', async () => {
   await lost.done(['import', writeExport(lost.folder, 'openwebui', { seed: 22, conversations: 4 }).path])
   const first = await lost.serve()
   const { phrase } = await local(lost).call('account.phrase', {})

@@ -67,7 +67,7 @@ it('refuses API tokens access to the raw event log, which holds keys', async () 
   socket.close()
 })
 
-it('limits an MCP client to its allowed tags, pages long text, lets it only draft shares, and logs each call', async () => {
+it('lets an MCP client whose token is limited to one tag search, read and draft shares only for content with that tag', async () => {
   const text = `pelican ${'x🙂'.repeat(18_000)}`
   const work = await node.call('library.capture', { text, title: 'Long', tags: ['work'] })
   const diary = await node.call('library.capture', { text: 'pelican diary', tags: ['private'] })

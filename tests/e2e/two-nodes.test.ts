@@ -189,7 +189,7 @@ describe('a second node', () => {
     expect(items.find(({ name }: { name: string }) => name === 'cut off').state).toBe('active')
   })
 
-  it('pairs and syncs with the first node after it has recovered the account from the recovery phrase', async () => {
+  it('receives a note, through the first node, from a third node that was recovered from the phrase and then paired', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -216,7 +216,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('requires --changes to pair again when it wrote changes after its revocation, and syncs them with “bring”', async () => {
+  it('that wrote a note after its revocation refuses to pair again without --changes, and syncs it with “--changes bring”', async () => {
     // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did

@@ -66,7 +66,7 @@ describe('a watched folder', () => {
     expect((await machine.done(['watch'])).stdout).toMatch(/^(watching|importing) +\S+projects {2}\(2 sessions\)\n/)
   })
 
-  it('continues after a restart, and stops when it is switched off', async () => {
+  it('imports messages that were added while the node was stopped, and is no longer listed after “watch remove”', async () => {
     await node.stop()
     await appendFile(join(project, 's1.jsonl'), turn('s1', 2, 'And the selvedge?'))
     await rested('s1.jsonl')

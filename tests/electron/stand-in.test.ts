@@ -115,7 +115,7 @@ describe('a window', () => {
     expect(reported).toEqual(['hello', 2, 3])
   })
 
-  it('streams responses, sends request bodies, and tells the protocol handler when the page aborts a request', async () => {
+  it('can stream a response from the app’s protocol handler and post a body to it, and the handler sees aborted requests', async () => {
     const seen = await page.evaluate(async () => {
       const stop = new AbortController()
       const { body } = await fetch('/stream', { signal: stop.signal })

@@ -164,7 +164,7 @@ it('refuses an anonymous post from a removed member, and gives a viewer no posti
   expect((await textsAt(owner)).slice(0, 3)).toEqual(['From the owner', 'Still a member', 'Proved'])
 })
 
-it('rate-limits invalid membership proofs, but does not apply that limit to a sender without the circle’s key', async () => {
+it('answers “too-many-requests” after repeated invalid membership proofs, but “proof-invalid” if the circle key is wrong', async () => {
   const junk = { salt: toBase32(randomBytes(16)), text: 'Junk', proof: new Uint8Array(1) }
   const codeOf = (key?: string) =>
     submit(junk, key).then(
@@ -201,7 +201,7 @@ it('refuses anonymous posts once the circle turns them off', async () => {
   })
 })
 
-it('hides an anonymous post’s author and size from the circle owner’s node, and fails when that node is offline', async () => {
+it('hides an anonymous post’s author and size from the circle owner’s node, and refuses to post while that node is offline', async () => {
   await dan.call('network.configure', { relays: [ownersRelay.address] })
   await owner.call('circles.edit', { circle, anonymous: true })
   await ready(bob, dan)

@@ -267,7 +267,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
 
   // Only HTTPS has a handshake.
   if (!hasMailbox)
-    it('shows a two-hour clock difference in the delivery status when the only contact’s clock is set back', async () => {
+    it('shows the local clock as two hours ahead in the delivery status when the only contact’s clock is two hours slow', async () => {
       let behind = 0
       const clock = { ...systemClock, now: () => systemClock.now() - behind }
       const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })

@@ -154,7 +154,7 @@ describe('an edge cache behind a tunnel', () => {
     expect((await edge.get(page)).status).toBe(502)
   })
 
-  it('refuses a page signed by another account: always for a DID URL, and for a handle URL when the authors are configured', async () => {
+  it('refuses a page signed by another account: always at a DID URL, and at a handle URL if the edge has an author allowlist', async () => {
     await using other = await socialNode({ handle: 'alice' })
     await using edge = await tunnelled({ edgeAuthors: [alice.did] })
     await using unlisted = await tunnelled()

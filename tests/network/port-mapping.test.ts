@@ -13,7 +13,7 @@ beforeEach(async (test) => {
   requiresPrograms(test, 'miniupnpd')
 })
 
-it.for([1, 2] as const)('keeps port mappings on a UPnP IGDv%i router with a constant 66 requests an hour', async (version) => {
+it.for([1, 2] as const)('sends a UPnP IGDv%i router 66 requests an hour to keep its ports mapped', async (version) => {
   await using internet = newInternet()
   const home = internet.home()
   const host = home.host()

@@ -19,7 +19,7 @@ import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
 const fromStart = { after: 0, done: [] }
 const relayOf = async (node: SocialNode) => (await node.call('network.status', {})).relays[0]
 
-it('limits a relay mailbox per sender, per mailbox and in total, and frees space when messages are collected or expire', async () => {
+it('limits the bytes that a relay stores per sender, per mailbox and in total, and frees collected or expired messages', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 16_384, mailboxTotalBytes: 20_480 })
   await using peers = new AsyncDisposableStack()
   const newPeer = async (): Promise<BarePeer> => peers.use(await barePeer())
@@ -47,7 +47,7 @@ it('limits a relay mailbox per sender, per mailbox and in total, and frees space
   await eventually(() => send(other, owner)).toBe('stored')
 })
 
-it('a relay keeps stored messages across a restart without account ids, and senders retry when a mailbox is full', async () => {
+it('delivers every invitation to an offline node even when its relay mailbox fills up and the relay restarts', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
   await using alice = await peerNode('alice')
   await using bob = await peerNode('bob', { relays: [relay.address] })
@@ -118,7 +118,7 @@ it('relays only for the peers on the access list, but lets anyone connect to tho
   expect((await fetch(`${relay.url}/readyz`)).status).toBe(200)
 })
 
-it('lists an account in a relay’s directory only when its own node asks, and reconnects after the relay restarts', async () => {
+it('lists an account in a relay’s directory only when the account’s own node asks to be listed', async () => {
   await using relay = await loopbackRelay({ relayDirectory: true })
   await using alice = await peerNode('alice')
   await using stranger = await barePeer()

@@ -69,7 +69,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('publishes a temporary tunnel address as the public URL only on request, and keeps a permanent one on restart', async () => {
+it('uses a temporary tunnel address as the public URL only on request, and still uses a permanent one after a restart', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })
@@ -129,7 +129,7 @@ it('shows the reason in the tunnel status when the relay refuses the node or doe
   await eventually(problem).toContain('offers no public addresses')
 })
 
-it('routes tunnel connections by server name, and delivers every byte to a slow client after the node has closed its side', async () => {
+it('routes a tunnel connection by its TLS server name, and a slow client gets every byte even if the node closes first', async () => {
   await using member = await barePeer()
   const ingressNames = [`alice.example.org=${member.id}`]
   await using relay = await loopbackRelay({ ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0, ingressNames })

@@ -19,7 +19,7 @@ const httpStatus = (host: Host, ...args: string[]) => curl(host, '-o', '/dev/nul
 const serialAt = async (host: Host, url: string) =>
   /Serial Number:(\S+)/.exec(await curl(host, '-w', '%{certs}', `${url}/healthz`))?.[1] ?? expect.unreachable('no certificate')
 
-it('a node tunnelled through a relay gets a certificate, pairs a browser, is followed from the Fediverse, and reconnects', async (test) => {
+it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs with it and by a Fediverse follower', async (test) => {
   await requires(test, 'chromium')
   await requires(test, 'snac')
   await using internet = newInternet()

@@ -89,7 +89,7 @@ it('the fuse check reports every Electron fuse that has the wrong value in a bin
   expect(await fuseFindings(join(electron, 'electron'))).toHaveLength(names.length)
 })
 
-it('detects errors in the Linux desktop entry', () => {
+it('flags a Linux desktop entry with a wrong file name or window class, a --no-sandbox flag, or an extra MIME type', () => {
   const [name, entry] = [
     'app.vivim.node.desktop',
     'StartupWMClass=app.vivim.node\nExec=AppRun %U\nMimeType=x-scheme-handler/vivim;\n',

@@ -73,7 +73,7 @@ it('switches to the packaged Node when started on Node 20, and forwards signals'
   expect(await serving.stop()).toBe(0)
 })
 
-it('depends only on the unbundled native modules, and ships no extra files', () => {
+it('lists only the native modules as dependencies, and contains no source maps, tests or other unexpected files', () => {
   const manifest = JSON.parse(readFileSync(join(installed, 'vivim/package.json'), 'utf8'))
   expect(Object.keys(manifest.dependencies).sort()).toEqual([...natives].sort())
   const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8', cwd: folder }).trim().split('\n')

@@ -9,7 +9,7 @@ it('explains that it falls back to the browser when the system blocks user names
 })
 
 it.each([[[1, 0]], [[1, 1, 1]], [[130]]])(
-  'makes no further attempt to download Electron after attempts that exit with the codes %j',
+  'stops retrying the Electron download after a success, three failures or Ctrl-C (exit codes %j)',
   async (codes) => {
     const left = [...codes]
     const download = vi.fn(async () => left.shift() ?? 1)

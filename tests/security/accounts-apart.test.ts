@@ -66,7 +66,7 @@ describe('two accounts on one node', () => {
     expect((await b.ask('notes.create', { text: 'room again' })).status).toBe(200)
   })
 
-  it('are signed out independently, including open streams and links', async () => {
+  it('are signed out independently: one loses its session, event stream and sign-in link while the other stays signed in', async () => {
     const open = await b.ask('events.stream')
     const link = (await machine.done(['link', '--json', '--account', b.account])).json().link
     await machine.done(['account', 'sign-out', '--account', b.account])

@@ -68,7 +68,7 @@ const frequencies = (values: readonly string[]): number[] =>
   [...Map.groupBy(values, (value) => value).values()].map((group) => group.length).sort((a, b) => b - a)
 
 describe('a store analysed without its keys', () => {
-  it('has only columns for which the test declares what they may reveal', () => {
+  it('has exactly the tables and columns that are classified in analyst-columns.ts', () => {
     const db = lookInto(machine.data)
     const there: Record<string, string[]> = {}
     for (const { table, column } of columnsOf(db)) there[table] = [...(there[table] ?? []), column]
