@@ -288,7 +288,7 @@ describe('a chain of incremental backups', () => {
     expect(await codeOf(verifyBackup(at('empty'), phrase))).toBe('not-found')
   })
 
-  it('holds only the database and attachments, and restores the same account under a new device key', async () => {
+  it('restores the same account under a new device key, from backups that contain only the database and attachments', async () => {
     await backUp()
     await add('second', 'sesquipedalian')
     const { path } = await backUp()

@@ -124,7 +124,7 @@ it('refuses to apply a staged restore while the store is open, and applies it on
   expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
-it('saves the old keys before replacing the data, and reports where the old data is until the user dismisses the notice', async () => {
+it('saves the old keys before a restore replaces the data, then names the old data’s folder in a dismissible notice', async () => {
   await put({ ...arrived, ...old })
   expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)
@@ -140,7 +140,7 @@ it('saves the old keys before replacing the data, and reports where the old data
   expect(await readRestoreNotice(data)).toBeUndefined()
 })
 
-it('rejects with “cancelled” and leaves no files when a restore is aborted as late as saving the new keys', async () => {
+it('rejects with “cancelled” and leaves no files when a restore is aborted while the new keys are being saved', async () => {
   const calledOff = new AbortController()
   const keychain = new MemoryKeychain()
   const parts = { ...partsFor(newPhrase(random)), keychain, signal: calledOff.signal }

@@ -96,7 +96,7 @@ describe('an account’s signed public record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('supersedes a record forged with a stolen root key once that key is replaced, despite a lower sequence number', async () => {
+  it('signed under a new root key supersedes one forged with the stolen old key, even if the forgery’s sequence number is higher', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord

@@ -105,7 +105,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('rejects a node whose key was revoked with device-revoked, and can still be claimed with a new key', async () => {
+  it('rejects a claim signed with a revoked key (error device-revoked), then accepts a claim signed with a new key', async () => {
     const { device } = claimOf(key)
     at.revoked.add(device)
     const grant: Grant = {
@@ -144,7 +144,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.claim(secret, claim, right).account).toBe(alice)
   })
 
-  it('can be confirmed only once, by its own account, with the displayed number, and after a device has claimed it', async () => {
+  it('can be confirmed only once, by the inviting account, with the verification number of the device that claimed it', async () => {
     expect(await codeOf(() => at.confirm(alice, open.id, numberOf(claimOf(key))))).toBe('conflict')
     at.claim(secret, key)
     const number = numberOf(claimOf(key))
@@ -179,7 +179,7 @@ describe('a device pairing invitation', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires when left unclaimed or unconfirmed for its lifetime, and reports a confirmation for one more lifetime', async () => {
+  it('expires once the pairing time limit has passed since it was created, claimed or confirmed', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -212,7 +212,7 @@ describe('a device pairing invitation', () => {
     expect(at.claim(next.code, newKey()).account).toBe(bob)
   })
 
-  it('is evicted when its account has more than eight open, without affecting another account’s invitations', () => {
+  it('is dropped to keep its account at eight open invitations, without affecting another account’s invitations', () => {
     const theirs = at.pairings.create(bob)
     for (let n = 0; n < 20; n++) at.pairings.create(alice)
     expect(at.pairings.list(alice)).toHaveLength(8)

@@ -175,7 +175,7 @@ describe('replacing an account’s root key', () => {
     })
   }
 
-  it('takes effect on a second node after sync, and a second replacement revokes the devices that it does not keep', async () => {
+  it('stops a second node from revoking devices with the old root key once that node has synced', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const carried = async () => {
@@ -219,7 +219,7 @@ describe('replacing an account’s root key', () => {
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
 
-  it('leaves two nodes agreeing on device states after each revoked devices or replaced the key while disconnected', async () => {
+  it('leaves two nodes with the same active and revoked devices after both replace the key while disconnected, then sync', async () => {
     const second = await secondNode(store, 'second')
     const there = withMethods(second)
     const both = [store, second] as const

@@ -151,7 +151,7 @@ describe('a library export', () => {
     `)
   })
 
-  it('reproduces the content when imported into an empty node, and adds nothing when imported into the original node', async () => {
+  it('recreates the library when imported into an empty node, and adds nothing when imported into the node that exported it', async () => {
     await using node = await testStore({ seed: 2 })
     const blob = await node.put(Buffer.from('bytes'))
     const intake = node.intake()

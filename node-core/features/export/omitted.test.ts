@@ -118,7 +118,7 @@ describe('an export with omitted content', () => {
   })
 })
 
-it('leaves out deleted notes', async () => {
+it('leaves deleted notes out of a library export', async () => {
   await using node = await testStore({ seed: 9 })
   const notes = noteHandlers({
     library: node.library,

@@ -11,15 +11,18 @@ const images: [string, string, (block: string) => string][] = [
   ['gif', '!\xfe\x04GPS!\0', (block) => `GIF89a\x01\0\x01\0\0\0\0${block},\0\0\0\0\x01\0\x01\0\0\x02\x02px\0;`],
 ]
 
-it.each(images)('removes metadata and trailing bytes from %s, and never throws on damage', (format, block, build) => {
-  expect(stripImage(bytes(`${build(block)}trailer`))).toEqual({ mime: `image/${format}`, bytes: bytes(build('')) })
-  const image = bytes(build(block))
-  fc.assert(
-    fc.property(
-      fc.nat(image.length - 1),
-      fc.nat(255),
-      (at, value) => (stripImage(image.with(at, value))?.bytes.length ?? 0) <= image.length,
-    ),
-    { seed: 1, numRuns: 500 },
-  )
-})
+it.each(images)(
+  'removes metadata and trailing bytes from a %s image, and does not throw when one of its bytes is corrupted',
+  (format, block, build) => {
+    expect(stripImage(bytes(`${build(block)}trailer`))).toEqual({ mime: `image/${format}`, bytes: bytes(build('')) })
+    const image = bytes(build(block))
+    fc.assert(
+      fc.property(
+        fc.nat(image.length - 1),
+        fc.nat(255),
+        (at, value) => (stripImage(image.with(at, value))?.bytes.length ?? 0) <= image.length,
+      ),
+      { seed: 1, numRuns: 500 },
+    )
+  },
+)

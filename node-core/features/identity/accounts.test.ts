@@ -100,7 +100,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(1)
   })
 
-  it('can be created only once from a given recovery phrase, which is not stored', async () => {
+  it('created from a supplied recovery phrase do not store that phrase, and cannot be created from it a second time', async () => {
     const account = await createAccount(parts(), stranger)
     expect(account.did).toBe('did:key:z6MkerPb2b8YQZD4BiGb7ATsr5qo8ZAXF5VDPRWj458eQv6j')
     await expect(phraseOf({ keychain }, account.device)).rejects.toMatchObject({ code: 'phrase-confirmed' })

@@ -7,7 +7,7 @@ import { keepFormerChanges } from './former-devices.ts'
 import { recoverAccount } from './recover-account.ts'
 
 it.each([true, false])(
-  'keeps a revoked device’s unsynced changes on recovery only if requested (%s), and ignores later changes under its old key',
+  'keeps the notes that a revoked device wrote before account recovery only if the user asks to (asked: %s)',
   async (keep) => {
     await using home = await testStore()
     await using laptop = await secondNode(home, 'laptop')

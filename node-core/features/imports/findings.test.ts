@@ -25,7 +25,7 @@ const report: Omit<ImportReport, 'warnings' | 'complete'> = {
   seconds: 1,
 }
 
-it('reports an import problem with its location, reason code and message', () => {
+it('converts an import problem to a report entry with its location, error code and readable message', () => {
   expect(findingOf({ ref: 'a.json #1', reason: importReason('entry-large', { size: 9, limit: 5 }) })).toEqual({
     ref: 'a.json #1',
     reason: 'it has 9 bytes; the limit is 5',
@@ -44,7 +44,7 @@ it('converts the plain-text warnings of an import report from an earlier version
   })
 })
 
-it('marks an older import report as incomplete if it was cancelled or interrupted, and keeps an existing “complete” flag', () => {
+it('sets “complete” to false when upgrading an old-format report of a cancelled or interrupted import', () => {
   for (const state of ['cancelled', 'interrupted'] as const)
     expect(upgradeStoredReport({ ...report, state, warnings: [] }).complete).toBe(false)
   expect(upgradeStoredReport({ ...report, state: 'undone', warnings: [], complete: true }).complete).toBe(true)

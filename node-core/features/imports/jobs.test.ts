@@ -371,7 +371,7 @@ describe('import jobs', () => {
     return createDispatch(imports, handlers, { checkOutputs: true })
   }
 
-  it('accept a folder uploaded file by file, either completely or not at all', async () => {
+  it('import a folder uploaded file by file, but keep none of its files if one has an unsafe name or is aborted', async () => {
     const { jobs, over } = make()
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }
@@ -429,7 +429,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('keep their temporary upload file when a cleanup deletes the unreferenced ones', async () => {
+  it('keep their uploaded file and finish when a cleanup deletes stray temporary files during the import', async () => {
     mkdirSync(join(folder.path, 'staging'))
     writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
     const { gate, inProgress, open } = gates()

@@ -210,12 +210,15 @@ const samples: [source: string, name: string, content: unknown][] = [
   ],
 ]
 
-it.each(samples)('imports the format %s from %s, and adds nothing on a second import', async (source, name, content) => {
-  expect(await imported({ [name]: content }, { [name]: content })).toMatchObject({
-    shown: [exchange(source)],
-    report: { warnings: [], conversations: { unchanged: 1, unreadableTotal: 0 } },
-  })
-})
+it.each(samples)(
+  'imports a %s conversation from the file %s, and counts it as unchanged on a second import',
+  async (source, name, content) => {
+    expect(await imported({ [name]: content }, { [name]: content })).toMatchObject({
+      shown: [exchange(source)],
+      report: { warnings: [], conversations: { unchanged: 1, unreadableTotal: 0 } },
+    })
+  },
+)
 
 it('imports the exports of several services from one folder, and lists the unrecognized files', async () => {
   const each = new Map(samples.map(([source, ...file]) => [source, file]))
@@ -243,7 +246,7 @@ it('does not let the change log of a VS Code session cause prototype pollution',
   expect([report?.conversations.unreadableTotal, 'polluted' in Array]).toEqual([1, false])
 })
 
-it('infers whether dates are day-first or month-first from the whole file, or warns when it cannot', async () => {
+it('reads 01/02/2026 as day-first if the file also has 13/02/2026, and as month-first with a warning if no date decides it', async () => {
   const csv = (date: string) => ({ 'a.csv': `Timestamp,ClientApp,Prompt\n${date},App,Later\n01/02/2026,App,First` })
   expect(await imported(csv('13/02/2026'))).toMatchObject({ created: Date.UTC(2026, 1, 1), report: { warnings: [] } })
   expect(await imported(csv('03/02/2026'))).toMatchObject({
@@ -252,7 +255,7 @@ it('infers whether dates are day-first or month-first from the whole file, or wa
   })
 })
 
-it('groups Gemini turns by chat link and strips the localized prompt prefix, but does not regroup turns already stored', async () => {
+it('groups Gemini turns into conversations by their chat URL, unless they were already imported without one', async () => {
   const turns = ['A', 'B', 'C'].map((prompt, at) => activity(`Kysyit asiaa ${prompt}`, at))
   const linked = {
     'a.json': turns.map((turn, at) => ({ ...turn, details: [{ url: `https://gemini.google.com/app/abcdef${at % 2}` }] })),

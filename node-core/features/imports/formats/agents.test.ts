@@ -198,7 +198,7 @@ it('keeps the ids of stored LM Studio messages on re-import after an earlier mes
   expect(await listed()).toMatchObject([{ messages: 4, branches: 1 }])
 })
 
-it('converts a Cursor timestamp with a time zone to the right UTC creation time', async () => {
+it('converts a Cursor timestamp with a time zone to UTC for the conversation’s creation time', async () => {
   const { conversations } = await importInto(store, join(folder, 'cursor-timestamp.jsonl'))
   expect(conversations[0]?.created).toBe(Date.UTC(2026, 8, 8, 10, 11))
 })

@@ -43,7 +43,7 @@ const addPrompt = (n: number, session = 'ses_bca23028') =>
   program?.exec(`INSERT INTO message VALUES ('m${n}', '${session}', 1788858920000 + ${n}, 0, '{"role":"user"}');
     INSERT INTO part VALUES ('p${n}', 'm${n}', '${session}', 0, 0, '{"type":"text","text":"more"}')`)
 
-it('reads only committed changes from a running program’s write-ahead log', async () => {
+it('imports committed rows but not uncommitted ones from an SQLite database that another program is writing', async () => {
   const database = runOpencode()
   addPrompt(1)
   database.exec('BEGIN')

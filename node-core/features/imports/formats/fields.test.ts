@@ -36,7 +36,7 @@ describe('the microseconds of a timestamp', () => {
       }),
     )
   })
-  it('are undefined for a timestamp in whole milliseconds, and keep any finer precision', () => {
+  it('are undefined for whole milliseconds, and 456.789 for a time that ends in .123456789 seconds', () => {
     for (const one of [1700000000, 1700000000.123, '2023-11-14T22:13:20.120Z', '2023-11-14T22:13:20.123000+01:00', null, 'x', 0])
       expect(micros(one)).toBeUndefined()
     expect(micros('2023-11-14T22:13:20.123456789Z')).toBe(456.789)
@@ -59,7 +59,7 @@ describe('filtering a list for objects', () => {
 })
 
 describe('a conversation’s reference in an import report', () => {
-  it('gives its position counted from one, and shortens a long title', () => {
+  it('consists of the file name, the conversation’s number in that file counted from 1, and its title, shortened if long', () => {
     expect(refOf('a.json', 16, 'T')).toBe('a.json #17 “T”')
     expect(refOf('a.json', 0)).toBe('a.json #1')
     expect(refOf('a.json', 0, 'x'.repeat(200)).length).toBeLessThan(100)

@@ -15,7 +15,7 @@ describe('summarizing the structure of a JSON file', () => {
   it('ignores JSON-like text inside strings', () => {
     expect([...shapeOf('{"text":"{\\"mapping\\": 1, \\\\","n":1}').keys()]).toEqual(['text', 'n'])
   })
-  it('returns only keys of the complete document when the text is truncated at any position', () => {
+  it('never returns a key that the full document lacks, wherever the text is truncated', () => {
     const whole = '{"a":[{"b":"c d","e":{"f":null}}],"g":-1.5e3}'
     const keys = [...shapeOf(whole).keys()]
     for (let end = 0; end <= whole.length; end++) {
@@ -39,7 +39,7 @@ describe('choosing the files to inspect for format detection', () => {
     bytes: async () => new Uint8Array(),
     async *stream() {},
   })
-  it('accepts a single file with any name, and otherwise filters by extension', () => {
+  it('selects a lone file whatever its name, but among several files only those with the expected extension', () => {
     expect(candidates({ name: 'x', files: [file('download')] }, '.json')).toHaveLength(1)
     const files = [file('a.JSON'), file('b.txt'), file('__MACOSX/._a.json'), file('._c.json')]
     expect(candidates({ name: 'x', files }, '.json').map(({ path }) => path)).toEqual(['a.JSON'])

@@ -30,6 +30,6 @@ describe('detectFormat', () => {
     await expect(detectFormat(sourceOf({}))).rejects.toBeInstanceOf(VivimError)
     await expect(detectFormat(sourceOf({}))).rejects.toMatchObject({ code: 'import-empty' })
   })
-  it('registers each format under a unique name', () =>
+  it('has no two formats with the same name in its list of formats', () =>
     expect(new Set(formats.map(({ name }) => name)).size).toBe(formats.length))
 })

@@ -20,7 +20,7 @@ describe('ordering a message tree', () => {
   it('keeps the existing order when every parent already comes before its children', () => {
     expect(shown([node('a', null), node('b', 'a'), node('c', 'a'), node('d', 'b')])).toBe('>a a>b a>c b>d')
   })
-  it('moves parents first, and orders siblings as their parent lists them', () => {
+  it('puts each parent before its children, and siblings in the order of their parent’s list of children', () => {
     expect(shown([node('d', 'b'), node('c', 'a'), node('b', 'a'), node('a', null, ['b', 'c'])])).toBe('>a a>b b>d a>c')
   })
   it('attaches the children of a node without a message to its parent', () => {

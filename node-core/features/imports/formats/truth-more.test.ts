@@ -34,7 +34,7 @@ const reported = ({ id, role, time, parts }: { id: string; role: string; time?: 
 })
 
 describe.each(cases)('the %s importer', (name, format) => {
-  it('reads the expected counts from a generated export, and the same earlier messages from a later export', async () => {
+  it('reads a conversation’s existing messages unchanged from a later export that appends new ones', async () => {
     let grown = 0
     for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })

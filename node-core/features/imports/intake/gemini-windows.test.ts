@@ -112,7 +112,7 @@ describe.each([
   })
 })
 
-it('store each turn once in any order, add nothing when repeated, and match a rebuild from the log', async () => {
+it('stores each turn exactly once when overlapping Gemini exports are imported repeatedly and in any order', async () => {
   const windows = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { minLength: 2, maxLength: 4 })
   const gaps = fc.array(fc.constantFrom(1, 12, 29, 31, 200), { minLength: 10, maxLength: 10 })
   await fc.assert(

@@ -92,7 +92,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('compares a conversation with the store again when the user edits it during the import', async () => {
+  it('keeps both the user’s new title and the imported messages when the user renames a conversation during its import', async () => {
     const store = await testStore()
     const id = store.idOf({ source: 'chatgpt', key: 'a' })
     await store.import([conversation('a', [message('1', 'one')])])
@@ -148,7 +148,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('rejects the flush and every further conversation with storage-full after a write fails on a full disk', async () => {
+  it('fails with storage-full when a write hits a full disk, and rejects the next conversation with the same error', async () => {
     const store = await testStore()
     const parts = store.intakeParts(store.random(16))
     const intake = createIntake({

@@ -8,7 +8,7 @@ const rowsOf = async (text: string): Promise<string[][]> => await collect(csvRow
 const quoted = (field: string): string => `"${field.replaceAll('"', '""')}"`
 
 describe('csvRows', () => {
-  it('round-trips valid CSV at any chunk boundaries', async () => {
+  it('returns the original rows of a generated CSV file, however its bytes are split into chunks', async () => {
     const field = fc.string({ unit: fc.constantFrom('a', '"', ',', '\n', '\r', ' ', 'é', '🙂'), maxLength: 6 })
     await fc.assert(
       fc.asyncProperty(

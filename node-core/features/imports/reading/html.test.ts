@@ -19,7 +19,7 @@ describe('htmlCells', () => {
     expect(await cellsOf(page)).toEqual(['d<!-- </div> -->'])
   })
 
-  it('gives the same result at any chunk boundaries', async () => {
+  it('yields the same inner HTML however the file’s bytes are split into chunks', async () => {
     const inner = fc.string({
       unit: fc.constantFrom('a', '<p>', '</p>', '<div a="<">', 'é', ' ', '&lt;', '<!-- x -->'),
       maxLength: 12,

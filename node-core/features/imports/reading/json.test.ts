@@ -36,7 +36,7 @@ const document = fc.array(fc.jsonValue({ maxDepth: 6 }), { maxLength: 12 })
 const spacing = fc.constantFrom(undefined, 1, '\t', '  \r\n')
 
 describe('jsonElements', () => {
-  it('matches JSON.parse at any chunk boundaries', async () => {
+  it('yields the same array elements as JSON.parse, however the file’s bytes are split into chunks', async () => {
     await fc.assert(
       fc.asyncProperty(document, spacing, sizes, fc.boolean(), async (values, space, chunks, mark) => {
         const text = JSON.stringify(values, null, space)
@@ -79,7 +79,7 @@ describe('jsonElements', () => {
     )
   })
 
-  it('reads the list under “conversations” or “chats”, or else the object itself', async () => {
+  it('yields the elements of an object’s “conversations” or “chats” array, or the whole object if it has neither array', async () => {
     expect(await valuesOf('{"x":{"conversations":[9]},"conversations":[1,{"a":2}],"y":[3]}')).toEqual([1, { a: 2 }])
     expect(await valuesOf(' {"chats" : [ "a" , null ] } ')).toEqual(['a', null])
     expect(await valuesOf('{"messages":[1],"conversations":{"no":"list"}}')).toEqual([

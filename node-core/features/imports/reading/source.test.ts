@@ -101,7 +101,7 @@ describe('opening files as an import source', () => {
     })
   })
 
-  it('refuses archives that are nested too deeply, and applies the entry limit to all nested archives together', async () => {
+  it('fails with import-bomb when nested archives exceed the depth limit or, counted together, the limit on entries', async () => {
     let nested = chatgpt
     for (let level = 0; level < 3; level++) nested = craftZip([{ name: `level${level}.zip`, data: nested, deflate: true }])
     await expect(open([file('a.zip', nested)])).rejects.toMatchObject({ code: 'import-bomb' })
@@ -242,7 +242,7 @@ describe('opening a folder as an import source', () => {
     await expect(openFolder({ entries: 1 })).rejects.toMatchObject({ code: 'import-bomb' })
   })
 
-  it('rejects an empty folder, a missing path, and a path of the wrong kind', async () => {
+  it('rejects an empty folder, a missing path, a file given as a folder, and a folder given as a file', async () => {
     await expect(openFolder()).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([{ kind: 'folder', path: join(folder, 'none') }])).rejects.toMatchObject({ code: 'not-found' })
     await expect(fileAccess(join(folder, 'none.json'))).rejects.toMatchObject({ code: 'not-found' })

@@ -43,7 +43,7 @@ describe('openZip', () => {
     )
   })
 
-  it('lets an entry be read repeatedly or only at its start, and at an offset when it is uncompressed', async () => {
+  it('reads an entry’s first bytes or whole content repeatedly, but allows random access only if it is uncompressed', async () => {
     const long = 'abc'.repeat(300_000)
     const [packed, stored] = await open(
       craftZip([
@@ -213,7 +213,7 @@ describe('openZip', () => {
     expect(await open(many, { entries: 50 })).toHaveLength(50)
   })
 
-  it('stops at the declared size when a ZIP bomb understates it', async () => {
+  it('throws import-bomb, having returned no more than the declared size, when an entry unpacks to more than it declares', async () => {
     const [file] = await open(craftZip([{ name: 'a.json', data: Buffer.alloc(50_000_000), deflate: true, unpacked: 1000 }]))
     let read = 0
     const reading = (async () => {

@@ -15,7 +15,7 @@ afterEach(() => {
   folder.remove()
 })
 
-it('detects new and growing files in watched folders', async () => {
+it('calls the change listener when a file in a watched folder is created or appended to', async () => {
   const inside = join(folder.path, 'inside')
   mkdirSync(inside)
   let received = (): void => {}

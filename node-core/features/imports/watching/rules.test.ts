@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('split a failed batch of files, mark a single bad file as failed, and retry later after a disk, quota or internal error', () => {
+  it('retry a failed import in smaller batches if it had several files, or later if the cause was a disk, quota or internal error', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

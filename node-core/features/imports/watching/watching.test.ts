@@ -106,7 +106,7 @@ describe('watched folders', () => {
     await whole[Symbol.asyncDispose]()
   })
 
-  it('import only the new session after a restart, and import nothing once removed', async () => {
+  it('import only the session added while the app was stopped, and nothing more after the user stops watching them', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const first = kit()
     await first.watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -292,7 +292,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('interrupt their running import for one that the user starts, and finish it afterwards', async () => {
+  it('pause their automatic import to let an import started by the user run first, then finish it', async () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({

@@ -262,7 +262,7 @@ describe('erasing deleted content', () => {
   })
 })
 
-it('works even when the account is over its storage quota', async () => {
+it('deletes a conversation even when the account is over its storage quota', async () => {
   await using store = await testStore()
   const { id: conversation } = await store.call('library.capture', { text: 'too much' })
   await store.writer.write([{ sql: 'UPDATE account SET quota = 1', parameters: [] }])

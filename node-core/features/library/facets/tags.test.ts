@@ -17,7 +17,7 @@ async function filled(...given: Conversation[]): Promise<{ store: TestStore; ids
 }
 
 describe('a tag', () => {
-  it('has the same timestamp when added and when listed, and the timestamp never decreases when the clock is set back', async () => {
+  it('does not get an earlier timestamp when it is added again after the system clock was set back', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     store.clock.advance(1)
@@ -30,7 +30,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items).toEqual([again])
   })
 
-  it('is left out of the list without an error when its stored name was erased, and can be added again', async () => {
+  it('is omitted from the tag list without an error when the stored text of its name was erased, and can be added again', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     for (const tag of ['fruit', 'bread']) await store.call('tags.add', { target: ids[0], tag })

@@ -5,7 +5,7 @@ import { idOfPointer } from './assets.ts'
 import { chatgpt } from './chatgpt.ts'
 
 describe('importing ChatGPT messages', () => {
-  it('uses the message’s model, and falls back to the conversation’s', async () => {
+  it('takes an answer’s AI model from its own metadata, or from the conversation’s default model if it names none', async () => {
     const { conversations } = await read(
       conversation(
         [

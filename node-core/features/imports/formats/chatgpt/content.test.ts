@@ -94,7 +94,7 @@ describe('importing ChatGPT message content', () => {
       'image sediment://file_c application/octet-stream',
     ])
   })
-  it('reads reasoning and its summary as collapsed parts', async () => {
+  it('converts “thoughts” and “reasoning_recap” content to reasoning parts', async () => {
     const thoughts = await one(
       raw('m', {
         content_type: 'thoughts',

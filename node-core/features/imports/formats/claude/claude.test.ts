@@ -184,7 +184,7 @@ describe('importing Claude conversations', () => {
     const { chat_messages, ...old } = conversation([message('a', text), message('b', text)])
     expect(await parents({ ...old, messages: chat_messages })).toEqual(['>a', 'a>b'])
   })
-  it('reads conversation metadata, and preserves unknown fields', async () => {
+  it('imports a conversation’s title, dates, model, star and project, and keeps unknown fields as extra data', async () => {
     const { conversations } = await readAll(
       claude,
       sourceOf({

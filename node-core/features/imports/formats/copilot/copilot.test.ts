@@ -13,7 +13,7 @@ const newest = [
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
 describe('importing a Copilot CSV export', () => {
-  it('reverses the rows of a newest-first CSV instead of sorting them, and separates interleaved conversations', async () => {
+  it('puts the messages of a newest-first CSV in reverse row order, even when two have the same timestamp', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
     expect(trip).toMatchObject({

@@ -43,7 +43,7 @@ describe('Gemini conversations grouped from activity records', () => {
       ...(found.conversations[1]?.messages ?? []).slice(0, 3).map(({ id }) => id),
     ])
   })
-  it('keep their key and message ids when a later export adds records', async () => {
+  it('keep their conversation key and earlier messages unchanged when a later export adds records', async () => {
     const before = await read(record(0, 'one'), record(10, 'two'))
     const after = await read(record(0, 'one'), record(10, 'two'), record(20, 'three'), record(500, 'four'))
     const grown = after.conversations.find(({ key }) => key === before.conversations[0]?.key)

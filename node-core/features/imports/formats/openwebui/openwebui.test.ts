@@ -108,7 +108,7 @@ describe('importing an Open WebUI export', () => {
     expect(unreadable.map(({ ref }) => ref)).toEqual(['chats.json #1 “T”', 'chats.json #2 “Empty”'])
   })
 
-  it('reads the output field instead of the content field that repeats it', async () => {
+  it('builds an answer from its “output” field and not from “content” when it has both', async () => {
     const { conversation } = await readOne(
       chat([
         node('u', null, 'user', 'Hi'),
@@ -216,7 +216,7 @@ describe('parsing <details> blocks in message text', () => {
       { type: 'text', text: 'After.' },
     ])
   })
-  it('leaves text about HTML and unclosed blocks unchanged', () => {
+  it('leaves a <details> tag as plain text when it is mid-sentence, has no type attribute or is never closed', () => {
     for (const text of [
       'Use <details type="reasoning">x</details> so',
       '<details>\n<summary>Mine</summary>\n</details>',

@@ -45,7 +45,7 @@ describe('importing a VIVIM export', () => {
     expect(await vivim.detect(sourceOf({ 'conversations/a.json': conversation }))).toBe(0)
   })
 
-  it('keeps each conversation’s source and key, attaches each file once, and emits annotations after their conversation', async () => {
+  it('returns a conversation with its original provider, key and attachment, followed by the user’s edits, tags and notes', async () => {
     const found = await foundIn({
       'e/vivim-export.json': manifest(),
       'e/conversations/a.json': conversation,
