@@ -96,7 +96,7 @@ it('cancels the tasks of a child scheduler when its signal aborts, and still run
   expect(times).toEqual([200])
 })
 
-it('waits for the running tasks of its scopes when it stops, and then logs and starts nothing', async () => {
+it('waits for a running task when the scheduler stops, without logging that task’s failure or starting other tasks', async () => {
   const { scheduler, logged, pass, times, record } = setup()
   const scope = scheduler.scope('closing')
   const gate = Promise.withResolvers<void>()

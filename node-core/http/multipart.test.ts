@@ -100,7 +100,7 @@ describe('multipart file uploads', () => {
     ['multipart/form-data', undefined],
     [`multipart/form-data; boundary=${'a'.repeat(71)}`, undefined],
     ['application/zip', undefined],
-  ])('take their boundary from the Content-Type %s, or get none if it is not valid for form data', (type, boundary) => {
+  ])('with the Content-Type %s have the boundary %s (undefined if the type is not valid form data)', (type, boundary) => {
     expect(boundaryOf(type)).toBe(boundary)
   })
 })

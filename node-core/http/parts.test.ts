@@ -39,7 +39,7 @@ describe('HTTP byte ranges', () => {
     ['bytes=5-2', undefined],
     ['bytes=-', undefined],
     ['bytes=a-b', undefined],
-  ])('are parsed from the Range header %s', (range, expected) => {
+  ])('are parsed from the Range header %s as %j for a 10-byte file (undefined means the whole file)', (range, expected) => {
     expect(rangeOf(10, 'e', range, undefined)).toEqual(expected)
   })
   it('that select no byte of the file throw “range-not-satisfiable”', () => {
@@ -89,7 +89,7 @@ describe('Host and Origin header checks', () => {
     ['localhost:4747', 'null', 'foreign-origin'],
     ['localhost:4747', '', 'foreign-origin'],
     ['node.example.org', 'https://other.example:8443', 'foreign-origin'],
-  ])('given Host %s and Origin %s, raise the error: %s', (host, origin, expected) => {
+  ])('given Host %s and Origin %s, throw the error “%s” (“none” means accepted)', (host, origin, expected) => {
     expect(codeOf(() => hosts.check(host, origin))).toBe(expected)
   })
   const wide = createHosts(4747, {
@@ -121,7 +121,7 @@ describe('Host and Origin header checks', () => {
     ['vivim.example.org:4747', undefined, true, 'foreign-host'],
     ['proxy.example', 'https://proxy.example', true, 'none'],
     ['evil.example', 'https://evil.example', true, 'foreign-host'],
-  ])('given Host %s and Origin %s (TLS: %s), raise the error: %s', (host, origin, secure, expected) => {
+  ])('given Host %s and Origin %s (TLS: %s), throw the error “%s” (“none” means accepted)', (host, origin, secure, expected) => {
     expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
   })
   it('accept a Host with or without :443 on an HTTPS server at port 443, and reject another port', () => {
@@ -190,7 +190,7 @@ describe('request inputs', () => {
     })
     expect(read(parts({ id: 'a' }, { n: '5x', list: ['x', 'y'] }, undefined))).toMatchObject({ n: '5x', list: ['x', 'y'] })
   })
-  it('are read from path and body, where the path wins and a __proto__ key is rejected', () => {
+  it('take a field from the URL path when the body has it too, and fail validation when the body has a __proto__ key', () => {
     const read = inputReader(method('POST /api/v1/things/{id}'))
     const body: unknown = JSON.parse('{"id": "b", "n": 1, "__proto__": {"on": false}}')
     const merged = read(parts({ id: 'a' }, {}, body))

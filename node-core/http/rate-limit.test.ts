@@ -15,7 +15,7 @@ it.each([
   expect(clientKey(address)).toBe(key)
 })
 
-it('refuses an IPv6 /64 network that is over its limit until the minute ends, and reports the remaining time', async () => {
+it('answers 429 with Retry-After to an IPv6 /64 network that exceeds its request limit, until the minute ends', async () => {
   let now = 0
   await using app = fastify().setErrorHandler((_error, _request, reply) => reply.code(429).send())
   app.get('/', { onRequest: rateLimits({ now: () => now }, 1, () => false)() }, async () => 'ok')

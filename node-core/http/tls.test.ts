@@ -134,7 +134,7 @@ describe('the HTTP server with a TLS certificate', () => {
     expect((await get('https', {})).status).toBe(200)
   })
 
-  it('closes connections that send neither HTTP nor TLS, and keeps serving while another connection stays silent', async () => {
+  it('closes a connection that sends neither HTTP nor TLS, and is not blocked by a connection that sends nothing', async () => {
     const say = async (bytes: string) => {
       const socket = connect(http.port, '127.0.0.1')
       let text = ''

@@ -166,7 +166,7 @@ describe('appending to the event log', () => {
     expect(reported).toEqual(['commit 1', 'answer', 'answer'])
   })
 
-  it('passes contentOnly to onCommit as true for a batch of tags, and false for one with a deletion', async () => {
+  it('tells onCommit that a batch only added content (contentOnly) when it has only tags, but not when it has a deletion', async () => {
     const reported: unknown[] = []
     const { log } = await bareLog({ onCommit: (_account, contentOnly) => reported.push(contentOnly) })
     const deleted: Change = { type: 'library.note-deleted', parts: [{ note: new Uint8Array(16), chunks: [] }] }

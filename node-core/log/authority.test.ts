@@ -64,7 +64,7 @@ describe('device authorizations (grants)', () => {
     expect(codeOf(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBeUndefined()
   })
 
-  it('are rejected from a device without the right to grant, and so are events from a device that has none', () => {
+  it('are rejected with event-not-granted when the issuing device has only read and write rights', () => {
     const history = started()
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
@@ -86,7 +86,7 @@ describe('device authorizations (grants)', () => {
 })
 
 describe('a device revocation', () => {
-  it('invalidates the device’s events after the last one it names as valid, whether they arrive before or after it', () => {
+  it('invalidates the device’s events after a given cutoff, whether they arrive before or after the revocation', () => {
     const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -115,7 +115,7 @@ describe('a device revocation', () => {
     expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
 
-  it('takes effect at the earliest sequence number when a device is revoked several times', () => {
+  it('uses the earliest of the cutoff sequence numbers when the same device is revoked several times', () => {
     const history = started()
     history.write(phone)
     const low = history.headOf(phone)
@@ -126,7 +126,7 @@ describe('a device revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual(low)
   })
 
-  it('has no effect on the revoking device itself, its siblings or its ancestors in the grant chain', () => {
+  it('is ignored when a device revokes itself, its authorizer, the root key, or another device with the same authorizer', () => {
     const history = started()
     history.grant(laptop, tablet)
     history.revoke(phone, laptop, { seq: 0, id: null })
@@ -164,7 +164,7 @@ describe('a device revocation', () => {
 })
 
 describe('a root key replacement', () => {
-  it('invalidates the old root key’s later events, and keeps the devices that it lists', () => {
+  it('invalidates the old root key’s later events, while the devices listed in the replacement stay authorized', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')

@@ -110,7 +110,7 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('assigns a new search index id to each changed message, and returns the ids that it replaces', () => {
+  it('assigns a new search index id to each changed message, and returns that message’s old id for removal', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')

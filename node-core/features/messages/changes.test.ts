@@ -14,7 +14,7 @@ it('ignores a message edit or deletion that comes from another member or another
     for (const other of [{ from: bo }, { chat: 'other' }]) expect(applyChange(target, { ...change, ...other })).toBe(target)
 })
 
-it('shows the same message whatever the order in which its changes arrive', () => {
+it('shows a message’s latest edit, or shows it as deleted, whatever the order in which its edits and deletion arrive', () => {
   const edits = [edit(2, 'Second'), edit(4, 'Third')]
   for (const order of [edits, edits.toReversed()]) {
     expect(order.reduce(applyChange, target).text).toBe('Third')

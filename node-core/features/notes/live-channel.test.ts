@@ -45,7 +45,7 @@ const typed = (text: string): string => {
 }
 
 describe('a subscription to a note’s live edits', () => {
-  it('receives the document first and then other editors’ changes, as one message object shared by all subscribers', async () => {
+  it('receives the note’s current content first, and then the changes made by other editors', async () => {
     const { note, connect, settled, store } = await opened()
     const [writer, one, two] = [connect(), connect(['read']), connect(['read'])]
     for (const each of [writer, one, two]) await each.say({ do: 'follow', note })

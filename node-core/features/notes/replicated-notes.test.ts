@@ -129,7 +129,7 @@ function seenBy({ received }: Page) {
 }
 
 describe('a note that is open at two nodes', () => {
-  it('shows each edit on both nodes before it is saved, and both store the merged text after a pause', async () => {
+  it('shows each edit on both nodes before it is saved, and is stored with the merged text on both after typing stops', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('two hash trees hold the same items from a given epoch onward after reconciling, and earlier epochs are untouched', async () => {
+it('reconciling two hash trees makes their items equal from a given epoch number on, and leaves earlier items unchanged', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -35,7 +35,7 @@ it('two hash trees hold the same items from a given epoch onward after reconcili
   }
 })
 
-it('keeps an item deleted when the peer has the same or an older version of it', () => {
+it('does not restore a deleted item when an undeleted copy with the same or an older version number is added', () => {
   const tree = createTree()
   tree.put({ id: 'post', epoch: 0, version: 2, removed: true })
   for (const version of [1, 2]) tree.put({ id: 'post', epoch: 0, version, removed: false })

@@ -39,7 +39,7 @@ const storedDigests = async (store: TestStore, type: string) =>
     )
   ).map(({ digest }) => digest)
 
-it('lists a group’s records page by page, and keeps no stored copy of overwritten or deleted values', async () => {
+it('lists only a group’s current records after one record is overwritten and another is deleted', async () => {
   await using store = await testStore()
   for (const n of [1, 2, 3, 5, 7]) await set(store, `k${n}`, n)
   await set(store, 'k1', 9)
@@ -95,7 +95,7 @@ it('commits four concurrent record updates in one append, and never splits one u
   expect(await records.count(limits)).toBe(20)
 })
 
-it('loses no counter increment when record updates that lock one subject run concurrently with ones that lock all', async () => {
+it('loses no counter increment when updates that lock one record run concurrently with updates that lock all records', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   await fc.assert(
@@ -235,7 +235,7 @@ it('refuses writes and erasures of social data from a device without the share c
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('stores events with unknown types and enum values from a newer release, and applies their deletion events', async () => {
+it('accepts events of unknown types from a newer release, and erases the payload named by an unknown “poll.deleted” event', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)

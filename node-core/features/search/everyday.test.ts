@@ -50,7 +50,7 @@ it('ranks search matches in titles and prompts above those in tool output', asyn
   expect(await find(store, 'ruby', { role: ['assistant'] })).toEqual(['ruby ruby'])
 })
 
-it('finds and filters by tags, and lists tag matches before text matches across pages', async () => {
+it('lists a conversation whose tag matches the query before one whose text matches, and supports “tag:” filters', async () => {
   await using store = await testStore()
   const tagged = { ...chat('plan beds'), title: 'Spring' }
   await store.import([tagged, chat('plan garden')])

@@ -133,7 +133,7 @@ describe('sign-in links', () => {
     expect(await codeOf(() => at.sessions.redeemLink(secrets[0] ?? '', undefined, undefined))).toBe('link-invalid')
     expect(await codeOf(() => at.sessions.redeemLink(secrets[1] ?? '', undefined, undefined))).toBe('none')
   })
-  it('still work on a full disk, with a session that lasts until the node stops', async () => {
+  it('work on a full disk, but create a session that is lost when the node restarts', async () => {
     const before = await signIn()
     at.disk.full = true
     const { accessToken, session, prove } = await signIn()
@@ -283,7 +283,7 @@ describe('sessions', () => {
     await at.open()
     expect(await at.storage.all('SELECT id FROM session')).toEqual([])
   })
-  it('ended on a full disk fail with storage-full but stop working, and are deleted once there is room', async () => {
+  it('stop working even when ending them fails with storage-full, and are deleted once the disk has room', async () => {
     const { session, accessToken } = await signIn()
     at.disk.full = true
     const ends = [
@@ -409,7 +409,7 @@ describe('device sign-in', () => {
     expect(row).toBeUndefined()
   })
 
-  it('stops working for an account whose keys are missing, while other sessions survive that and a corrupt session row', async () => {
+  it('is rejected with session-expired while the account’s keys are missing, without affecting another account’s session', async () => {
     grant()
     const device = await signInDevice()
     const browser = await signIn()

@@ -66,7 +66,7 @@ it.each([
   ['author', [null], true],
   ['author', ['granted', 'withdrawn'], false],
 ] as const)(
-  'decides whether sharing is allowed under the “%s” consent rule when the answers are %j',
+  'under the “%s” consent rule, with the participants’ answers %j, permission to share is %s',
   (rule, answers, expected) => {
     expect(hasConsent(rule, answers)).toBe(expected)
   },

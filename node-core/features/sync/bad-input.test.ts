@@ -185,7 +185,7 @@ describe('sync under network and peer faults', () => {
     await same()
   })
 
-  it('falls back to the vector clock when the cursor is from another node or from before a restore', async () => {
+  it('sends all the events that a client lacks when its log cursor is from another node or beyond the end of the log', async () => {
     await first.writer.accept(1, several(), 'any')
     const whole = await ask(first, {})
     for (const cursor of [
@@ -245,7 +245,7 @@ it('rejects a device’s second event with the same sequence number as event-for
   await same()
 })
 
-it('reports a fork when two copies of a store write with one device key, and keeps both histories on both nodes', async () => {
+it('rejects further writes with event-fork after two copies of a store have written with one device key and then synced', async () => {
   const copy = await secondNode(first, 'second')
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -106,7 +106,7 @@ describe('events accepted from another device while the node’s clock was ahead
     expect(heads.find(({ device }) => device === phone.did)?.seq).toBe(2)
   })
 
-  it('do not keep that device’s correctly dated events from the same batch from syncing', async () => {
+  it('do not prevent correctly dated events that arrived in the same batch from syncing', async () => {
     const phone = await otherDevice(first, 1)
     const before = [phone.grant, phone.make('library.tagged', [tag('before')])]
     await ahead(() => first.writer.accept(1, [...before, phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -142,7 +142,7 @@ describe('a node’s clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('that is a day ahead of its peer’s is reported with that difference, and its events are not re-dated', async () => {
+  it('that is a day ahead of its peer’s gets a “differs” status of one day after a sync, with its events left unchanged', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

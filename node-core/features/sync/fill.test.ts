@@ -274,7 +274,7 @@ describe('event payloads', () => {
     })
   })
 
-  it('are required for a device authorization event, and are not erased by a deletion that names them', async () => {
+  it('of a device authorization cannot be omitted, and cannot be erased by a deletion event', async () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
@@ -319,7 +319,7 @@ describe('a synced deletion', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('of a conversation erases tags and titles added concurrently elsewhere, and keeps a concurrent note as standalone', async () => {
+  it('of a conversation erases the tag and title that another node added meanwhile, but not the note that it added', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })

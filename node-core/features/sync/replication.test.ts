@@ -84,7 +84,7 @@ const conversation = (key: string, blobs: string[] = []) => ({
   ],
 })
 
-it('contacts no node while sync is paused, reports the pause, and catches up on resume', async () => {
+it('contacts no other node while sync is paused, and fetches the missed changes when sync resumes', async () => {
   const { workPolicy, asked, errors, of, titles, sync } = await follow()
   await first.import([conversation('one')])
   await sync()

@@ -197,7 +197,7 @@ describe('a sync limited to selected conversations', () => {
     }
   })
 
-  it('does not compute the selection until there are events that the client lacks', async () => {
+  it('does not work out which conversations match the filter until there are events that the client lacks', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

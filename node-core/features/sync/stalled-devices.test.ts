@@ -6,7 +6,7 @@ import { syncHandlers } from './handlers.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { createStalledDevices } from './stalled-devices.ts'
 
-it('marks a device as stalled after it repeatedly rejects a newer version’s events, and clears that once it catches up', async () => {
+it('marks a device as stalled when it rejects events from a newer release in repeated syncs, until it accepts them', async () => {
   await using host = await testStore()
   await using old = await secondNode(host, 'old')
   const stalled = createStalledDevices()

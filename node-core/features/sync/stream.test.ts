@@ -194,7 +194,7 @@ describe('a client that stops reading', () => {
     node.tell()
   }
 
-  it('has at most a page or two of events buffered, and receives everything when it reads again', async () => {
+  it('stops the node from reading all pending events into memory, and receives them all when it reads again', async () => {
     const answer = await connect()
     await fill()
     // Enough time for the node to read everything, if it ignored backpressure.

@@ -190,7 +190,7 @@ describe('a node that receives a sync request', () => {
     expect(reported(some)).toEqual(reported(all).filter((one) => wanted.has(one)))
   })
 
-  it('reports each rejected change with its index and error code', async () => {
+  it('lists the index and error code of each rejected change in its response', async () => {
     const other = await otherDevice(first, 1)
     const fine = other.make('future.thing', [1])
     const changes = [
@@ -232,7 +232,7 @@ describe('a failing sync', () => {
     return other.did
   }
 
-  it('does not resend accepted events after the peer disconnects between two pages', async () => {
+  it('does not resend accepted events in the next sync after the peer disconnects between two responses', async () => {
     const state = unknownPeer()
     await syncOnce(outboundOf(second, transportOf(first)), state, signal)
     const did = await fillPages()
@@ -300,7 +300,7 @@ describe('a failing sync', () => {
     expect(await syncOnce(parts, state, signal)).toMatchObject({ equal: true, pulled: 1, refused: [] })
   })
 
-  it('reports the device and sequence number of two conflicting events, and leaves both nodes with both', async () => {
+  it('returns the device and sequence number of two conflicting events, and leaves both events stored on both nodes', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, ...[1, 2, 3, 4].map((n) => other.make('future.thing', [n]))]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

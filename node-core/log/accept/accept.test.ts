@@ -48,7 +48,7 @@ describe('accepting events from another device', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('stores 1,000 events in one transaction when the node is idle, and in two just after a local write', async () => {
+  it('stores 1,000 events in one transaction when the node is idle, and in two transactions just after a local write', async () => {
     const other = await otherDevice(store, 1)
     const stepsFor = async (count: number) => {
       const events = Array.from({ length: count }, (_, n) => other.make('future.thing', [n]))
@@ -212,7 +212,7 @@ describe('accepting events from another device', () => {
     expect(await codes(events)).toEqual(['stored'])
   })
 
-  it('stores an event without its payload, which verification reports until a deletion event covers that payload', async () => {
+  it('stores an event whose payload is missing, and log verification lists it as a problem until the payload is deleted', async () => {
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)
     const written = other.make('library.note-written', [{ note, target: null, update: new Uint8Array([0, 0]) }])

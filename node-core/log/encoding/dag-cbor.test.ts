@@ -25,7 +25,7 @@ describe('DAG-CBOR encoding', () => {
   })
 
   it.each([[undefined], [Number.NaN], [Number.POSITIVE_INFINITY], [{ a: undefined }], [Symbol('x')]])(
-    'throws for the unsupported value %s, and still encodes the next value correctly',
+    'throws for the unsupported value %s, and still produces the right bytes for the next valid value',
     (bad) => {
       expect(() => encode(bad)).toThrow()
       expect(encode([1])).toEqual(Uint8Array.of(0x81, 1))

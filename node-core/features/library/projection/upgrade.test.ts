@@ -21,7 +21,7 @@ const migrate = (store: TestStore): Promise<void> =>
       .map((sql) => ({ sql, parameters: [] })),
   )
 
-it('rebuilds the search index in steps after an upgrade, without returning duplicate results between steps', async () => {
+it('returns no duplicate search results while the search index is being rebuilt in batches after an upgrade', async () => {
   await using store = await testStore()
   const total = async () => (await store.call('search.find', { q: 'fern' })).total
   await store.import(chats)

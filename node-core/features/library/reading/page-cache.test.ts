@@ -18,41 +18,41 @@ async function filled(from: number, to: number): Promise<PageCache> {
   return cache
 }
 
-describe('the cache of conversation pages', () => {
-  it('returns each stored page unchanged on repeated reads', async () => {
+describe('the cache of conversation API responses', () => {
+  it('returns each stored response unchanged on repeated reads', async () => {
     const cache = await filled(100, 140)
     for (let round = 0; round < 20; round++) for (let n = 100; n < 140; n++) expect(shown(cache, String(n))).toBe(text(n))
     expect(cache.get('100')?.body.etag).toBe('1')
   })
 
-  it('returns frequently read pages without decompressing them again', async () => {
+  it('returns a frequently read response without decompressing it again', async () => {
     const cache = await filled(100, 110)
     for (let n = 0; n < 8; n++) cache.get('105')
     expect(cache.get('105')?.body.json).toBe(cache.get('105')?.body.json)
     expect(cache.get('104')?.body.json).not.toBe(cache.get('104')?.body.json)
   })
 
-  it('evicts the oldest page when the cache is full', async () => {
+  it('evicts the oldest response when the cache is full', async () => {
     const cache = await filled(100, 900)
     expect(shown(cache, '100')).toBeUndefined()
     expect(shown(cache, '899')).toBe(text(899))
   })
 
-  it('holds over 120 similar pages by compressing them, including the newest one', async () => {
+  it('still holds more than 120 of 800 similar responses after they are compressed, including the newest', async () => {
     const cache = await filled(100, 900)
     const kept = Array.from({ length: 800 }, (_, n) => n + 100).filter((n) => shown(cache, String(n)) === text(n))
     expect(kept.length).toBeGreaterThan(120)
     expect(kept.at(-1)).toBe(899)
   })
 
-  it('keeps a change to a cached page’s metadata across later reads', async () => {
+  it('returns the updated metadata on later reads after a cached response’s metadata is changed', async () => {
     const cache = await filled(100, 110)
     const page = cache.get('105')
     if (page) page.about.generation = 7
     for (let n = 0; n < 20; n++) expect(cache.get('105')?.about.generation).toBe(7)
   })
 
-  it('never returns an overwritten version of a page, even while the new one is still being compressed', async () => {
+  it('never returns an overwritten response, even while its replacement is still being compressed', async () => {
     const cache = await filled(100, 110)
     for (let n = 0; n < 8; n++) cache.get('105')
     cache.set('105', facts(2), text(2))
@@ -62,7 +62,7 @@ describe('the cache of conversation pages', () => {
     for (let n = 0; n < 20; n++) expect([cache.get('105')?.about.version, shown(cache, '105')]).toEqual([3, text(3)])
   })
 
-  it('does not cache the last pages of a burst that arrives faster than it can be compressed', async () => {
+  it('drops the last response when 100 are added faster than they can be compressed', async () => {
     const cache = createPageCache(room)
     for (let n = 100; n < 200; n++) cache.set(String(n), facts(), text(n))
     await cache.settled()

@@ -51,8 +51,8 @@ async function walked<Name extends keyof typeof conversations>(
   return pages
 }
 
-describe('pages of a conversation’s content blocks (units)', () => {
-  it('start at the requested index, cursor or block id, and include their offset and the total', async () => {
+describe('a page of a conversation’s content blocks', () => {
+  it('starts at the requested index, cursor or block id, and includes its offset and the total number of blocks', async () => {
     const { store, id } = await filled(conversation)
     await using _ = store
     const all = await store.call('conversations.units', { conversation: id })
@@ -71,7 +71,7 @@ describe('pages of a conversation’s content blocks (units)', () => {
     }
   })
 
-  it('count the blocks of the active branch correctly for any messages (property)', async () => {
+  it('has a total equal to the number of blocks in all pages together, for any messages (property)', async () => {
     const text = fc
       .array(fc.constantFrom('# a', 'b', '- c', '```\nd\n```', ''), { maxLength: 5 })
       .map((lines) => lines.join('\n\n'))

@@ -6,7 +6,7 @@ import { StoredMessages } from './stored-messages.ts'
 
 const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])
 
-it('decodes a single message to the same value as decoding the whole chunk', () => {
+it('decodes one message of a stored list to the same value as decoding the whole list gives for it', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue(), { maxLength: 30, size: 'max' }), fc.jsonValue(), (values, extra) => {
       const messages = [...values, 'x'.repeat(70_000), 2 ** 40, new Uint8Array(300)]
@@ -18,7 +18,7 @@ it('decodes a single message to the same value as decoding the whole chunk', () 
   )
 })
 
-it('rejects a chunk that has no messages or is truncated', () => {
+it('throws when a conversation’s stored bytes have no “messages” field or are truncated', () => {
   expect(() => new StoredMessages(chunkOf({ orders: [] }))).toThrow(expect.objectContaining({ code: 'event-schema' }))
   expect(() => new StoredMessages(chunkOf({ messages: [[1, 2]] }).subarray(0, -1)).at(0)).toThrow(
     expect.objectContaining({ code: 'event-chunks' }),

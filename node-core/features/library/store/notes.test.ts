@@ -181,8 +181,8 @@ describe('a note of many edits', () => {
   })
 })
 
-describe('a note’s revision marker', () => {
-  it('lets an edit based on an older revision merge without bringing back text deleted before or after that revision', async () => {
+describe('a note’s revision id', () => {
+  it('lets an edit based on an old revision merge without restoring deleted text', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })
@@ -200,7 +200,7 @@ describe('a note’s revision marker', () => {
 })
 
 it.each(['plain', '\ufeff語 🙂', 'x'.repeat(300)])(
-  'consists of the text’s hash and the Yjs state vector for an unedited note (case %#)',
+  'a new note’s revision id is the first 8 bytes of its text’s SHA-256 hash followed by its Yjs state vector (case %#)',
   (text) => {
     const update = initialTextUpdate(0xfedcba98, text)
     const revision = Buffer.concat([hash('sha256', text, 'buffer').subarray(0, 8), Y.encodeStateVectorFromUpdate(update)])

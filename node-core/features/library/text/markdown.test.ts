@@ -112,7 +112,7 @@ describe('splitting Markdown into blocks', () => {
     })
   })
 
-  it('starts a table at a paragraph’s last line only when the column counts match', () => {
+  it('recognizes a table only when its header row is followed by a delimiter row with the same number of columns', () => {
     expect(kinds('So:\n| a | b |\n|---|---|\n| 1 | 2 |\n\nafter')).toEqual(['prose', 'table', 'prose'])
     expect(kinds('a | b\n--|--\n1 | 2\n# x')).toEqual(['table', 'heading'])
     expect(kinds('| a | b |\n|---|\nx')).toEqual(['prose'])
@@ -203,7 +203,7 @@ describe('splitting Markdown into blocks', () => {
     )
   })
 
-  it('gives each block the same kind when it is parsed by itself', () => {
+  it('gives a block the same kind when it is parsed alone as when it is parsed within the whole text', () => {
     // A block that is shared alone must look as it did in its message.
     const text = '# a\n\ntext\n\n```js\nx\n```\n\n- a\n  - b\n\n> q\n\n| a |\n|---|\n| 1 |\n\n$$\nx\n$$\n'
     for (const [kind, slice] of split(text)) expect(split(slice)).toEqual([[kind, slice]])

@@ -67,7 +67,7 @@ describe('splitting a message into content blocks (unitsOf)', () => {
 })
 
 describe('extracting a message’s searchable text (searchTextOf)', () => {
-  it('includes the words of every part, but no raw data', () => {
+  it('includes the readable text of each message part, but not JSON keys, numbers, URL fields or MIME types', () => {
     expect(searchTextOf(message(...every)).split('\n')).toEqual([
       'Look:',
       '',

@@ -261,7 +261,7 @@ describe('a search', () => {
 })
 
 describe('the search index on disk', () => {
-  it('rejects a block with any bit flipped', async () => {
+  it('makes a search fail with seal-broken when any bit of an encrypted index block is flipped', async () => {
     await append(storage, [document(1, 0, 'a fugue for two'), document(1, 1, 'counterpoint')])
     const row = await storage.get<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')
     const sealed = row?.sealed ?? new Uint8Array()
@@ -275,7 +275,7 @@ describe('the search index on disk', () => {
     }
   })
 
-  it('rejects a block that was swapped with another', async () => {
+  it('makes a search fail with seal-broken when one encrypted index block is replaced by a copy of another', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await append(storage, [document(1, 1, 'sonnet')])
     const [first] = await storage.all<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')

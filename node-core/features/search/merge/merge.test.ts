@@ -62,7 +62,7 @@ describe('a merge of index segments', () => {
     expect(await merge()).toBe(false)
   })
 
-  it('yields to the event loop after fewer than ten database operations', async () => {
+  it('runs fewer than ten database operations per turn of the event loop', async () => {
     await appendMany(400)
     let turn = 0
     let ticking = true

@@ -20,7 +20,7 @@ it('returns a word’s positions in exactly those requested documents that conta
   )
 })
 
-it('reads fewer than 1,000 of 100,000 candidate document ids when the search word occurs in only one', () => {
+it('reads fewer than 1,000 of 100,000 candidate document ids when the search word occurs in only one document', () => {
   let looks = 0
   const all = Uint32Array.from({ length: 100_000 }, (_, n) => n)
   const wanted = new Proxy(all, {

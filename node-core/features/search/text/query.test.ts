@@ -34,7 +34,7 @@ describe('query parsing', () => {
     ['東京都', [phrase('東京', '京都')], []],
     ['a a "a" A', [word('a')], []],
     ['- * "" -- "…" ™', [], []],
-  ])('splits %j into required and excluded terms', (text, required, excluded) => {
+  ])('parses the query %j into the required terms %j and the excluded terms %j', (text, required, excluded) => {
     expect(parseQuery(text)).toEqual({ required, excluded })
   })
 

@@ -51,7 +51,7 @@ describe('tokenizing text for search', () => {
     ['Brand™ © 2024 what‼ 1️⃣', ['brand', '2024', 'what', '1']],
     ['', []],
     ['\ud800 lone \udc00', ['lone']],
-  ])('splits %j into the expected normalized terms', (text, expected) => {
+  ])('splits %j into the normalized terms %j', (text, expected) => {
     expect(terms(text)).toEqual(expected)
   })
 

@@ -69,7 +69,7 @@ it.each([
   ['JP', '', '03-1234-5678'],
   ['US', '', '415 555 0132'],
   ['US', 'Call me on ', '4155550132'],
-])('redacts a phone number as written in %s: %s%s', async (region, label, number) => {
+])('redacts a local phone number when the region is %s and the text is “%s%s”', async (region, label, number) => {
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
@@ -89,7 +89,7 @@ it('does not count a code block twice against a share’s size limit', async () 
   await expect(redactFields([{ text }, { text }], {})).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('keeps tool input valid JSON after redaction, and does not redact the line after a password', async () => {
+it('redacts the secrets in JSON tool input without making the JSON invalid', async () => {
   const content = `sk-proj-${filler(48)}\nDB_PASSWORD=hunter22\nPORT=80\n`
   const input = { file_path: 'C:\\Users\\nina\\.env', content, card: 4111111111111111, lines: ['a', 'b'] }
   expect(JSON.parse((await redacted(JSON.stringify(input, null, 2), { redact: ['a", "b', '{'] })) ?? '')).toEqual({
