@@ -68,7 +68,7 @@ const local = () =>
   localAddress({ dataDirectory: machine.data, shortDirectory: join(machine.folder, 'run'), platform: process.platform })
 
 describe('the built node', () => {
-  it('refuses every foreign host and origin, on its address and its socket', async () => {
+  it('refuses a foreign Host header over TCP and its local socket (except for health checks), and a foreign Origin over TCP', async () => {
     for (const [verb, path] of [['GET', '/'], ['GET', '/metrics'], ['GET', '/api/v1/openapi.json'], ...paths] as [
       string,
       string,

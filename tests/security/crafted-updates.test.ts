@@ -38,7 +38,7 @@ const crafted: Readonly<Record<string, Uint8Array>> = {
 }
 
 describe('a crafted note update', () => {
-  it.each(Object.entries(crafted))('%s is rejected, and the sending device’s other writes are kept', async (_, update) => {
+  it.each(Object.entries(crafted))('(%s) is rejected, while a valid update from the same device is stored', async (_, update) => {
     const store = await testStore()
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)

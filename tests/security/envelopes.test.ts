@@ -128,7 +128,7 @@ it('answers an encrypted request with a tamper-proof reply, and rejects a replay
   expect(await post(await envelope(sender, { type: echo.type, replyKey }, Date.now() - DAY))).toBe('400 envelope-expired')
 })
 
-it('accepts or refuses arbitrary signed values, and never has an internal error', async () => {
+it('never has an internal error on an envelope with an arbitrary value in one field, even when it is validly signed', async () => {
   const valid = await envelope()
   const fields = fc.constantFrom(...Object.keys(valid), 'urls', 'grants', 'roots', 'key', 'revocations', 'time', 'replyKey')
   const values = fc.oneof(

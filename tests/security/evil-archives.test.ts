@@ -275,15 +275,18 @@ describe('importing an export with one damaged conversation', () => {
       Buffer.from(`{"id":"deep","mapping":${'['.repeat(20_000)}${']'.repeat(20_000)}}`),
       /deep|nest|level/,
     ],
-  ])('lists the conversation with %s as unreadable by its position, and imports the others', async (_what, middle, reason) => {
-    const report = await imported(damaged(middle))
-    expect(report).toMatchObject({
-      state: 'done',
-      conversations: { unreadable: [{ ref: expect.stringMatching(/conversations\.json #2/) }], unreadableTotal: 1 },
-      messages: { total: 3 },
-    })
-    expect(report.conversations.unreadable[0].reason).toMatch(reason)
-  })
+  ])(
+    'lists the conversation with %s as unreadable under its number in the file (#2), and imports the others',
+    async (_what, middle, reason) => {
+      const report = await imported(damaged(middle))
+      expect(report).toMatchObject({
+        state: 'done',
+        conversations: { unreadable: [{ ref: expect.stringMatching(/conversations\.json #2/) }], unreadableTotal: 1 },
+        messages: { total: 3 },
+      })
+      expect(report.conversations.unreadable[0].reason).toMatch(reason)
+    },
+  )
 
   it('lists the conversation with invalid UTF-8 as unreadable with the byte offset, and imports the others', async () => {
     const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'crème caf@' }))

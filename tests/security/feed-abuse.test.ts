@@ -46,7 +46,7 @@ it('does not serve an avatar whose bytes are not an image, whatever type it decl
   })
 })
 
-it('drops a stranger’s posts that are not addressed to the user, and keeps a limited number of the others outside the event log', async () => {
+it('keeps a stranger’s posts out of the feed and the event log, and refuses their direct posts beyond the per-sender limit', async () => {
   const before = await logLength(alice)
   const eve = actor('eve')
   await receive(alice, eve, postPublish, publicPost(eve, 'To whom it may concern'))
@@ -84,7 +84,7 @@ it('reveals no post, reply, request, report or event to another account on the s
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 
-it('accepts follows up to the hourly limit, turns further ones into follow requests up to a limit, and refuses the rest', async () => {
+it('turns follows beyond the hourly limit into follow requests, and refuses those beyond the per-host request limit', async () => {
   const flood = Array.from({ length: followLimits.perHour + requestLimits.perHost + 10 }, (_, n) =>
     receive(alice, actor(n), followMessage, {}),
   )

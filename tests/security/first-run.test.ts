@@ -36,7 +36,7 @@ it('asks each session for the passphrase before showing it the recovery phrase',
   await expectRefused(await browserSession(node))
 })
 
-it('does not let a session create a sign-in link that counts as proof of owning the computer', async () => {
+it('does not let a browser session create a sign-in link that would prove its holder owns the computer', async () => {
   const session = await browserSession(node, { proof: true })
   expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
 })
@@ -69,7 +69,7 @@ it('lists the visible subfolders for choosing a backup folder, and refuses the d
   expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
 })
 
-it('clears the warning when the recovery phrase is confirmed, and never shows the phrase again', async () => {
+it('has no status warning once the recovery phrase is confirmed, and refuses to show the phrase again', async () => {
   const session = await browserSession(node, { proof: true })
   await session('POST first-run/phrase/confirm', await session('POST first-run/phrase', {}))
   expect((await node.call('status.get', {})).warnings).toEqual([])

@@ -34,7 +34,7 @@ describe('sign-up', () => {
     expect(await call('hosting.info', {})).toEqual({ hosting: true })
   })
 
-  it('gives the new account the invite’s quota and note, and lets its user sign in again with the recovery phrase', async () => {
+  it('gives the new account the quota set in the invite, and lets its user sign in again with the recovery phrase', async () => {
     const { code } = await invite({ quota: 5_000_000, note: 'Neighbour' })
     const user = await signUp(node.url, ` ${code.toUpperCase().replaceAll('-', ' ')}`)
     await user.call('library.capture', { text: 'my first chat' })

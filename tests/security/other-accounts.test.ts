@@ -305,7 +305,7 @@ describe('another account’s ids', () => {
     expect((await a.ask('account.get')).status).toBe(200)
   })
 
-  it('differ from the second account’s ids for identical content', async () => {
+  it('are not reused for the conversation when a second account imports the same export', async () => {
     const run = await b.json('imports.upload', { name: 'mine.zip' }, { body: await plantedChatgpt() })
     await importEnds(b, run.id)
     const [{ id }] = await b.all('conversations.list')

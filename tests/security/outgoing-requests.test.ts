@@ -222,7 +222,7 @@ describe('a DID', () => {
     expect(keysIn(await resolveDid(web, self, signal), 'authentication')).toEqual([])
   })
 
-  it('served at a node’s public URL tells the node whether that URL reaches itself, another node or nothing', async () => {
+  it('document fetched from a node’s public URL shows whether that URL reaches this node, another node or nothing', async () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })

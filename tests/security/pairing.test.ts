@@ -68,7 +68,7 @@ describe('a pairing', () => {
     expect((await owner.ask('conversations.list', {}, asDevice(session))).status).toBe(200)
   })
 
-  it('grants the right to authorize devices only to a node and on request, never to a phone or browser', async () => {
+  it('lets a new node authorize other devices only if the owner confirms it with “full”, and never a phone or browser', async () => {
     const claimed = async (name: string, kind: string) => {
       const { link } = await owner.json('pairings.create')
       await plainDevice(owner, name, kind).claim(secretOf(link))
@@ -122,7 +122,7 @@ describe('a pairing', () => {
     await owner.json('pairings.cancel', { pairing })
   })
 
-  it('notifies every other page that a device was authorized', async () => {
+  it('sends a “device.granted” event to the owner’s open event stream when it is confirmed', async () => {
     const leaving = new AbortController()
     const received = Promise.withResolvers<void>()
     const listening = (async () => {

@@ -121,7 +121,7 @@ describe('unique marker words placed in content', () => {
     expect((await http.json('search.find', { q: made[20], prefix: false })).total).toBeGreaterThan(0)
   })
 
-  it('are submitted in notes, tags, titles, searches and file names, as setup for the leak scans that follow', async () => {
+  it('are entered in notes, tags, titles, searches and file names (setup for the tests below, which look for leaks)', async () => {
     const [hit] = (await http.json('search.find', { q: plantsOf('chatgpt')['code'], prefix: false })).items
     const conversation = hit.conversation.id
     await http.json('notes.create', { target: conversation, text: `I think ${word('note')}` })
@@ -246,7 +246,7 @@ describe('unique marker words placed in content', () => {
     expect(await inFiles()).toEqual([])
   })
 
-  it('cannot be found even with the keys once a conversation is deleted', async () => {
+  it('are gone from the database, even when it is decrypted, once their conversation is deleted', async () => {
     const w = plantsOf('chatgpt')
     const places = [
       'title',
@@ -300,7 +300,7 @@ describe('unique marker words placed in content', () => {
     expect((await blobFiles(machine.data)).length).toBe(files - 1)
   })
 
-  it('such as sign-in secrets and the passphrase appear in no data file', async () => {
+  it('that are credentials (sign-in secrets, tokens and the passphrase) appear in no data file', async () => {
     for (const entry of await readdir(machine.folder, { withFileTypes: true, recursive: true })) {
       if (!entry.isFile() || entry.parentPath.includes('profile')) continue
       const bytes = await readFile(join(entry.parentPath, entry.name))

@@ -55,7 +55,7 @@ it('relays a call’s offer, answer, ICE candidates and hang-up over WebSocket',
   await expect.poll(missedCalls).toBe(0)
 })
 
-it('rings a device that connects late, resumes call events after a reconnection, and records only unanswered calls as missed', async () => {
+it('delivers a call’s offer to a device that connects late, and counts an unanswered call as missed but not a declined one', async () => {
   const id = await ring(ada, bo)
   using late = await liveOf(bo, ['signal'])
   const { payload, eventId } = await late.next()

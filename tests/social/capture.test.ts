@@ -103,7 +103,7 @@ describe('a conversation captured from a website', () => {
     expect(missingFiles).toBe(1)
   })
 
-  it('on DeepSeek keeps uploaded files and the opened pages that an answer cites', async () => {
+  it('on DeepSeek keeps an uploaded file, and the URL and title of the web page that an answer cites', async () => {
     const opened = (id: number) => ({ id, type: 'TOOL_OPEN', result: { url: `https://example.org/${id}`, title: `Page ${id}` } })
     const references = [{ id: 3, type: 'TOOL_OPEN' }]
     const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.[reference:0]', references }]
@@ -153,7 +153,7 @@ describe('a conversation captured from a website', () => {
     await expect(capture({ site: 'gemini', id: 'x', replies: ['{}'] })).rejects.toMatchObject({ code: 'site-changed' })
   })
 
-  it('is tagged as possibly incomplete when it has a gap or a page that was not loaded', async () => {
+  it('is tagged “possibly incomplete” when its earlier messages are missing or were not loaded', async () => {
     const whole = siteReplies.claude(6)
     const gap = { ...whole, uuid: 'gap', chat_messages: whole.chat_messages.slice(2, 6) }
     const messages = Object.values(siteReplies.chatgpt(4).mapping).map(({ message }) => message)

@@ -13,7 +13,7 @@ it('finds a contact by handle or display name, and nobody else', async () => {
   for (const who of ['@bob', 'bob', 'bob brown', `@${bob.address}`]) expect(await lookUp(who)).toBe(bob.did)
 })
 
-it('does not resolve a domain to a contact who uses it as a display name', async () => {
+it('does not find a contact by the domain “carol.invalid” when that is only their display name', async () => {
   await bob.call('profile.set', { name: 'carol.invalid' })
   await settled(bob, alice)
   expect((await alice.call('people.get', { person: bob.did })).name).toBe('carol.invalid')

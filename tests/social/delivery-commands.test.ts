@@ -34,21 +34,24 @@ async function run(args: string[], parts: object): Promise<string> {
 const vivim = ({ call }: Pick<Machine, 'call'>, ...args: string[]): Promise<string> =>
   run(args, { connect: async () => ({ call, remote: true, [Symbol.asyncDispose]: async () => {} }) })
 
-it.each(['link', 'shortLink'] as const)('names an offline contact by the handle in their invite’s %s', async (kind) => {
-  await using world = await start(4)
-  const [ada, , , di] = world.machines
-  await di.call('profile.set', { name: 'Diana' })
-  const link = (await di.call('delivery.invite', {}))[kind]
-  ada.side = 1
-  const { id } = await ada.call('shares.create', { comment: 'Hello', policy: { people: [link] } })
-  await world.settle()
-  expect((await ada.call('shares.get', { share: id })).delivery?.outstanding).toMatchObject([{ person: { name: 'di' } }])
+it.each(['link', 'shortLink'] as const)(
+  'lists an offline recipient in a share’s delivery status under the handle from their invite’s %s',
+  async (kind) => {
+    await using world = await start(4)
+    const [ada, , , di] = world.machines
+    await di.call('profile.set', { name: 'Diana' })
+    const link = (await di.call('delivery.invite', {}))[kind]
+    ada.side = 1
+    const { id } = await ada.call('shares.create', { comment: 'Hello', policy: { people: [link] } })
+    await world.settle()
+    expect((await ada.call('shares.get', { share: id })).delivery?.outstanding).toMatchObject([{ person: { name: 'di' } }])
 
-  ada.side = 0
-  await ada.call('people.lookup', { who: di.did })
-  ada.side = 1
-  expect(await ada.call('people.lookup', { who: link })).toMatchObject({ name: 'Diana' })
-})
+    ada.side = 0
+    await ada.call('people.lookup', { who: di.did })
+    ada.side = 1
+    expect(await ada.call('people.lookup', { who: link })).toMatchObject({ name: 'Diana' })
+  },
+)
 
 it('names the sender of an accepted one-time invite while they are offline', async () => {
   await using world = await start(4)
@@ -58,7 +61,7 @@ it('names the sender of an accepted one-time invite while they are offline', asy
   expect(await ada.call('invites.accept', { text: link })).toMatchObject({ state: 'waiting', person: { name: 'di' } })
 })
 
-it('lists a pending message in plain words, and keeps its type in JSON', async () => {
+it('prints a pending message’s type as “circle post” in “vivim delivery”, and as “post.group” with --json', async () => {
   await using world = await start()
   const [ada, bo] = world.machines
   await bo.stop()
@@ -71,7 +74,7 @@ it('lists a pending message in plain words, and keeps its type in JSON', async (
   expect(JSON.parse(await vivim(ada, 'delivery', '--json')).items).toMatchObject([{ type: 'post.group' }])
 })
 
-it('says who has not been told of a revocation, until they confirm it', async () => {
+it('prints “Not told yet” in “share revoke” for a recipient who is offline, until they receive the revocation', async () => {
   await using world = await start()
   const [ada, bo] = world.machines
   const id = await world.publish(ada, 'Hello', { circles: [circle] })
@@ -89,7 +92,7 @@ it('says who has not been told of a revocation, until they confirm it', async ()
   expect(await vivim(ada, 'share', 'revoke', draft.id)).toBe('Revoked.\n')
 })
 
-it('titles a returned revocation from the backup’s copy, or as untitled if the node has none', async () => {
+it('lists a share revoked after the restored backup under its title, or as “Untitled share” if the backup lacks it', async () => {
   await using world = await start()
   const [ada] = world.machines
   const earlier = await world.publish(ada, 'In the backup', { circles: [circle] })
@@ -105,7 +108,7 @@ it('titles a returned revocation from the backup’s copy, or as untitled if the
   expect(listed).toContain(`${later}  revoked  Untitled share, `)
 })
 
-it('names “home set” as the next step after restoring an account’s backup', async () => {
+it('suggests running “vivim home set” after restoring an account’s backup', async () => {
   await using world = await start(1)
   const [ada] = world.machines
   const folder = await mkdtemp(join(tmpdir(), 'vivim-restore-'))

@@ -39,7 +39,7 @@ it('delays later messages after a temporary delivery failure, but not after a re
   expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
 })
 
-it('delivers other message streams and urgent messages ahead of a message that the recipient cannot accept yet', async () => {
+it('lets an urgent message and one from another ordered stream overtake a message that the recipient cannot accept yet', async () => {
   const send = (body: string, options: object) =>
     alice.context
       .records(alice.did)
@@ -87,7 +87,7 @@ it('keeps messages across restarts while the recipient is down, except cancelled
   expect(bob.received).toEqual(['kept'])
 })
 
-it('delivers requests up to the size limit, and returns a handler’s error to the sender', async () => {
+it('answers a request of just under 700 KiB, refuses a larger one, and returns a handler’s error to the sender', async () => {
   const ask = (body: string) => alice.delivery.request(alice.did, bob.did, echo, body)
   expect((await ask('x'.repeat(700 * 1024 - 5))).length).toBe(700 * 1024 - 5)
   await expect(ask('x'.repeat(700 * 1024))).rejects.toMatchObject({ code: 'too-large' })
@@ -95,7 +95,7 @@ it('delivers requests up to the size limit, and returns a handler’s error to t
   await expect(alice.send('x'.repeat(200 * 1024), bob.did)).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('rejects a signed statement presented as another message type, and a wrapped key with different associated data', async () => {
+it('fails to verify a signed statement as another message type, and to decrypt a key with the wrong associated data', async () => {
   const statement = await alice.delivery.sign(alice.did, text, 'agreed')
   expect(await bob.delivery.verify(bob.did, text, statement)).toMatchObject({ from: alice.did, body: 'agreed' })
   const altered = Buffer.from(statement)

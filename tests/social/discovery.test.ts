@@ -133,7 +133,7 @@ it('imports Mastodon’s block lists, and applies them to subdomains and redirec
   expect(await codeOf(node.resolve('bob@good.example'))).toBe('domain-blocked')
 })
 
-it('rate-limits each client behind a proxy and each sending host, but not requests from this machine', async () => {
+it('rate-limits proxied requests per client address and incoming messages per sending host, but not local requests', async () => {
   const get = (from?: string) =>
     fetch(`${node.url}/.well-known/vivim/contacts/${node.did}`, { headers: from ? { 'x-forwarded-for': from } : {} })
   const accept = (from: string) => codeOf(node.delivery.accept(text, { account: node.did, from, id: 'id', time: 1, body: '' }))

@@ -106,7 +106,7 @@ describe('a reply to an unknown post', () => {
     expect(home.requests.map(({ url }) => url)).not.toContain(chain[1].id)
   })
 
-  it('is counted as not shown in the delivery diagnosis, as is an activity of an unknown type', async () => {
+  it('is counted under “unknown-thread” by delivery.diagnose, and an activity of an unknown type under “unknown-type”', async () => {
     const counts = async () =>
       Object.fromEntries(
         (await node.call('delivery.diagnose', { host: home.host })).notShown?.map((one) => [one.reason, one.count]) ?? [],
@@ -137,7 +137,7 @@ describe('an activity that reuses an earlier id', () => {
     expect(await relation(node, 'followers')).not.toContain(fan.id)
   })
 
-  it('is applied when it accepts a new Follow, and undoing that Accept ends the follow', async () => {
+  it('is applied when it is an Accept of a new Follow, so that the user follows the actor until the Accept is undone', async () => {
     const idol = away.actor('idol')
     for (const undone of [(accept: Json) => accept, (accept: Json) => accept.id]) {
       await node.call('people.follow', { who: idol.id })
@@ -150,7 +150,7 @@ describe('an activity that reuses an earlier id', () => {
   })
 })
 
-it('follows the actor that a profile link redirects to', async () => {
+it('sends the Follow to the redirect’s target when the user follows a profile link that redirects', async () => {
   const actor = away.actor('linked')
   away.documents.set(`${away.origin}/profile/linked`, (response: Json) => response.writeHead(302, { location: actor.id }).end())
   await node.call('people.follow', { who: `${away.origin}/profile/linked` })

@@ -85,14 +85,17 @@ describe('a cached feed page', async () => {
     expect(await itemOf(bo, post.id)).toBeUndefined()
   })
 
-  it.each(['public', 'private'])('drops a revoked %s post, whose content and key are erased, on both nodes', async (audience) => {
-    const id = await publish(ada, 'Oops', audience === 'public' ? { public: true } : { people: [bo.did] })
-    for (const node of [ada, bo]) await warm(node, id)
-    await ada.call('shares.revoke', { share: id })
-    expect(await itemOf(ada, id)).toBeUndefined()
-    await settled(ada)
-    expect(await itemOf(bo, id)).toBeUndefined()
-  })
+  it.each(['public', 'private'])(
+    'no longer contains a revoked %s post, on the author’s node or the reader’s',
+    async (audience) => {
+      const id = await publish(ada, 'Oops', audience === 'public' ? { public: true } : { people: [bo.did] })
+      for (const node of [ada, bo]) await warm(node, id)
+      await ada.call('shares.revoke', { share: id })
+      expect(await itemOf(ada, id)).toBeUndefined()
+      await settled(ada)
+      expect(await itemOf(bo, id)).toBeUndefined()
+    },
+  )
 
   it('drops a post whose audience was narrowed to exclude the reader', async () => {
     const id = await publish(ada, 'Too wide')
@@ -165,7 +168,7 @@ describe('a node that follows Fediverse accounts', async () => {
   }
   afterAll(() => node.close())
 
-  it('reads a page in the same number of queries, whatever its size and the number of authors', async () => {
+  it('uses the same number of database queries for a feed page of 2 posts as for one of 24', async () => {
     for (let n = 0; n < 12; n++) {
       await befriend(actor(n))
       await post(actor(n), {}, posts[0])
@@ -183,7 +186,7 @@ describe('a node that follows Fediverse accounts', async () => {
     }
   })
 
-  it('reads a page and a profile’s counts without scanning the account’s rows', async () => {
+  it('reads a feed page and a profile’s counts without a query that scans all of the account’s rows', async () => {
     now += MAX_AGE_MS
     const read = () => Promise.all([feedIds(node), feedIds(node, { tag: 'tea' }), node.call('profile.get', {})])
     for (const sql of await queriesOf(node, read)) {
@@ -196,7 +199,7 @@ describe('a node that follows Fediverse accounts', async () => {
     }
   })
 
-  it('recounts only the liked post after a like, not the rest of the page', async () => {
+  it('recounts only the liked post after a like, not the other posts on the feed page', async () => {
     await feedIds(node)
     await receive(node, actor(0), likeMessage, { post: refOf(posts[0] as StoredPost), active: true })
     const counting = (await queriesOf(node, () => feedIds(node))).filter((sql) => sql.includes('grouped = v.name'))
@@ -204,7 +207,7 @@ describe('a node that follows Fediverse accounts', async () => {
     expect(counting.map((sql) => sql.match(/\(\d+, \?\)/g)?.length)).toEqual([4, 4])
   })
 
-  it('serves the same pages from memory as from the store, after any sequence of changes', async () => {
+  it('returns the same feed pages from its cache as from the database, after any sequence of changes', async () => {
     type Target = (typeof posts)[number]
     const toggle = (collection: typeof muted, who: string, on: boolean) =>
       records(node.did).update((batch) => (on ? batch.put(collection, who, true) : batch.delete(collection, who)))

@@ -119,7 +119,7 @@ describe('threads', () => {
     expect(await noticesAbout(alice, id)).toEqual([])
   })
 
-  it('hides a circle’s thread from a mentioned non-member until they join a circle whose history is enabled', async () => {
+  it('hides a circle’s thread from a mentioned non-member until they join the circle, which shows new members earlier posts', async () => {
     const small = await circleOf(alice, 'Small', [bob], true)
     const id = await publish(alice, 'Surprise party', { circles: [small] })
     await reply(bob, id, `For @${carol.address}`)
@@ -151,7 +151,7 @@ describe('threads', () => {
     expect(await replyTexts(alice, id)).toEqual([])
   })
 
-  it('forwards a public Fediverse reply to followers marked as unverified, and does not forward a private one', async () => {
+  it('forwards a public Fediverse reply to followers with an “unverified” mark, and does not forward a private reply', async () => {
     const id = await publish(alice, 'Hello, Fediverse')
     const actor = `${carol.url}/users/dan`
     for (const text of ['aloud', 'whispered'])
@@ -219,7 +219,7 @@ describe('actions on a post', () => {
     expect(await shown('a'.repeat(26), carol.did)).toEqual(['Invented', false])
   })
 
-  it('saves a long post to the library once on concurrent requests, searchable in full and naming its author', async () => {
+  it('creates one library copy, with the full text and the author’s name, when a long post is saved twice concurrently', async () => {
     const source = await alice.call('library.capture', {
       title: 'Kettles',
       text: `${'Boil the water. '.repeat(3000)}\n\nsamovar`,
@@ -246,7 +246,7 @@ describe('actions on a post', () => {
     expect(await itemAt(alice, id)).toMatchObject({ likes: 0, replies: 0 })
   })
 
-  it('keeps other people’s public posts out of the event log and within the retention limits, and never evicts a private post', async () => {
+  it('evicts other people’s public posts beyond the count or age limit, but keeps the posts of a circle', async () => {
     const kept = await feedIds(bob, { circle })
     await bob.call('retention.set', { posts: 10 })
     const before = await logLength(bob)

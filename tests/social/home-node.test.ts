@@ -48,7 +48,7 @@ it('writes no social event, serves no discovery document and creates no invite f
   await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('keeps both encryption keys when two nodes of an account each create one, and delivers to only one of the nodes', async () => {
+it('decrypts with the other node’s key when two nodes of an account each created one, and receives messages on one node only', async () => {
   const activate = ({ context, delivery, did }: MessagingNode) =>
     context.records(did).update((batch) => delivery.activate(batch, did))
   await server.stop()
@@ -102,7 +102,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await laptop.start()
 })
 
-it('sends only unsent messages from a restored node, and contacts reject the lost node once the root key is replaced', async () => {
+it('delivers only unsent messages after a restore, and rejects the lost node’s signature once the root key is replaced', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await settled(laptop)

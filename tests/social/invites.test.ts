@@ -16,7 +16,7 @@ function parse(link: string) {
 }
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
 
-it('accepting an invite makes both people follow each other and joins the circle, even if both require follower approval', async () => {
+it('makes inviter and invitee follow each other without approval, and adds the invitee to the invite’s circle', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   for (const node of [ada, bo]) await node.call('profile.set', { approveFollowers: true })

@@ -39,7 +39,7 @@ it('sends a “changed” event on the same stream for a new notification and fo
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('serves ten subscriptions to a note on one stream, and cancels those with a common name prefix in one call', async () => {
+it('serves the subscriptions “tab.0” to “tab.9” on one stream, and frees “tab.3” for reuse after unsubscribing from “tab”', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {

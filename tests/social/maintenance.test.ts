@@ -16,7 +16,7 @@ async function restart(node: SocialNode): Promise<void> {
   await node.start()
 }
 
-it('refuses requests while the index of social data is being rebuilt, and receives a post sent meanwhile afterwards', async () => {
+it('refuses requests while the social data index is being rebuilt, and receives a refused post when its sender retries later', async () => {
   await follow(bo, ada)
   await follow(cy, bo)
   const link = `${bo.url}/s/${await publish(bo, 'Once', { link: true, maxViews: 1 })}/package`
@@ -42,7 +42,7 @@ it('refuses requests while the index of social data is being rebuilt, and receiv
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('keeps the content of a stranger’s accepted share available until it expires, while the author is offline', async () => {
+it('stores a stranger’s share once the user accepts it, opens it while the author is offline, and deletes it on expiry', async () => {
   const message = { id: 'a', author: { role: 'user' }, content: { content_type: 'text', parts: ['Long text. '.repeat(3000)] } }
   const zip = await zipOf({
     'conversations.json': [{ id: 'c', title: 'Long', current_node: 'a', mapping: { a: { id: 'a', parent: null, message } } }],

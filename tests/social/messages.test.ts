@@ -52,7 +52,7 @@ describe('a direct chat', () => {
     expect(await bo.call('chats.unread', {})).toEqual({ messages: 2, requests: 0 })
   })
 
-  it('counts unread messages, with one notification, and shows typing', async () => {
+  it('counts two messages as unread with a single notification, and shows when the other person is typing', async () => {
     await bo.say(chat, 'one')
     await bo.say(chat, 'two')
     await ada.seesLast(chat, 'two')
@@ -140,7 +140,7 @@ describe('a direct chat', () => {
     }
   })
 
-  it('includes library content with its secrets redacted', async () => {
+  it('redacts an email address in a library item that is sent in a message', async () => {
     const { id } = await ada.call('library.capture', { text: 'Write to ada@mail.example.org' })
     await ada.call('chats.send', { chat, text: 'from my library', share: { items: [id] } })
     await bo.seesLast(chat, 'from my library')
@@ -172,7 +172,7 @@ describe('a direct chat', () => {
     await bo.seesLast(id, 'sorry')
   })
 
-  it('clears the history of the person who deletes it, and still delivers later messages to them', async () => {
+  it('disappears from the chat list of the person who deletes it, and still delivers later messages to them', async () => {
     await bo.call('chats.delete', { chat })
     expect((await bo.call('chats.list', {})).items).toEqual([])
     await expect.poll(() => Date.now(), soon).toBeGreaterThan(Date.now() + 1)

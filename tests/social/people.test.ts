@@ -164,7 +164,7 @@ it('keeps a handle with its current owner when an older account claims it throug
   expect((await bob.call('people.lookup', { who: `victim@${host.host}` })).id).toBe(did)
 })
 
-it('counts the posts received from a person, and lists only the circles in common', async () => {
+it('counts only a person’s received posts when the feed is filtered by them, and lists only circles that both are in', async () => {
   await using cy = await socialNode({ handle: 'cy' })
   await using di = await socialNode({ handle: 'di' })
   await follow(di, cy)

@@ -68,7 +68,7 @@ it('streams presence changes over SSE and WebSocket, without writing to any log'
   expect([await logLength(ada), await logLength(bo)]).toEqual(logs)
 })
 
-it('ignores a presence update with an older counter, and refuses one for a circle that the sender is not in', async () => {
+it('ignores a presence update with a lower sequence number than the last, and refuses one for a circle the sender is not in', async () => {
   await probe(bo, work, 50, 'busy')
   await probe(bo, work, 49, 'available')
   expect(await seenBy(ada, bo)).toMatchObject({ status: 'busy', counter: 50 })
@@ -89,7 +89,7 @@ it('shows an invisible user as offline, also after a restart', async () => {
   await expect.poll(() => seenBy(bo)).toMatchObject({ online: true, device: 'desktop' })
 })
 
-it('expires presence without heartbeats, and streams the expiry', async () => {
+it('streams an offline status to subscribers when a user’s heartbeats have stopped for the expiry time', async () => {
   await ada.call('presence.set', { status: 'away' })
   await expect.poll(() => seenBy(bo)).toMatchObject({ status: 'away' })
   const seen = Date.parse((await seenBy(bo)).lastSeen ?? '')

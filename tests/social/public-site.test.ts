@@ -40,7 +40,7 @@ describe('discovery', () => {
     expect((await get(finger(''))).status).toBe(400)
   })
 
-  it('serves the same DID, actor and outbox documents under /api/v1/federation', async () => {
+  it('serves the same DID, actor and outbox documents with and without the path prefix /api/v1/federation', async () => {
     for (const path of ['/.well-known/did', `/actor/${alice.did}`, '/outbox'])
       expect(await getJson(`${alice.url}/api/v1/federation${path}`)).toEqual({
         ...(await getJson(alice.url + path)),
@@ -78,7 +78,7 @@ describe('posts', () => {
     expect(await read(`${me}/feed.atom`)).not.toContain('butler')
   })
 
-  it('answers 304 for a post’s page until a public reply arrives, and ignores a private reply', async () => {
+  it('still answers 304 for a post’s page after a private reply, and serves the updated page after a public reply', async () => {
     const id = await publish('Cached')
     const { headers } = await get(`/@alice/${id}`)
     expect(headers.get('cache-control')).toBe('public, max-age=60, must-revalidate')
@@ -155,7 +155,7 @@ describe('posts', () => {
     expect((await get(`${me}/outbox?page=%00`)).status).toBe(400)
   })
 
-  it('shows a VIVIM post that a Fediverse account boosted under its author’s DID', async () => {
+  it('attributes a VIVIM post to its author’s DID when it arrives as a Fediverse account’s boost', async () => {
     const id = await publish('Boosted across')
     await using reader = await socialNode({ handle: 'reader' })
     await follow(reader, server, bob)

@@ -44,7 +44,7 @@ afterAll(async () => {
   expect(bo.errors).toEqual([])
 })
 
-it('includes content in a push only on request, signs it with the VAPID key and pads it to a fixed size', async () => {
+it('sends VAPID-signed pushes of equal size, which include the message text only if the subscription opts in', async () => {
   await say('Lunch?')
   await browser('POST push', input({ content: true }))
   await say('At one')

@@ -111,7 +111,7 @@ it('when over quota, stores no chat messages or renames, but applies a later del
   expect(await ada.call('chats.get', { chat })).toMatchObject({ name: 'Voyage', members: [{ id: bo.did }] })
 })
 
-it('when over quota, records a person’s withdrawal of consent to a share, but none of their later answers', async () => {
+it('when over quota, records a person’s withdrawal of consent to a share, but not their later consent changes', async () => {
   const share = await publish(ada, 'About Bo', { people: [cy.did] }, { stakeholders: [bo.did], rule: 'unanimous' })
   await bo.call('consents.answer', { share, answer: 'granted' })
   await fillQuota()

@@ -83,7 +83,7 @@ it('ignores a forwarded copy of a revoked post', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('rejects a post summary with over 1000 entries and a fetch with overlapping prefixes, and still receives new posts', async () => {
+it('rejects a peer’s post summary of over 1000 entries and its request for overlapping id ranges, but accepts its next post', async () => {
   await using world = await missPost()
   const { ada, faulty, page, answerWith, problemsAfter, publish } = world
   answerWith(

@@ -6,7 +6,7 @@ import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/fe
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
-it('does not add a person to a share’s audience when they send a restored author a copy addressed to someone else', async () => {
+it('does not add a person to a share’s audience when they send someone else’s copy to the author, who restored a backup', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const backup = ada.image()
@@ -63,7 +63,7 @@ async function circleOfThree({ ada, bo, cy, wait }: Trio): Promise<string> {
 const activeIn = async ({ call }: Trio['ada'], circle: string) =>
   (await call('circles.get', { circle })).members.flatMap(({ person, state }) => (state === 'active' ? person.id : [])).sort()
 
-it('delays a member’s removal by a circle owner restored from a backup until the other members have responded', async () => {
+it('holds back a member’s removal after the circle’s owner restores a backup, until the owner has synced with a member', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)

@@ -57,14 +57,14 @@ it('shares agent-injected text on request, but does not attribute it to the user
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('counts the selected parts in a share preview, and includes agent-injected text that was explicitly selected', async () => {
+it('counts the selected message parts in a share preview, and includes agent-injected text that was explicitly selected', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })
   expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
 })
 
-it('does not expose hidden text when parts are omitted from a share, and keeps those parts out after an edit', async () => {
+it('keeps agent-injected text hidden when its opening part is omitted from a share, also after the share is edited', async () => {
   const [conversation] = items as [ConversationId]
   const { items: units } = await ada.call('conversations.units', { conversation })
   const unitOf = (words: string) => units.find(({ text }) => text.includes(words)) as (typeof units)[number]

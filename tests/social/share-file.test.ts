@@ -77,7 +77,7 @@ it('rejects a share file whose page, data or signature was altered', async () =>
   expect(JSON.stringify(await importInto(reader, 'a.html', altered[0] ?? ''))).toContain('changed or cut short')
 })
 
-it('hides the title and author of an encrypted file, and says how to import it', async () => {
+it('hides the title and author in an encrypted share file, whose import fails with advice to save an unencrypted copy', async () => {
   const { name, html } = await ada.call('shares.file', { items, passphrase: 'correct horse', withName: true })
   expect(name + html).not.toMatch(/Tides|spring tides|@ada/)
   expect(JSON.stringify(await importInto(reader, name, html))).toContain('Save an unencrypted copy')
@@ -90,7 +90,7 @@ it('keeps a share file with 20 turns of code and maths under 150 kB', async () =
   expect(Buffer.byteLength(await save({ items: long, withName: true }))).toBeLessThan(150_000)
 })
 
-it('includes a subagent’s redacted steps in a share file only with tool calls, and keeps them when it is imported', async () => {
+it('includes a subagent’s steps, redacted, in a share file only if tool calls are included, and keeps them on import', async () => {
   const added = async (node: SocialNode, name: string, text: string) => {
     const before = await conversationsOf(node)
     await importInto(node, name, text)

@@ -189,7 +189,7 @@ it('gives a new follower recent public posts', async () => {
   await expect.poll(() => has(cy, id)).toBe(true)
 })
 
-it('applies the stricter value of each setting on both devices after they edit a share’s policy offline', async () => {
+it('merges two devices’ offline edits of a share’s policy into the smaller audience, earlier expiry and fewer permissions', async () => {
   const share = await publish(ada, 'Two devices', { people: [bo.did] })
   const { pairing, link } = await ada.call('pairings.create', {})
   const deps = {

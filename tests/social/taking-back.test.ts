@@ -45,7 +45,7 @@ it('sends a redaction and a more restrictive policy to people who got the post t
   expect([(await feedIds(bo)).includes(id), (await feedIds(cy)).includes(id)]).toEqual([true, false])
 })
 
-it('refreshes a reshared post when it is opened or saved, so that the author’s edits reach readers unknown to the author', async () => {
+it('fetches the author’s edits when a reshared post is opened or saved by a reader whom the author has no record of', async () => {
   await using world = await startChain()
   const { ada, bo, cy, publish, edit, settle } = world
   const [opened, saved] = [await publish(ada, 'Our client is Globex'), await publish(ada, 'Keep this')]
@@ -78,7 +78,7 @@ it('warns before a private post is quoted to a wider audience, and removes the q
     expect((await itemOf(node, id))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
 })
 
-it('removes quotes that have a wider audience when the quoted private post’s audience is narrowed', async () => {
+it('removes a private post’s quote from posts that reach people outside its audience when that audience is narrowed', async () => {
   await using world = await startChain()
   const { ada, bo, cy, publish, edit } = world
   const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
@@ -116,7 +116,7 @@ it('removes the quote of someone else’s post when they redact the quoted text'
   await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
 })
 
-it('stops storing other people’s shares once half the account’s quota is used, but still shows them in the feed', async () => {
+it('stays under 60% of the account’s quota when large shares arrive from others, and still lists them all in the feed', async () => {
   await using world = await startChain()
   const { bo, cy, publish, settle } = world
   const { context } = nodeOf(cy)
@@ -160,7 +160,7 @@ it('lets an account that is over its quota revoke, restrict and redact shares, r
   expect(ada.errors).toEqual([])
 })
 
-it('quotes a reply in the Markdown export, so that it cannot forge an author heading', async () => {
+it('does not let a heading in a reply’s text pass as an author heading in the Markdown export', async () => {
   await using world = await startChain(2)
   const { ada, bo, publish, settle } = world
   const id = await publish(ada, 'Thoughts?')

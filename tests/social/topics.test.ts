@@ -44,7 +44,7 @@ it('streams a Create activity for each post, and skips revoked posts when the st
   expect((await resumed.nextOf('event')).payload.data).toEqual({ gap: true })
 })
 
-it('authorizes each WebSocket topic and message type, and keeps the connection open after an error', async () => {
+it('refuses WebSocket topics and message types that are unknown or beyond the token’s rights, and keeps the connection open', async () => {
   using live = await liveOf(bo, [], { token: await tokenOf(bo, ['read']) })
   const outcome = async (type: string, payload: unknown) => {
     live.send(type, payload, 1)
@@ -85,7 +85,7 @@ it('exchanges WebSocket messages as DAG-CBOR when the client chooses that subpro
   await expect.poll(() => received).toMatchObject([{ type: 'subscribe' }, { type: 'presence', payload: { did: ada.did } }])
 })
 
-it('disconnects a slow reader and the sender of an oversized frame, while another client gets everything', async () => {
+it('disconnects a slow reader and the sender of an oversized frame, while a third client keeps receiving events', async () => {
   using slow = await liveOf(ada, ['presence'])
   using large = await liveOf(ada, ['presence'])
   using healthy = await liveOf(ada, ['presence'])

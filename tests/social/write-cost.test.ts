@@ -44,7 +44,7 @@ it('stores a like and a reply in one commit each', async () => {
   expect(await costOf(() => ada.call('feed.reply', { id, text: 'Done.' }))).toEqual({ commits: 1, events: 1 })
 })
 
-it('batches concurrent posts and likes into shared commits and events', async () => {
+it('stores 16 concurrent posts in at most 2 commits and 5 log events, and 16 concurrent likes in at most 2 log events', async () => {
   const ids: string[] = []
   const posting = () => Promise.all(Array.from({ length: 16 }, async (_, n) => ids.push((await post(`Row ${n}`)).id)))
   const posts = await costOf(posting)

@@ -15,7 +15,9 @@ beforeAll(async () => {
 afterAll(() => host.close())
 const newCode = async (): Promise<string> => (await host.call('hosting.create-invite', {})).code
 
-it('moves an account to a hosting server and away again, and restores its backup', { timeout: 300_000 }, async () => {
+it('moves an account to a hosting server and then off that server, and restores the account’s backup', {
+  timeout: 300_000,
+}, async () => {
   await moveThereAndBack(host.url, await newCode())
 })
 

@@ -14,7 +14,7 @@ async function phraseOption(machine: Machine): Promise<string[]> {
   return ['--phrase-file', path]
 }
 
-it('keeps what a revoked node wrote offline, even a note on a since-deleted conversation, when it rejoins by phrase', async () => {
+it('keeps a revoked node’s offline writes, even a note on a deleted conversation, when it rejoins with the recovery phrase', async () => {
   await using home = await newMachine()
   await using laptop = await newMachine()
   const { origin } = await home.serve()

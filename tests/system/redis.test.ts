@@ -81,7 +81,7 @@ it('stays subscribed to a topic that is left and immediately joined again', asyn
     .toBe(1)
 })
 
-it('returns no rate-limit count while Redis hangs, and counts again once it resumes', async () => {
+it('returns undefined for a rate-limit counter while Redis hangs, and counts requests again once Redis responds', async () => {
   const { rateCounters } = await open()
   redis.service.pause()
   expect(await rateCounters.hit('hanging', 60_000)).toBeUndefined()
@@ -91,7 +91,7 @@ it('returns no rate-limit count while Redis hangs, and counts again once it resu
   await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, longPoll).toBe(2)
 })
 
-it('rate-limits an address across processes, and in each process while Redis is down', async () => {
+it('shares an address’s rate limit between processes, and falls back to a limit per process while Redis is down', async () => {
   async function serve() {
     const app = fastify()
     app.setErrorHandler((_error, _request, reply) => reply.code(429).send())

@@ -149,7 +149,7 @@ it('keeps its library after a kill, and stops cleanly on Ctrl-C', async () => {
   expect(await readdir(windows.pathOf(`${data}\\run`))).not.toContain('pipe')
 })
 
-it('starts without WebRTC and says so in its network diagnosis when localhost does not resolve', async () => {
+it('still listens on TCP and reports “WebRTC and QUIC could not be started” when localhost does not resolve', async () => {
   // Z: is the root of Wine's own Debian, in this test's overlay.
   await windows.script(`require('node:fs').writeFileSync('Z:/etc/hosts', '')`)
   serving = await windows.serve(flags)
