@@ -48,7 +48,7 @@ it('resolves file arguments to absolute paths, and keeps vivim:// links unchange
   expect(parseLaunchRequest([], folder)).toEqual({ files: [], links: [], show: 'library' })
 })
 
-it('shows no window when started at system login', () => {
+it('opens no window when the app is started at system login or with --hidden', () => {
   expect(initialLaunchRequest([], folder, true).show).toBe('nothing')
   expect(initialLaunchRequest(['--hidden'], folder, false).show).toBe('nothing')
   expect(initialLaunchRequest([], folder, false)).toEqual(parseLaunchRequest([], folder))

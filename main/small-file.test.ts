@@ -44,7 +44,7 @@ it('does not throw when the window state and preferences cannot be saved', () =>
   expect([choices.now.toldOfTray, reported]).toEqual([true, 1])
 })
 
-it('stores a key successfully even when the list of key names cannot be saved', async () => {
+it('stores a secret in the keychain even when the file that lists the secrets’ names cannot be written', async () => {
   const keychain = new MemoryKeychain()
   const server = createKeychainProxy(async () => keychain, openEntryNames(nowhere, ''))
   expect(await server.answer({ do: 'set', entry: 'device:a', secret: Uint8Array.of(1) })).toEqual({})

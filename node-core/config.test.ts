@@ -43,7 +43,7 @@ describe('settings', () => {
     expect(Object.keys(settingExpectations).sort()).toEqual(Object.keys(settings.shape).sort())
     expect(validateSetting('prot', 1)).toMatch(/no setting “prot”; there are: host, port/)
   })
-  it('are taken from command-line options, then the settings file, then defaults, and an error names a bad value’s source', () => {
+  it('come from command-line options first, then the settings file, then the defaults', () => {
     expect(read()).toMatchObject({ host: '127.0.0.1', port: 4747 })
     write({ port: 4800, host: '::1' })
     expect(read({ port: '0' })).toMatchObject({ host: '::1', port: 0 })

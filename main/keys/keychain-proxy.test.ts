@@ -65,7 +65,7 @@ it('preloads no secrets when the keychain fails to open, and answers later reque
   expect(proxy.trouble).toBeUndefined()
 })
 
-it('does not acknowledge a secret that the keychain failed to store', async () => {
+it('answers a request to store a secret with “keychain-unavailable” when the keychain silently drops the write', async () => {
   const forgetful = new MemoryKeychain()
   forgetful.set = async () => undefined
   const proxy = createKeychainProxy(async () => forgetful, openEntryNames(newFile(), ''))

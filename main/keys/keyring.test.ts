@@ -122,7 +122,7 @@ it('refuses to unlock the app’s windows without the passphrase when the node p
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('rejects a pending unlock when the node process exits, and restarts a crash-looping node on the right passphrase', async () => {
+it('restarts a node process that was given up on after repeated crashes only when the user enters the right passphrase', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -235,7 +235,7 @@ it('refuses to show the recovery phrase when system authentication fails or the 
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('keeps callers of the node waiting during an account restore, and does not lock the app without confirmation', async () => {
+it('withholds the node’s address during an account restore, and ignores an unconfirmed request to lock the app', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

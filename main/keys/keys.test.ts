@@ -26,7 +26,7 @@ function stage(held: StartKeys['held'] = []) {
 }
 const inFile = { type: 'keys-place', place: { backend: 'file', name: 'passphrase file' } } as const
 
-it('zeroes the secrets after passing them to a starting node, and passes the recovery phrase only once', async () => {
+it('zeroes the secrets once the node has started, and does not pass the recovery phrase to the next node start', async () => {
   const secret = Uint8Array.of(1, 2, 3)
   const { keys, answer } = stage([{ entry: 'device:a', secret }])
   keys.recover('all my words', 'long enough')
@@ -94,7 +94,7 @@ it('rejects a passphrase check with “unavailable” when the node process is n
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('sends the node a lock message when it starts a session while the app’s windows are locked', () => {
+it('sends the node a lock message when the node announces a new session while the app’s windows are locked', () => {
   const { keys, output, answer, lock } = stage()
   keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
   expect(output).toEqual([])

@@ -94,7 +94,7 @@ it('checks the recovery phrase, asks for a backup file, then restarts the node p
   await first
 })
 
-it('cancels an account restore when the user declines to replace their data or picks no backup, and refuses it if locked', async () => {
+it('cancels an account restore when the user declines to replace their data or picks no backup', async () => {
   const refused = stage({ holds: true, agrees: false })
   await expect(refused.begin('words')).rejects.toMatchObject({ code: 'cancelled' })
   expect(refused.did).toEqual(['check-phrase', 'ask'])
@@ -112,7 +112,7 @@ it('cancels an account restore when the user declines to replace their data or p
   expect(locked.did).toEqual([])
 })
 
-it('rejects a backup restore when the recovery phrase is wrong, and sets the “not-restored” state for a damaged backup', async () => {
+it('fails a backup restore with “phrase-mismatch” for a wrong recovery phrase, and “backup-damaged” for a damaged backup', async () => {
   const { restore, did, begin, started, say, become } = stage()
   const wrong = begin('file')
   await expect.poll(() => did.at(-1)).toBe('restart')
@@ -127,7 +127,7 @@ it('rejects a backup restore when the recovery phrase is wrong, and sets the “
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
 
-it('allows restoring a backup over a corrupt database, and stays on the error screen when the recovery phrase is wrong', async () => {
+it('stays on the corrupt-database screen when a backup restore started from it fails on an invalid recovery phrase', async () => {
   const { restore, did, begin, show, say, become } = stage()
   show(damaged)
   const wrong = begin('file')
@@ -163,7 +163,7 @@ it('fails a backup restore with “unavailable” when the node process restarts
   await expect(early).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('asks the user once before stopping the node during a backup restore, and does not ask when none is running', async () => {
+it('shows one confirmation for two simultaneous requests to stop the node during a backup restore, and none at other times', async () => {
   const { restore, did, started, say } = stage({ givesUp: false })
   expect(restore.mayStop()).toBeUndefined()
   await started()

@@ -21,7 +21,7 @@ describe('the node’s background work level', () => {
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
   ] as const)(
-    'is normal, saving or paused as expected for the power and network state %o and the user’s settings %o',
+    'is paused in sleep, and reduced by default on battery or a metered network (system state %o, settings %o)',
     (facts, wishes, level, sync) => {
       expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
     },

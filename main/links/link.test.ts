@@ -5,7 +5,7 @@ import { parseDeepLink, pathOf } from './link.ts'
 const conversation = 'a'.repeat(26)
 const unit = `${conversation}-${'b'.repeat(12)}a-0`
 
-it('opens links to the browser extension’s confirmation screen and the share preview only when their id is valid', () => {
+it('maps vivim://extension/ID and vivim://share/ID to their import screens, and rejects them when the id is malformed', () => {
   for (const [kind, id] of [
     ['extension', 'f'.repeat(64)],
     ['share', 'a'.repeat(26)],
@@ -17,7 +17,7 @@ it('opens links to the browser extension’s confirmation screen and the share p
 })
 
 describe('vivim:// deep links', () => {
-  it('are parsed into the screen to show', () => {
+  it('are parsed into their kind (open, search, invite, settings or pair) and their parameters', () => {
     expect(parseDeepLink(`vivim://open/${conversation}`)).toEqual({ kind: 'open', conversation })
     expect(parseDeepLink(`vivim://open/${conversation}/${unit}`)).toEqual({ kind: 'open', conversation, unit })
     expect(parseDeepLink('VIVIM://search/?q=%20night%0Atrain%E2%80%AE%20')).toEqual({ kind: 'search', words: 'night train' })

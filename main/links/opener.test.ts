@@ -68,7 +68,7 @@ it('stops waiting for a file to be opened when the node exits', async () => {
   await expect(opened).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('delays importing opened files until the node is unlocked and ready, even if it starts and stops meanwhile', async () => {
+it('waits to import opened files until the node is both unlocked and ready, even if the node starts and stops meanwhile', async () => {
   const listeners = new Set<(state: NodeState) => void>()
   const become = (state: NodeState) => {
     for (const listener of [...listeners]) listener(state)

@@ -102,7 +102,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('hands out no session token until the node has confirmed a lock, and forwards the node’s messages to listeners', async () => {
+  it('gives callers the session token issued after it confirmed a lock, not one issued while the lock was pending', async () => {
     const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })

@@ -31,7 +31,7 @@ it('shows the app icon’s badge as a number on macOS and Linux', () => {
   expect(windows[0]?.marked).toBe('')
 })
 
-it('shows the badge on Windows as a dot on every taskbar button, including later windows', () => {
+it('shows the badge on Windows as a dot on each window’s taskbar button, including windows opened after the badge was set', () => {
   const { app, badge, windows } = stage('win32')
   badge(2)
   const later = new Window()

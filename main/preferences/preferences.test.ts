@@ -23,7 +23,7 @@ it('writes saved preferences to preferences.json, and loads them back unchanged'
   expect(readFileSync(path, 'utf8')).toBe('{"theme":"dark","welcomed":true}')
 })
 
-it('merges successive preference changes, notifies the windows, and throws when the total grows too large', () => {
+it('merges successive preference changes into one file, and rejects a change that would exceed the file’s size limit', () => {
   const reported: string[] = []
   const save = createPreferences(path, (kept) => reported.push(kept)).handlers['preferences.save']
   for (const some of ['{"language":"de","theme":"light"}', '{"theme":"dark"}']) save(some, page)

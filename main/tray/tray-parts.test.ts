@@ -42,7 +42,7 @@ describe('the tray summary', () => {
       expect(trayState({ ...facts, ...more }).recent).toEqual([])
   })
 
-  it('has an icon for each state and panel style', () => {
+  it('has an image file for each tray icon in both the “outlined” and the “template” variant', () => {
     for (const picture of trayIcons)
       for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)
@@ -165,7 +165,7 @@ describe('the node’s status in the tray', () => {
     }
   }
 
-  it('is fetched when the node is ready, refreshed by events at most every few seconds, and cleared when it stops', async () => {
+  it('is fetched when the node is ready, is not fetched again at once on a burst of events, and is cleared on a node restart', async () => {
     const { watch, asked, wanted, next, onMessage, event, changes } = stage()
     expect(watch.view).toBeUndefined()
     onMessage({ state: 'ready' })

@@ -37,7 +37,7 @@ it.each([
   [{ paused: true }, false],
   [{ typed: true }, false],
 ] as const)(
-  'allows a restart for an update unless it would lose a manual lock, paused sync or typed passphrase (%o: %s)',
+  'forbids an update restart if the user locked the app, paused sync or had to type a passphrase (state %o, allowed: %s)',
   (change, expected) => {
     expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
   },

@@ -11,7 +11,7 @@ const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
   takeRestartArguments(path, { platform, args: own, now })
 
-it('returns the command-line arguments saved before an update on the first start only', () => {
+it('returns the command-line arguments saved before an update once, and an empty list when they are read again', () => {
   expect(take(1)).toEqual([])
   saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)

@@ -124,7 +124,7 @@ it('restarts for an update automatically only when the app is idle, and then sta
   expect(done.slice(-2)).toEqual(['next: nothing', 'install and start'])
 })
 
-it('tells the installer to relaunch the app when the user opens it again while it is quitting', async () => {
+it('tells the update installer to relaunch the app when the user opens a file while the app is quitting', async () => {
   const late = [{ files: ['/a.zip'], links: [], show: 'library' }] as const
   const { updates, done, pass } = stage()
   expect(updates.startLate(late)).toBe(false)
@@ -137,7 +137,7 @@ it('tells the installer to relaunch the app when the user opens it again while i
   expect(final.updates.startLate(late)).toBe(false)
 })
 
-it('lets the operating system restart the app for an update where supported, after a normal shutdown', async () => {
+it('calls the system updater’s restart function, if there is one, only after the app has shut down for the update', async () => {
   const { updates, done, pass, world } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   world.idle = true

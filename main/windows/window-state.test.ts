@@ -8,7 +8,7 @@ const folder = mkdtempSync(join(tmpdir(), 'vivim-window-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const screen = { x: 0, y: 0, width: 1920, height: 1080 }
 
-it('saves each window’s position and screen', () => {
+it('saves each window’s position, size and URL path, and reads them back unchanged', () => {
   const file = join(folder, 'windows.json')
   const state = {
     zoom: 0.5,
@@ -50,7 +50,7 @@ it('saves only the path and query of a window’s URL, and saves “/” for an 
   for (const url of ['app://vivim//evil', 'app://vivim/c/%2f', 'nonsense', '']) expect(pathOf(url)).toBe('/')
 })
 
-it('discards a saved window position that is outside every screen', () => {
+it('discards a saved window position that is outside every connected display', () => {
   const place = { ...defaultWindowState, x: 2000, y: 100, width: 800, height: 600 }
   const { x: _, y: __, ...without } = place
   expect(onScreen(place, [screen])).toEqual(without)
@@ -59,7 +59,7 @@ it('discards a saved window position that is outside every screen', () => {
   expect(onScreen(without, [screen])).toEqual(without)
 })
 
-it('zooms in steps between a minimum and a maximum', () => {
+it('changes a window’s zoom level in steps of 0.5, and keeps it between -3 and 5', () => {
   expect(zoomed(0, 1)).toBe(0.5)
   expect(zoomed(5, 1)).toBe(5)
   expect(zoomed(-3, -1)).toBe(-3)

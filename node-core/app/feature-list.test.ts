@@ -7,7 +7,7 @@ import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'
 import { migrations } from './migrations.ts'
 
-it('gives each feature module the ones created before it, merges their handlers, and stops them in reverse order', async () => {
+it('passes each feature module the modules created before it, and stops the modules in reverse order of creation', async () => {
   const stopped: string[] = []
   const named = (name: string) => ({ stop: () => void stopped.push(name) })
   const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
@@ -21,7 +21,7 @@ it('gives each feature module the ones created before it, merges their handlers,
   expect(stopped).toEqual(['second', 'task', 'first'])
 })
 
-it('names only existing API resources and methods in the allow-list for users hosted on a shared node', () => {
+it('has no unknown API resource or method in the allow-list for users hosted on a shared node', () => {
   const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })

@@ -120,7 +120,7 @@ describe('a node whose device key may not authorize other devices', () => {
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('revokes that key and switches to one with this permission once the account’s root key is available', async () => {
+  it('revokes its device key and switches to a new one that may authorize devices, once the account’s root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

@@ -98,7 +98,7 @@ describe('a file encrypted in fixed-size frames', () => {
     for (const bytes of longer) await expect(FrameReader.open(inMemory(bytes), keys, 'p')).rejects.toMatchObject(broken)
   })
 
-  it('fails to decrypt when frames are reordered, missing or from another file, or under another storage location', async () => {
+  it('fails to decrypt when frames are reordered, missing or from another file, or when the associated data differs', async () => {
     const bytes = Uint8Array.from(randomBytes(3 * FRAME))
     const [one, two] = [await seal(bytes), await seal(bytes)]
     const frame = (file: Uint8Array, number: number) => file.subarray(HEADER + number * SEALED, HEADER + (number + 1) * SEALED)

@@ -43,7 +43,7 @@ describe('AesSealer', () => {
       expect(() => sealer.open('t/1/c', sealed.subarray(0, length))).toThrow(broken)
   })
 
-  it('decrypts old data after a key rotation, encrypts with the new key and counts its uses', () => {
+  it('decrypts old data after a key rotation, and encrypts new data so that the old key cannot decrypt it', () => {
     const old = AesSealer.from(keys, randomBytes).seal('p', Uint8Array.of(9))
     const sealer = AesSealer.from(rotated, randomBytes)
     expect(sealer.open('p', old)).toEqual(Uint8Array.of(9))

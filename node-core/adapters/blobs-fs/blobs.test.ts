@@ -158,7 +158,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, one.id))).toEqual(Uint8Array.of(1))
   })
 
-  it('reads a blob stored before a key rotation, and throws “keys-missing” when storing for an account without keys', async () => {
+  it('still reads a blob after its account’s encryption key is rotated, and refuses to store one for an account without keys', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1)))
     const before = keys(alice)

@@ -39,7 +39,7 @@ keychainAcceptance('HandedKeychain', async () => {
 })
 
 describe('the keychain delegated to the desktop app', () => {
-  it('reports the same name as the app’s keychain, and fails to open when the app’s keychain is unavailable', async () => {
+  it('takes its name from the app’s keychain, and fails to open when that keychain is unavailable', async () => {
     const { holder, refuse } = app()
     expect((await openDelegatedKeychain({ holder, held: none })).name).toBe('memory')
     refuse(new VivimError('keychain-unavailable'))

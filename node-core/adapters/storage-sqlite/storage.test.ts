@@ -150,7 +150,7 @@ describe('migrating a database', () => {
     expect((await stat(join(directory, 'backups', 'store-before-v4.db'))).mode & 0o777).toBe(0o600)
   })
 
-  it('stays at the last good version when a migration fails, and resumes from it', async () => {
+  it('keeps the earlier migrations and all rows when one migration fails, and continues from there at the next open', async () => {
     const first = await open()
     await fill(first, 3)
     await first[Symbol.asyncDispose]()
@@ -197,7 +197,7 @@ describe('opening a database after an unclean shutdown', () => {
     expect((await again.facts()).unclean).toBe(false)
   })
 
-  it('reports damage in the integrity check when pages were overwritten, and queries throw “storage-corrupt”', async () => {
+  it('finds damage in the integrity check when part of the file was overwritten, and throws “storage-corrupt” on a query', async () => {
     const storage = await open()
     await fill(storage, 200)
     await storage[Symbol.asyncDispose]()

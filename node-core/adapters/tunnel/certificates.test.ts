@@ -11,7 +11,7 @@ import { createCertificates } from './certificates.ts'
 const HOST = 'node.local'
 const MINUTE = 60_000
 
-it('renews a certificate before it expires, backs off after failures, and keeps using a valid one meanwhile', async () => {
+it('keeps using the current TLS certificate until it expires when renewal fails, and waits before retrying the renewal', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-certificates-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const path = join(folder, 'certificate')

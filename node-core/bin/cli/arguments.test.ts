@@ -117,7 +117,7 @@ describe('the command-line help', () => {
     for (const { name } of commands) expect(text).toContain(`  ${name}`)
   })
 
-  it('lists only the everyday commands first', () => {
+  it('starts with a group of everyday commands: serve, import, search, share, connect, invite, follow and feed', () => {
     expect(topics[0]?.commands.map(({ name }) => name).join(' ')).toBe('serve import search share connect invite follow feed')
   })
 })

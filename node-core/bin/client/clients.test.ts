@@ -127,7 +127,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     })
   })
 
-  it('uploads a stream', async () => {
+  it('uploads all 500,000 bytes of a stream, and throws “import-empty” for an empty stream', async () => {
     await open(kind)
     const bytes = async function* () {
       for (let n = 0; n < 10; n++) yield Buffer.alloc(50_000, 'x')
@@ -141,7 +141,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     })
   })
 
-  it('downloads a stream', async () => {
+  it('downloads a 4 MiB stream in full', async () => {
     await open(kind)
     const { bytes } = await client.download('export.get', {})
     expect((await asText(bytes)).length).toBe(64 * 65_536)

@@ -42,7 +42,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   return { backup, phrase: await phraseOf(node.accountDeps, node.account.device) }
 }
 
-it('posts progress while restoring a backup, and leaves no restored files when the restore is cancelled', async () => {
+it('sends progress messages to the desktop app during a backup restore, and leaves no restored files if it is cancelled', async () => {
   const { backup, phrase } = await lost()
   const dataDirectory = join(folder, 'data')
   const config = { dataDirectory, deviceName: 'new', deviceKind: 'desktop' } as Config

@@ -6,7 +6,7 @@ import { keepSession } from './session.ts'
 
 const HOUR = 3_600_000
 
-it('renews the access token at the first check after the clock jumps ahead in system sleep, and not at an earlier check', async () => {
+it('renews the access token at the next expiry check after nine hours of system sleep, but not while it is still fresh', async () => {
   const clock = fakeClock()
   const asked: string[] = []
   const token = (n: number) => ({ accessToken: `token ${n}`, expiresAt: clock.now() + HOUR, session: 's', instance: 'did:key:z' })

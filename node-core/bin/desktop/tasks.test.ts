@@ -74,7 +74,7 @@ it('keeps the key file’s auto-generated passphrase when moving the keys to the
   await doKeysTask({ do: 'check', passphrase: bytes('made at random') }, parts)
 })
 
-it('returns the recovery phrase as bytes, and zeroes the phrase typed for confirmation', async () => {
+it('zeroes the buffer that holds a recovery phrase typed by the user once the phrase has been used', async () => {
   const { parts, typedBack } = await store()
   expect(await doKeysTask({ do: 'phrase' }, parts)).toEqual({ phrase: new TextEncoder().encode('all my words') })
   const given = bytes('all my words')
@@ -85,7 +85,7 @@ it('returns the recovery phrase as bytes, and zeroes the phrase typed for confir
   expect([...given, ...again].every((byte) => byte === 0)).toBe(true)
 })
 
-it('rejects a malformed recovery phrase, or the current account’s phrase without a backup, and zeroes a checked phrase', async () => {
+it('rejects a recovery phrase for a restore when it is malformed, or belongs to the current account and comes with no backup', async () => {
   const { parts } = await store()
   const check = (text: string, alone: boolean) => doKeysTask({ do: 'check-phrase', phrase: bytes(text), alone }, parts)
   await expect(check('abandon abandon', false)).rejects.toMatchObject({ code: 'phrase-invalid' })

@@ -3,7 +3,7 @@ import { createWindowLock } from './window-lock.ts'
 
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
-it('ends the session and notifies once when the windows are locked, and starts a new session when they are unlocked', async () => {
+it('ends the API session before confirming that the windows are locked, and starts a new session when they are unlocked', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   const seen: string[] = []

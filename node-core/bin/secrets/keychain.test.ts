@@ -113,7 +113,7 @@ describe('a new data directory', () => {
   it.each([
     ['in a terminal when the user just presses Enter', [''], false],
     ['without a terminal when that is requested', undefined, true],
-  ] as const)('generates and saves a passphrase %s', async (_, typed, generate) => {
+  ] as const)('gets a generated passphrase, saved in an owner-only file, %s', async (_, typed, generate) => {
     const first = start(typed && [...typed], { generate })
     await use(first)
     const path = generatedPath(configDirectory, directory)
@@ -169,7 +169,7 @@ describe('a data directory that already has keys', () => {
     expect(await readdir(directory)).toEqual(['keychain.txt'])
   })
 
-  it('refuses a wrong passphrase, after three tries in a terminal', async () => {
+  it('refuses a wrong passphrase from a file, and stops prompting after three wrong passphrases in a terminal', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const wrong = join(folder, 'wrong')
     await writeFile(wrong, 'something else', { mode: 0o600 })

@@ -145,7 +145,7 @@ describe('moving the secret keys between the system keychain and a key file', ()
     },
   )
 
-  it('leaves an existing key file unchanged when it is not left over from an earlier move', async () => {
+  it('does not delete a key file during cleanup when there is no staging folder from an interrupted move', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

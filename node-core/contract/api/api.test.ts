@@ -28,7 +28,7 @@ describe('the API method definitions', () => {
     expect(new Set(addresses).size).toBe(addresses.length)
   })
 
-  it('page every list by cursor, with at most 200 entries per page (5,000 for trees, 2,000 for outlines)', () => {
+  it('give every paginated method a cursor and a limit of at most 200 (conversations.tree: 5,000, conversations.outline: 2,000)', () => {
     for (const [name, method] of methods) {
       if (!('limit' in method.input.shape)) continue
       expect(Object.keys(method.input.shape), name).toContain('cursor')

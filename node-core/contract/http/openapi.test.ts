@@ -26,7 +26,7 @@ describe('the OpenAPI document', () => {
     for (const code of errorsOf(method)) expect(operation.responses[catalogue[code].status].description).toContain(`${code}:`)
   })
 
-  it('lists the error statuses common to all routes and to routes with a body', () => {
+  it('lists common error statuses such as 405 for a route, and also 413 and 415 for routes that take a request body', () => {
     const statuses = (path: string, verb: string) => Object.keys(document.paths[path][verb].responses)
     expect(statuses('/api/v1/conversations', 'get')).toEqual(['200', '400', '401', '403', '405', '421', '429', '500', '503'])
     for (const [path, verb] of [

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { withoutCitationMarkers, withoutMarkers } from './inline-markers.ts'
 
-it('removes inline citation markers from imported text, and keeps the names inside entity markers', () => {
+it('removes citation markers from imported text, and replaces an entity marker such as ["city","Oslo",0] with “Oslo”', () => {
   expect(withoutMarkers('See \ue200entity\ue202["city","Oslo",0]\ue201.\ue200cite\ue202turn0search1\ue201')).toBe('See Oslo.')
 })
 

@@ -26,7 +26,7 @@ async function verified(store: TestStore, signal = new AbortController().signal)
 }
 
 describe('vivim doctor', () => {
-  it('streams the progress of verifying events and files, then their totals, and names a missing file as a problem', async () => {
+  it('streams its progress while verifying events and files, and lists a missing attachment file as a problem', async () => {
     await using store = await testStore()
     const blob = (
       await store.blobs.put(

@@ -37,7 +37,7 @@ it('runs one purge of deleted data for many deletions, and does not repeat it af
   expect([await pass(), await pass(), await start(store)()]).toEqual([['leftovers', 'purge'], [], []])
 })
 
-it('repeats a purge that failed, with or without a restart', async () => {
+it('retries a failed purge of deleted data on the next run, whether or not the node restarted in between', async () => {
   await using store = await testStore()
   const pass = start(store)
   for (const next of [() => pass, () => start(store)]) {

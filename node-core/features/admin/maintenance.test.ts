@@ -69,7 +69,7 @@ async function opened() {
 }
 
 describe('the cleanup of unused files', () => {
-  it('removes files unused for a day, and counts the remaining ones', async () => {
+  it('removes a file that has been unused for a day, and subtracts its size from the total size of stored files', async () => {
     const { clock, begin, kept, counted } = await opened()
     clock.advance(DAY - 1)
     await begin()

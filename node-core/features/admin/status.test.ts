@@ -3,7 +3,7 @@ import { testStore } from '../../../tests/kit/store/store.ts'
 import { accounts } from '../../contract/api/account.ts'
 import { statusHandlers } from './status.ts'
 
-it('the status reports the right uptime after the clock is set back', async () => {
+it('reports an uptime of 5 seconds when the system clock is set back an hour after 5 seconds of running', async () => {
   await using store = await testStore()
   const { account, clock } = store
   const handlers = statusHandlers({

@@ -20,7 +20,7 @@ it('allows only sync in power-saving mode, only maintenance when sync is off, an
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('aborts file transfers when power saving starts, and releases waiting work and requests one poll when it ends', async () => {
+it('aborts file transfers when power-saving mode starts, and lets waiting transfers proceed when it ends', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)

@@ -210,7 +210,7 @@ describe('a backup', () => {
     expect(other.keyring.accounts.map((account) => account.did)).toEqual([node.account.did, did])
   })
 
-  it('is refused for a path that is taken, relative or in a missing folder, and only one of two backups to a path succeeds', async () => {
+  it('is refused when its destination path already exists, is relative or is in a missing folder', async () => {
     const { node } = await filled()
     await writeFile(at('taken'), 'mine')
     await expect(backupOf(node, at('taken'))).rejects.toMatchObject({ code: 'already-there' })
@@ -359,7 +359,7 @@ describe('an invalid backup', () => {
     expect(await readdir(at('restored'))).toEqual(['lock.db'])
   })
 
-  it('is rejected when it is missing or the phrase is invalid or belongs to another account', async () => {
+  it('fails to restore when its file is missing, or when the recovery phrase is malformed or belongs to another account', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
     await expect(restoreBackup(at('good'), partsFor(newPhrase(random)))).rejects.toMatchObject({ code: 'phrase-mismatch' })
