@@ -29,9 +29,36 @@ export function ShareState({ share }: { share: Share }) {
   )
 }
 
-/** Who is still waiting for the share, then who has it. */
-export function Recipients({ share: { state, delivery } }: { share: Share }) {
+/** Names a recipient who has not received the revocation, and counts the others. */
+export function NotTold({ share: { notTold } }: { share: Share }) {
   const text = useText()
+  if (!notTold) return null
+  return (
+    <span className={css.state}>
+      <Clock size={14} aria-hidden />
+      {text('places.state.not-told', { name: notTold.people[0]?.name ?? '', others: notTold.total - 1 })}
+    </span>
+  )
+}
+
+/** Who has not received the revocation. */
+function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
+  const text = useText()
+  return (
+    <>
+      {people.map((person) => (
+        <PersonRow key={person.id} person={person} />
+      ))}
+      {total > people.length && <p className={css.soft}>{text('places.state.unlisted', { count: total - people.length })}</p>}
+      <p className={css.soft}>{text('places.state.not-told.text')}</p>
+    </>
+  )
+}
+
+/** Who is still waiting for the share, then who has it. */
+export function Recipients({ share: { state, delivery, notTold } }: { share: Share }) {
+  const text = useText()
+  if (notTold) return <RecipientsNotTold {...notTold} />
   if (state !== 'active' || !delivery) return null
   const { outstanding, received, total } = delivery
   const unlisted = total - outstanding.length - received.length

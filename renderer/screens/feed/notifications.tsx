@@ -9,7 +9,7 @@ import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
-import { stripMarkdown } from '../../components/format/strip-markdown.ts'
+import { plainText } from '../../components/format/plain-text.ts'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { ActionButton, PagedList, Pending } from '../../components/social/controls.tsx'
 import { Avatar, profilePath } from '../../components/social/person.tsx'
@@ -95,7 +95,7 @@ function Row({ about: { from, kind, text: excerpt, time }, words, path, unread, 
         </p>
         {excerpt && (
           <span className={css.excerpt} dir="auto">
-            {stripMarkdown({ text: excerpt, marks: [] }).text}
+            {plainText(excerpt, text('places.formula'))}
           </span>
         )}
       </div>

@@ -1,3 +1,4 @@
+import { useEffect, useRef } from 'react'
 import { network, overInternet } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
@@ -41,6 +42,15 @@ export function ConnectOverInternet() {
   )
 }
 
+/** Responds to a click at once, and follows the stored setting when “Connect over the internet” changes it. */
+function Part({ label, isOn, change }: { label: string; isOn: boolean; change: (isOn: boolean) => void }) {
+  const input = useRef<HTMLInputElement>(null)
+  useEffect(() => {
+    if (input.current) input.current.checked = isOn
+  }, [isOn])
+  return <Checkbox ref={input} label={label} defaultChecked={isOn} onChange={({ target }) => change(target.checked)} />
+}
+
 /** The settings that “Connect over the internet” chooses, one by one. */
 export function NetworkChoices() {
   const text = useText()
@@ -52,11 +62,11 @@ export function NetworkChoices() {
       <NetworkMode />
       {status.mode === 'internet' &&
         parts.map((part) => (
-          <Checkbox
+          <Part
             key={part}
             label={text(`friends.part.${part}`)}
-            defaultChecked={status[part]}
-            onChange={({ target: { checked } }) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
+            isOn={status[part]}
+            change={(checked) => mutate((call) => call(network['network.configure'], { [part]: checked }))}
           />
         ))}
       {error && <ErrorNotice error={error} />}

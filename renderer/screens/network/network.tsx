@@ -19,6 +19,8 @@ import { ConnectOverInternet, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
 import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
 
+type Report = Output<(typeof delivery)['delivery.diagnose']>
+
 const watched = { watch: true }
 
 /** The state and the next step in plain words. Everything technical is behind “Details”. */
@@ -134,9 +136,31 @@ function Deliveries() {
   )
 }
 
+/** The verdict and what failed, then the other checks. The node describes each check in English. */
+function ServerReport({ ok, checks }: Report) {
+  const text = useText()
+  const lines = (hasFailed: boolean) =>
+    checks
+      .filter(({ status }) => (status === 'failed') === hasFailed)
+      .map(({ name, detail, remedy }) => (
+        <p key={name} className={hasFailed ? undefined : css.soft} lang="en" dir="ltr">
+          {detail} {remedy}
+        </p>
+      ))
+  return (
+    <>
+      <Notice kind={ok ? 'note' : 'warning'}>
+        <p>{text(ok ? 'social.network.doctor.ok' : 'social.network.doctor.failed')}</p>
+        {lines(true)}
+      </Notice>
+      {lines(false)}
+    </>
+  )
+}
+
 function Advanced({ status }: { status: NetworkStatus }) {
   const text = useText()
-  const [report, setReport] = useState<Output<(typeof delivery)['delivery.diagnose']>>()
+  const [report, setReport] = useState<Report>()
   return (
     <div>
       <NetworkChoices />
@@ -170,13 +194,7 @@ function Advanced({ status }: { status: NetworkStatus }) {
         >
           <Field label={text('social.domain')} name="host" required />
         </Form>
-        {report?.checks.map(({ name, status: result, detail, remedy }) => (
-          <Notice key={name} kind={result === 'failed' ? 'warning' : 'note'}>
-            <p lang="en" dir="ltr">
-              {detail} {remedy}
-            </p>
-          </Notice>
-        ))}
+        {report && <ServerReport {...report} />}
       </Fold>
       <Fold title={text('friends.id')}>
         {[status.peerId, ...status.addresses].map((line) => (

@@ -33,7 +33,6 @@ import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceNames } from '../../components/format/source-name.ts'
-import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import dialog from '../../components/overlays/dialog.module.css'
@@ -46,6 +45,7 @@ import { matchCommands } from './match-commands.ts'
 import css from './palette.module.css'
 import { type PaletteCommand as Command, paletteCommands as commands } from './palette-commands.ts'
 import { setPendingQuery } from './pending-query.ts'
+import { readableSnippet } from './readable-snippet.ts'
 import { rememberSearch } from './recent.ts'
 import { socialAddressOf } from './social-address.ts'
 import { socialSnippet } from './social-snippet.ts'
@@ -76,7 +76,9 @@ export default function Palette({ close }: { close: () => void }) {
   const socialFound =
     typed === ''
       ? []
-      : (socialHits.data?.pages[0]?.items.flatMap(({ social, snippet, time }) => (social ? { social, snippet, time } : [])) ?? [])
+      : (socialHits.data?.pages[0]?.items.flatMap(({ social, kind, snippet, time }) =>
+          social ? { social, kind, snippet, time } : [],
+        ) ?? [])
   const { named, others } = useMemo(
     () => matchCommands(host.offers('commands.do') ? [...commands, ...appCommands] : commands, typed, text),
     [host, typed, text],
@@ -265,17 +267,20 @@ function Facts({ name, time }: { name: string | null | undefined; time: Hit['tim
   )
 }
 
-type SocialItemProps = Pick<Hit, 'snippet' | 'time'> & { social: SocialHit; open: () => void }
+type SocialItemProps = Pick<Hit, 'kind' | 'snippet' | 'time'> & { social: SocialHit; open: () => void }
 
-function SocialItem({ social: { title, person }, snippet, time, open }: SocialItemProps) {
+function SocialItem({ social: { title, person }, kind, snippet, time, open }: SocialItemProps) {
+  const text = useText()
+  if (kind === 'message' || kind === 'title' || kind === 'note') return null
+  const facts = [text(`search.kind.${kind}`), ...(title && title !== person.name ? [person.name] : [])]
   return (
     <Item icon={<Users size={16} strokeWidth={1.75} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
         {title ?? person.name}
       </span>
-      <Facts name={title && title !== person.name ? person.name : undefined} time={time} />
+      <Facts name={facts.join(' · ')} time={time} />
       <span className={css.snippet} dir="auto">
-        <Highlighted {...socialSnippet(snippet, title)} />
+        <Highlighted {...socialSnippet(snippet, title, text('places.formula'))} />
       </span>
     </Item>
   )
@@ -292,7 +297,7 @@ function FoundItem({ found: { conversation, title, hits }, open }: { found: HitG
       <Facts name={conversation && sourceNames[conversation.source]} time={hits[0]?.time} />
       {snippet && (
         <span className={css.snippet} dir="auto">
-          <Highlighted {...stripMarkdown(snippet)} />
+          <Highlighted {...readableSnippet(snippet, text('places.formula'))} />
         </span>
       )}
     </Item>

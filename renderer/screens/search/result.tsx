@@ -3,9 +3,9 @@ import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceNames } from '../../components/format/source-name.ts'
-import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { addressOf, type Line } from './hit-groups.ts'
+import { readableSnippet } from './readable-snippet.ts'
 import css from './search.module.css'
 
 interface ResultProps {
@@ -40,7 +40,7 @@ export function Result({ line, at, now, active, expanded, expand, onFocus, opene
       <Facts line={line} now={now} />
       {hit && (
         <span className={css.snippet} dir="auto">
-          <Highlighted {...stripMarkdown(hit.snippet)} />
+          <Highlighted {...readableSnippet(hit.snippet, text('places.formula'))} />
         </span>
       )}
     </>

@@ -56,7 +56,7 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
                 ))}
               </span>
               <span className={css.snippet} dir="auto">
-                <Highlighted {...(kind === 'person' ? snippet : socialSnippet(snippet, title))} />
+                <Highlighted {...(kind === 'person' ? snippet : socialSnippet(snippet, title, text('places.formula')))} />
               </span>
             </Link>
           </li>

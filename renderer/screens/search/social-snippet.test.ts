@@ -4,13 +4,13 @@ import { socialSnippet } from './social-snippet.ts'
 const text = 'Lisbon\n\nTake the ferry'
 
 it('removes a post’s title from the start of its search snippet, and keeps the same words highlighted', () => {
-  expect(socialSnippet({ text, marks: [[8, 12]] }, 'Lisbon')).toEqual({ text: 'Take the ferry', marks: [[0, 4]] })
+  expect(socialSnippet({ text, marks: [[8, 12]] }, 'Lisbon', '')).toEqual({ text: 'Take the ferry', marks: [[0, 4]] })
 })
 
 it('keeps a post’s title in its search snippet, followed by “ · ”, when the search matched the title', () => {
-  expect(socialSnippet({ text, marks: [[0, 6]] }, 'Lisbon')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[0, 6]] })
+  expect(socialSnippet({ text, marks: [[0, 6]] }, 'Lisbon', '')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[0, 6]] })
 })
 
 it('puts “ · ” between a shared conversation’s title and its text in a chat message’s search snippet', () => {
-  expect(socialSnippet({ text, marks: [[17, 22]] }, 'Bo')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[18, 23]] })
+  expect(socialSnippet({ text, marks: [[17, 22]] }, 'Bo', '')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[18, 23]] })
 })

@@ -16,7 +16,7 @@ import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { ShareLink } from '../../components/social/share-link.tsx'
-import { Recipients, ShareState } from '../../components/social/share-state.tsx'
+import { NotTold, Recipients, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
@@ -87,6 +87,7 @@ function ShareFacts({ share }: { share: Share }) {
       <span className={css.soft}>
         <TimeAgo time={share.created} />
       </span>
+      <NotTold share={share} />
     </div>
   )
 }

@@ -1,5 +1,6 @@
 import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
+import { Link } from 'wouter'
 import { useText } from '../../../app/language/language.tsx'
 import { useOffline, useOfflineState } from '../../../app/offline-context.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
@@ -26,7 +27,12 @@ export function OfflineSection() {
   )
   if (!held) return page(<p>{text('settings.offline.window')}</p>)
   // Keep the controls visible if the user turned caching off.
-  if (state !== 'on' && holds && !turned) return page(<p>{text('settings.offline.browser')}</p>)
+  if (state !== 'on' && holds && !turned)
+    return page(
+      <p>
+        {text('settings.offline.browser')} <Link href="/settings/devices">{text('devices.add')}</Link>
+      </p>,
+    )
   const choose = (on: boolean) => {
     setTurned(true)
     change({ holds: on })

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { readableSnippet } from './readable-snippet.ts'
+
+const readable = (text: string): string => readableSnippet({ text, marks: [] }, '[formula]').text
+
+it.each([
+  ['so\n\n$$\n\\frac{a}{b}\n$$\n\n**years**', 'so\n\n[formula]\n\nyears'],
+  ['so $$ \\frac{a', 'so [formula]'],
+  ['2}{\\ln r}\n$$\n\nAt $r \\approx 6$ it is', '[formula]\n\nAt [formula] it is'],
+  ['after $n$ years, $(1 + r)^n$', 'after n years, (1 + r)^n'],
+  ['\\approx 23.4$ years', '[formula] years'],
+  ['both \\(\\pi\\) and \\[x^{2}\\]', 'both [formula] and [formula]'],
+])('converts %j to %j', (text, expected) => expect(readable(text)).toBe(expected))
+
+it.each(['$5 or $6', 'echo "$first\\nand$second"', 'kill $$ now'])('leaves %j unchanged, since it has no formula', (text) =>
+  expect(readable(text)).toBe(text),
+)
+
+it('keeps a formula that matched, and moves the highlights after one that did not', () => {
+  expect(readableSnippet({ text: '$\\alpha$ $\\beta$', marks: [[11, 15]] }, '?')).toEqual({ text: '? $\\beta$', marks: [[4, 8]] })
+})
