@@ -1,9 +1,10 @@
-/** One port with and without TLS: who is spoken to in which way. */
+/** HTTPS and plain HTTP on one port, and which clients may use each. */
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { Agent as PlainAgent, request as plainRequest } from 'node:http'
 import { type RequestOptions, Agent as SecureAgent, request as secureRequest } from 'node:https'
 import { connect } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
 import { seededRandom } from '../../tests/kit/clock.ts'
@@ -47,10 +48,7 @@ function get(scheme: 'http' | 'https', options: RequestOptions & { body?: string
       { host: '127.0.0.1', port: http.port, path: '/.well-known/did.json', agent: false, ca, ...rest },
       (response) => {
         const { socket } = response
-        const peer =
-          'getPeerX509Certificate' in socket
-            ? (socket as { getPeerX509Certificate(): X509Certificate }).getPeerX509Certificate().fingerprint256
-            : undefined
+        const peer = socket instanceof TLSSocket ? socket.getPeerCertificate().fingerprint256 : undefined
         const chunks: Buffer[] = []
         response.on('data', (chunk: Buffer) => chunks.push(chunk))
         response.on('end', () =>
@@ -89,6 +87,26 @@ describe('the HTTP server with a TLS certificate', () => {
     } finally {
       for (const agent of agents) agent.destroy()
     }
+  })
+
+  it.each([
+    ['HTTPS', secureRequest],
+    ['plain HTTP', plainRequest],
+  ])('drops an unfinished %s request when it closes and the grace period ends', async (_, make) => {
+    const headers = { 'content-type': 'application/json', 'content-length': 100, 'expect': '100-continue' }
+    const request = make({
+      host: '127.0.0.1',
+      port: http.port,
+      method: 'POST',
+      path: '/api/v1/auth/link',
+      headers,
+      agent: false,
+      ca,
+    })
+    // The server is now waiting for a body that never arrives.
+    await once(request, 'continue')
+    const [[error]] = await Promise.all([once(request, 'error'), http.http.close(0)])
+    expect(error).toMatchObject({ code: 'ECONNRESET' })
   })
 
   it('returns 403 when the Origin header’s scheme or host differs from the connection’s', async () => {
@@ -134,7 +152,21 @@ describe('the HTTP server with a TLS certificate', () => {
     expect((await get('https', {})).status).toBe(200)
   })
 
-  it('closes a connection that sends neither HTTP nor TLS, and is not blocked by a connection that sends nothing', async () => {
+  it('keeps serving an open connection with its old certificate after the certificate is replaced', async () => {
+    const agent = new SecureAgent({ keepAlive: true, maxSockets: 1, maxCachedSessions: 0 })
+    try {
+      expect((await get('https', { agent })).status).toBe(200)
+      const next = pairFor('127.0.0.1')
+      const before = (await get('https', {})).peer
+      changed(next)
+      expect((await get('https', {})).peer).toBe(new X509Certificate(next.cert).fingerprint256)
+      expect(await get('https', { agent })).toMatchObject({ status: 200, peer: before })
+    } finally {
+      agent.destroy()
+    }
+  })
+
+  it('closes connections that send neither HTTP nor TLS, and keeps serving while another connection stays silent', async () => {
     const say = async (bytes: string) => {
       const socket = connect(http.port, '127.0.0.1')
       let text = ''

@@ -1,10 +1,12 @@
-import { X509Certificate } from 'node:crypto'
+import { sign, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { isIP } from 'node:net'
 import { connect, createServer, type TLSSocket } from 'node:tls'
+import { AsnConvert } from '@peculiar/asn1-schema'
+import { Certificate } from '@peculiar/asn1-x509'
 import { describe, expect, it } from 'vitest'
 import { seededRandom } from '../../../tests/kit/clock.ts'
-import { makeLeaf, makeRoot, packRoot, type Root, unpackRoot } from './certificates.ts'
+import { makeLeaf, makeRoot, type Pair, packRoot, type Root, unpackRoot } from './certificates.ts'
 import { leafLifetime, rootLifetime } from './policy.ts'
 
 const random = seededRandom(1)
@@ -12,9 +14,22 @@ const random = seededRandom(1)
 const now = Date.now()
 const root = makeRoot('VIVIM “shelf”, =1', now, random)
 
-/** The result of connecting to a server with a certificate for `names`, trusting only `trusted`: “ok” or the error. */
-async function verdict(names: string[], asked: string, trusted: Root = root, made = now): Promise<string> {
-  const server = createServer(makeLeaf(root, names, made, random), (socket) => socket.end()).on('tlsClientError', () => {})
+/** Another authority, whose certificate is signed by `root`. */
+function makeIntermediate(): Root {
+  const { key, certificate } = makeRoot('intermediate', now, random)
+  const { tbsCertificate, signatureAlgorithm } = AsnConvert.parse(certificate.raw, Certificate)
+  tbsCertificate.issuer = AsnConvert.parse(root.certificate.raw, Certificate).tbsCertificate.subject
+  const signatureValue = Uint8Array.from(sign('sha256', new Uint8Array(AsnConvert.serialize(tbsCertificate)), root.key)).buffer
+  const signed = AsnConvert.serialize(new Certificate({ tbsCertificate, signatureAlgorithm, signatureValue }))
+  return { key, certificate: new X509Certificate(new Uint8Array(signed)) }
+}
+
+const verdict = (names: string[], asked: string, trusted: Root = root, made = now): Promise<string> =>
+  handshake(makeLeaf(root, names, made, random), asked, trusted)
+
+/** The result of connecting to a server that presents `pair`, trusting only `trusted`: “ok” or the error. */
+async function handshake(pair: Pair, asked: string, trusted: Root): Promise<string> {
+  const server = createServer(pair, (socket) => socket.end()).on('tlsClientError', () => {})
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const address = server.address()
   const port = typeof address === 'object' && address ? address.port : 0
@@ -65,6 +80,12 @@ describe('the root certificate authority', () => {
     expect(await verdict(['shelf.local'], 'other.local')).toBe('another name')
     expect(await verdict(['shelf.local'], 'shelf.local', makeRoot('VIVIM', now, random))).not.toBe('ok')
     expect(await verdict(['shelf.local'], 'shelf.local', root, now - leafLifetime - 1000)).toBe('certificate has expired')
+  })
+  it('has a path length limit that makes a certificate from an intermediate authority fail verification', async () => {
+    const intermediate = makeIntermediate()
+    const { key, cert } = makeLeaf(intermediate, ['shelf.local'], now, random)
+    const chain = { key, cert: cert + intermediate.certificate.toString() }
+    expect(await handshake(chain, 'shelf.local', root)).toBe('path length constraint exceeded')
   })
   it('is valid for ten years, and signs server certificates that are not themselves authorities', () => {
     const leaf = new X509Certificate(makeLeaf(root, ['shelf.local'], now, random).cert)

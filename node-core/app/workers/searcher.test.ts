@@ -66,6 +66,14 @@ it('finds and filters by a tag that was just added', async () => {
   expect([(await find('orchard')).total, (await find('quince tag:orchard')).total]).toEqual([1, 1])
 })
 
+it('finds a note by its new text, and no longer by its old text, in the first search after an edit', async () => {
+  const notesWith = async (word: string) => (await find(word)).items.map(({ note }) => note)
+  const { id } = await store.call('notes.create', { target: store.idOf({ source: 'chatgpt', key: 'a' }), text: 'damson' })
+  expect([await notesWith('damson'), await notesWith('greengage')]).toEqual([[id], []])
+  await store.call('notes.update', { note: id, text: 'greengage' })
+  expect([await notesWith('damson'), await notesWith('greengage')]).toEqual([[], [id]])
+})
+
 it('rejects a search that has an invalid cursor with “bad-request”, and an aborted search with the abort reason', async () => {
   await expect(find('quince', { cursor: 'AAAA' })).rejects.toMatchObject({ code: 'bad-request' })
   const cancelling = new AbortController()
