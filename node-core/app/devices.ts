@@ -16,7 +16,7 @@ import type { LibraryFeature } from './library.ts'
 import { type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
 import { openTls } from './network/tls.ts'
 import { watchFormerDevices } from './storage/former-devices.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 /** Interval for removing expired sessions, in milliseconds. */
@@ -32,7 +32,32 @@ interface DevicesDeps {
   closing: CleanupStack
 }
 
-export async function createDevices(store: OpenedStore, { library, sync, urls, nodeKey, closing }: DevicesDeps) {
+export async function createDevices(
+  store: StoreWith<
+    | 'accept'
+    | 'accountAt'
+    | 'accountOf'
+    | 'append'
+    | 'clock'
+    | 'cluster'
+    | 'config'
+    | 'failed'
+    | 'first'
+    | 'keychain'
+    | 'keyring'
+    | 'keysOf'
+    | 'onClose'
+    | 'onCommit'
+    | 'opened'
+    | 'random'
+    | 'reader'
+    | 'scheduler'
+    | 'transactor'
+    | 'write'
+    | 'writer'
+  >,
+  { library, sync, urls, nodeKey, closing }: DevicesDeps,
+) {
   const { acknowledged, following, stalled } = sync
   const { config, keychain, reader, keysOf, accountOf, random, clock, scheduler, append, accept } = store
   const authorization = createDeviceAuthorization({

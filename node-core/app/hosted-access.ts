@@ -9,14 +9,14 @@ import { userMayCall } from '../features/hosting/rules.ts'
 import { stagedBytes } from '../features/imports/staged.ts'
 import { createRateLimiter } from '../util/rate-limiter.ts'
 import { stagingDirectory } from './storage/files.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 
 type Call = Parameters<Dispatch['call']>
 
 export function restrictHostedUsers(
   dispatch: Dispatch,
   hosting: Hosting,
-  store: OpenedStore,
+  store: StoreWith<'accountOf' | 'clock' | 'config' | 'reader'>,
   hosted: ReadonlySet<string>,
 ): Dispatch {
   /** One process serves an account, so its count needs no sharing in a cluster. */

@@ -12,13 +12,31 @@ import { createWatching } from '../features/imports/watching/watching.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { LibraryFeature } from './library.ts'
 import { openStaging } from './storage/files.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import { recogniseFiles, startImporter } from './workers/spawn.ts'
 
 export type Imports = ReturnType<typeof createImports>
 
 export function createImports(
-  store: OpenedStore,
+  store: StoreWith<
+    | 'accountAt'
+    | 'accountOf'
+    | 'append'
+    | 'clock'
+    | 'cluster'
+    | 'config'
+    | 'failed'
+    | 'keyring'
+    | 'keysOf'
+    | 'onCommit'
+    | 'operations'
+    | 'random'
+    | 'reader'
+    | 'scheduler'
+    | 'workPolicy'
+    | 'write'
+    | 'writer'
+  >,
   { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals'> },
 ) {
   const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, scheduler } =

@@ -15,7 +15,7 @@ import { snippetHandlers } from '../features/library/snippets.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { createLock } from '../util/lock.ts'
 import { readWholeBlob } from './storage/files.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import { createSearcher } from './workers/searcher.ts'
 
 /** Cache sizes in bytes: decrypted trees and chunks, and serialized pages. */
@@ -23,7 +23,27 @@ const CACHE_BYTES = { opened: 6 * 1024 * 1024, pages: 58 * 1024 * 1024 } as cons
 
 export type LibraryFeature = Awaited<ReturnType<typeof createLibraryFeature>>
 
-export async function createLibraryFeature(store: OpenedStore, blobs: Blobs) {
+export async function createLibraryFeature(
+  store: StoreWith<
+    | 'accountOf'
+    | 'after'
+    | 'append'
+    | 'clock'
+    | 'cluster'
+    | 'config'
+    | 'failed'
+    | 'generation'
+    | 'keychain'
+    | 'keyring'
+    | 'keysOf'
+    | 'random'
+    | 'reader'
+    | 'stale'
+    | 'tailOf'
+    | 'writer'
+  >,
+  blobs: Blobs,
+) {
   const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
   const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
   const library = createLibrary({

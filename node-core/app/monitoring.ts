@@ -6,7 +6,7 @@ import type { Dispatch } from '../dispatch.ts'
 import type { Operation, Operations } from '../features/admin/operations.ts'
 import { readPlan } from '../features/backup/plan.ts'
 import type { Imports } from './imports.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 const trackedMethods: ReadonlyMap<string, Operation> = new Map([
@@ -37,7 +37,7 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 
 export function registerMetrics(
   registry: Registry,
-  store: OpenedStore,
+  store: StoreWith<'config' | 'keyring' | 'operations' | 'reader' | 'writer'>,
   { jobs }: Pick<Imports, 'jobs'>,
   { following }: Pick<Sync, 'following'>,
 ): void {

@@ -5,7 +5,7 @@ import { createLiveNotes } from '../features/notes/live-notes.ts'
 import { replicatedNotes } from '../features/notes/replicated-notes.ts'
 import type { Devices } from './devices.ts'
 import type { LibraryFeature } from './library.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 interface NotesDeps {
@@ -14,7 +14,10 @@ interface NotesDeps {
   devices: Pick<Devices, 'sessions'>
 }
 
-export function createNotes(store: OpenedStore, { library: { library }, sync, devices: { sessions } }: NotesDeps) {
+export function createNotes(
+  store: StoreWith<'accountOf' | 'after' | 'append' | 'failed' | 'generation' | 'keysOf' | 'onCommit' | 'random' | 'reader'>,
+  { library: { library }, sync, devices: { sessions } }: NotesDeps,
+) {
   const { reader, keysOf, accountOf, append, random, after, generation } = store
   const live = createLiveNotes({
     reader,

@@ -13,14 +13,14 @@ import { type RenewedDevice, renewByGrant, renewDevice } from '../features/ident
 import { isForked } from '../log/forks.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { OpenedStore, StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 /** Keychain entries named after the first account's device: the node key and the local CA. */
 const nodeEntryKinds = ['node', 'tls'] as const
 
-export type RenewedStore = Pick<OpenedStore, 'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
-  Pick<OpenedStore, 'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
+export type RenewedStore = StoreWith<'keychain' | 'keyring' | 'keysOf' | 'clock' | 'random'> &
+  StoreWith<'first' | 'opened' | 'accountAt' | 'onFork' | 'failed'> & {
     onOpen?: OpenedStore['onOpen']
     reader: AccountDeps['reader']
     writer: AccountDeps['writer']
@@ -111,7 +111,7 @@ export function createRenewal(
 
 /** Adds the methods that replace the root key, and starts replication. */
 export function createRenewalFeature(
-  store: OpenedStore,
+  store: RenewedStore & StoreWith<'accountDeps' | 'accountOf'>,
   sync: Sync,
   devices: Pick<Devices, 'authorization'>,
 ): Feature<typeof roots> {

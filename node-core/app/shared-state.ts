@@ -5,7 +5,7 @@ import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { RateCounters } from '../ports/rate-counters.ts'
 import type { CleanupStack } from './cleanup.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 
 export interface SharedState {
   readonly pubsub: PubSub
@@ -13,7 +13,10 @@ export interface SharedState {
   readonly rateCounters?: RateCounters
 }
 
-export async function openSharedState({ config, clock, failed }: OpenedStore, closing: CleanupStack): Promise<SharedState> {
+export async function openSharedState(
+  { config, clock, failed }: StoreWith<'clock' | 'config' | 'failed'>,
+  closing: CleanupStack,
+): Promise<SharedState> {
   if (config.redisUrl === undefined)
     return { pubsub: memoryPubSub(failed('notifying a subscriber')), presence: memoryPresence(clock) }
   const { openRedis } = await import('../adapters/redis/redis.ts')

@@ -9,11 +9,25 @@ import type { Imports } from './imports.ts'
 import { registerMetrics } from './monitoring.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import { stagingDirectory } from './storage/files.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 interface StatusDeps {
-  store: OpenedStore
+  store: StoreWith<
+    | 'accountDeps'
+    | 'accountOf'
+    | 'clock'
+    | 'config'
+    | 'integrity'
+    | 'keychain'
+    | 'keyring'
+    | 'keysOf'
+    | 'missing'
+    | 'operations'
+    | 'reader'
+    | 'started'
+    | 'writer'
+  >
   blobs: Blobs
   imports: Pick<Imports, 'jobs'>
   sync: Pick<Sync, 'following' | 'clocks'>

@@ -26,7 +26,7 @@ import type { Blobs } from '../ports/blobs.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
 import type { LibraryFeature } from './library.ts'
 import { serveSync, syncPeers } from './network/peer-sync.ts'
-import type { OpenedStore } from './storage/store.ts'
+import type { StoreWith } from './storage/store.ts'
 
 interface SyncDeps {
   blobs: Blobs
@@ -36,7 +36,28 @@ interface SyncDeps {
 }
 export type Sync = ReturnType<typeof createSync>
 
-export function createSync(store: OpenedStore, { blobs, library: { remake }, host, proxies }: SyncDeps) {
+export function createSync(
+  store: StoreWith<
+    | 'accept'
+    | 'accountAt'
+    | 'accountDeps'
+    | 'accountOf'
+    | 'after'
+    | 'append'
+    | 'clock'
+    | 'failed'
+    | 'keychain'
+    | 'keysOf'
+    | 'logger'
+    | 'random'
+    | 'reader'
+    | 'wakeups'
+    | 'workPolicy'
+    | 'write'
+    | 'writer'
+  >,
+  { blobs, library: { remake }, host, proxies }: SyncDeps,
+) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
   const backfiller = createBackfiller({ reader, keysOf, blobs, files, random, writer })

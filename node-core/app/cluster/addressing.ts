@@ -7,7 +7,7 @@ import { createTokens } from '../../features/sessions/tokens.ts'
 import { TOKEN_PREFIX } from '../../features/tokens/tokens.ts'
 import type { AnonymousRequest } from '../../http/cluster/router.ts'
 import { parseObject } from '../../network/delivery/encoding.ts'
-import type { OpenedStore } from '../storage/store.ts'
+import type { StoreWith } from '../storage/store.ts'
 import type { Aliases } from './aliases.ts'
 
 const asDid = (value: unknown): Did | undefined =>
@@ -16,7 +16,11 @@ const fieldsOf = (value: unknown): Record<string, unknown> => (typeof value === 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
 const didIn = (url: string): Did | undefined => asDid(/\/actor\/(did:key:\w+)/.exec(url.replaceAll(/%3A/gi, ':'))?.[1])
 
-export function createAddressing({ reader, clock, config }: OpenedStore, aliases: Aliases, nodeKey: NodeKey) {
+export function createAddressing(
+  { reader, clock, config }: StoreWith<'clock' | 'config' | 'reader'>,
+  aliases: Aliases,
+  nodeKey: NodeKey,
+) {
   const tokens = createTokens({ clock, nodeKey })
   const accountBy = async (table: string, column: string, value: Uint8Array): Promise<Did | undefined> =>
     (

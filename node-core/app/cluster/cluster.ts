@@ -17,14 +17,27 @@ import type { CleanupStack } from '../cleanup.ts'
 import type { Devices } from '../devices.ts'
 import type { Imports } from '../imports.ts'
 import type { Accounts } from '../storage/accounts.ts'
-import type { OpenedStore } from '../storage/store.ts'
+import type { StoreWith } from '../storage/store.ts'
 import type { Sync } from '../sync.ts'
 import { createAddressing } from './addressing.ts'
 import { createResidency } from './residency.ts'
 import type { ClusterStore } from './store.ts'
 
 interface ClusterDeps {
-  store: OpenedStore
+  store: StoreWith<
+    | 'accountOf'
+    | 'clock'
+    | 'config'
+    | 'failed'
+    | 'first'
+    | 'generation'
+    | 'keyring'
+    | 'logger'
+    | 'onClose'
+    | 'onCommit'
+    | 'reader'
+    | 'scheduler'
+  >
   imports: Pick<Imports, 'jobs'>
   sync: Pick<Sync, 'following'>
   devices: Pick<Devices, 'nodeKey'>

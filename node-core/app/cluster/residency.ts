@@ -3,7 +3,7 @@ import { Gauge, type Registry } from 'prom-client'
 import type { Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Accounts } from '../storage/accounts.ts'
-import type { OpenedStore } from '../storage/store.ts'
+import type { StoreWith } from '../storage/store.ts'
 import type { ClusterStore } from './store.ts'
 
 /** Beyond this many, accounts without a request in progress are closed early, least recently used first. */
@@ -18,7 +18,7 @@ const selectAbandoned = `SELECT did FROM account WHERE id IN (
     AND NOT EXISTS (SELECT 1 FROM account_lease l WHERE l.id = q.account) LIMIT ${ADOPTIONS_PER_TICK}))`
 
 interface ResidencyDeps {
-  store: OpenedStore
+  store: StoreWith<'clock' | 'config' | 'failed' | 'keyring' | 'onClose' | 'onCommit' | 'reader' | 'scheduler'>
   cluster: ClusterStore
   host: Accounts
   metrics: Registry

@@ -20,9 +20,31 @@ export interface P2p extends Feature<typeof network> {
   applySettings(changes: Partial<PeerSettings>): Promise<void>
 }
 
+interface P2pDeps {
+  delivery: Pick<
+    Delivery,
+    | 'addAddresses'
+    | 'addResolver'
+    | 'addTransport'
+    | 'addressesChanged'
+    | 'card'
+    | 'contact'
+    | 'contacts'
+    | 'isHome'
+    | 'mode'
+    | 'noteTime'
+    | 'onCard'
+    | 'publicUrl'
+    | 'receive'
+    | 'retryNow'
+    | 'setMode'
+  >
+  host: PeerHost
+}
+
 export function createP2p(
   context: ContextWith<'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler'>,
-  { delivery, host }: { delivery: Delivery; host: PeerHost },
+  { delivery, host }: P2pDeps,
 ): P2p {
   const { config } = context
   const closing = createCleanupStack(context.failed('closing the relay'))

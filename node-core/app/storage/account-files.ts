@@ -4,7 +4,7 @@ import { withSmallBlobs } from '../../features/files/small-blobs.ts'
 import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import { openBlobs, openStaging } from './files.ts'
-import type { OpenedStore } from './store.ts'
+import type { StoreWith } from './store.ts'
 
 export interface AccountFiles {
   readonly blobs: Blobs
@@ -14,7 +14,9 @@ export interface AccountFiles {
   deleteAll(account: OpenAccount): Promise<void>
 }
 
-export async function openAccountFiles(store: OpenedStore): Promise<AccountFiles> {
+export async function openAccountFiles(
+  store: StoreWith<'accountOf' | 'cluster' | 'config' | 'keysOf' | 'random' | 'reader' | 'write'>,
+): Promise<AccountFiles> {
   const { config, reader, random, accountOf, cluster } = store
   /** Closed accounts whose files are being deleted. */
   const deleting = new Map<Did, OpenAccount>()

@@ -16,11 +16,24 @@ import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Migration, Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { AccountFiles } from './account-files.ts'
-import type { OpenedStore } from './store.ts'
+import type { StoreWith } from './store.ts'
 
 /** The features are created after this host, so `hooks`, `createLink` and `remote` are usable only from then on. */
 export interface AccountsDeps {
-  store: OpenedStore
+  store: StoreWith<
+    | 'accountDeps'
+    | 'announceOpen'
+    | 'assertUnlocked'
+    | 'closeAccount'
+    | 'cluster'
+    | 'failed'
+    | 'first'
+    | 'keychain'
+    | 'keyring'
+    | 'migrations'
+    | 'reader'
+    | 'writer'
+  >
   files: AccountFiles
   hooks: readonly FeatureHooks[]
   createLink(did: Did): string

@@ -4,9 +4,12 @@ import { isVivimError } from '../../contract/errors.ts'
 import { hasFormerDevices, keepFormerChanges } from '../../features/identity/former-devices.ts'
 import { createLock } from '../../util/lock.ts'
 import type { CleanupStack } from '../cleanup.ts'
-import type { OpenedStore } from './store.ts'
+import type { StoreWith } from './store.ts'
 
-export async function watchFormerDevices(store: OpenedStore, closing: CleanupStack): Promise<void> {
+export async function watchFormerDevices(
+  store: StoreWith<'accountAt' | 'failed' | 'keysOf' | 'onCommit' | 'opened' | 'reader' | 'scheduler' | 'writer'>,
+  closing: CleanupStack,
+): Promise<void> {
   // Recovery needs a stopped node, so no former device appears later.
   if (!(await hasFormerDevices(store.reader))) return
   const idle = new Set(store.opened.map(({ id }) => id))

@@ -39,6 +39,8 @@ export interface StoreOptions {
 }
 
 export type OpenedStore = Awaited<ReturnType<typeof openStore>>
+/** The parts of the store that a function uses. */
+export type StoreWith<Part extends keyof OpenedStore> = Pick<OpenedStore, Part>
 
 const random = systemRandom
 
