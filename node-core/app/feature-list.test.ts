@@ -27,6 +27,6 @@ it('has no unknown API resource or method in the allow-list for users hosted on 
 })
 
 it('keeps the database migrations of released versions unchanged', () => {
-  const digests = migrations.slice(0, 3).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
-  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9'])
+  const digests = migrations.slice(0, 4).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
+  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9', '5e613b3bcf206b4d'])
 })
