@@ -1,10 +1,11 @@
 /** Continues a conversation in a web chat or an agent program. */
-import { useMutation, useQuery } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { agents, type ContinuingProgram, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
 import type { MessageId } from '../../node-core/contract/ids.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useText } from '../app/language/language.tsx'
 import { useAgentSetups } from '../queries/agents.ts'
+import { useSnapshot } from '../queries/api.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
 import { CopyButton } from './copy-button.tsx'
@@ -17,11 +18,7 @@ import { Modal, Pending } from './social/controls.tsx'
 export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: MessageId | undefined; close: () => void }) {
   const text = useText()
   const { call } = useClient()
-  const prompt = useQuery({
-    queryKey: ['continuation', id, leaf],
-    queryFn: ({ signal }) => call(agents['continuations.prepare'], { id, leaf }, signal),
-    gcTime: 0,
-  })
+  const prompt = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf })
   const session = useMutation({
     mutationFn: (program: ContinuingProgram) => call(agents['agents.continue'], { id, leaf, program }),
   })

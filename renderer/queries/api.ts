@@ -1,5 +1,5 @@
 /** The data layer: reads by method, which `topics.ts` keeps current, and actions. */
-import { useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { keepPreviousData, useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import type { z } from 'zod'
 import type { Method, Output } from '../../node-core/contract/method.ts'
@@ -37,6 +37,23 @@ export function useRead<M extends Method>(method: M, input: z.input<M['input']>,
     queryFn: ({ signal }) => call(method, input, signal),
     enabled,
     refetchOnMount: watch ? 'always' : true,
+  })
+}
+
+/** A read that no topic reloads and that is dropped on unmount, for forms and previews. `name` keeps two views apart. */
+export function useSnapshot<M extends Method>(
+  name: string,
+  method: M,
+  input: z.input<M['input']>,
+  { enabled = true, keepPrevious = false } = {},
+) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: ['snapshot', name, input],
+    queryFn: ({ signal }) => call(method, input, signal),
+    enabled,
+    gcTime: 0,
+    ...(keepPrevious && { placeholderData: keepPreviousData }),
   })
 }
 

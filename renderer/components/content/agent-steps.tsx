@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: combines several requests.
 import { useQuery } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'

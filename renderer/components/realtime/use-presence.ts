@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: the realtime stream writes this key.
 import { useQuery } from '@tanstack/react-query'
 import { type Presence, presence } from '../../../node-core/contract/api/social/presence.ts'
 import { type Did, didPattern } from '../../../node-core/contract/ids.ts'

@@ -1,4 +1,5 @@
 /** For a deletion prompt: the shares that would outlive these conversations, with a button that revokes them. */
+// biome-ignore lint/style/noRestrictedImports: the method is loaded on demand.
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'

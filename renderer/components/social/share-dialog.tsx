@@ -1,12 +1,10 @@
 /** Previews a share exactly as the node will send it, then creates or edits it. */
-import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { type Action, useProfile, useRead } from '../../queries/social.ts'
+import { type Action, useProfile, useRead, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { ErrorNotice, ErrorSubject } from '../notice.tsx'
@@ -55,7 +53,6 @@ interface EditorProps extends Props {
 
 function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
   const text = useText()
-  const client = useClient()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base] = useState<ShareSource>(share ? {} : { region: localRegion(), ...initial })
   const changes = useMemo(() => ({ ...base, ...draft.changes }), [base, draft.changes])
@@ -73,13 +70,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const isWritten = hasContent({ ...initial, ...previewed })
   // A quote is shown, with its warning, before anything is typed.
   const enabled = isWritten || Boolean(source.quote)
-  const preview = useQuery({
-    queryKey: ['share-preview', share?.id, previewed],
-    queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...previewed, share: share?.id }, signal),
-    placeholderData: keepPreviousData,
-    gcTime: 0,
-    enabled,
-  })
+  const request = { ...previewed, share: share?.id }
+  const preview = useSnapshot('share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
   const shown = enabled ? preview.data : undefined
   // Wait for consent if everyone involved can give it. A quoted author has already allowed quoting.
   const involved = shown?.stakeholders ?? []

@@ -1,13 +1,11 @@
 /** "As a file": saves a share as one HTML file. It needs no profile and no network. */
-import { useQuery } from '@tanstack/react-query'
 import { FileDown } from 'lucide-react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../node-core/contract/social/share-file.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { type Action, useProfile } from '../../queries/social.ts'
+import { type Action, useProfile, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
@@ -46,19 +44,13 @@ export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boo
 }
 
 function SharedBefore({ share, close }: { share: string; close: () => void }) {
-  const { call } = useClient()
-  const { data, error } = useQuery({
-    queryKey: ['share-source', share],
-    queryFn: ({ signal }) => call(shares['shares.get'], { share }, signal),
-    gcTime: 0,
-  })
+  const { data, error } = useSnapshot('share-source', shares['shares.get'], { share })
   return data ? <FileForm initial={data.source} close={close} /> : <Pending error={error} />
 }
 
 function FileForm({ initial, close }: { initial: ShareSource; close: () => void }) {
   const text = useText()
   const { locale } = useIntl()
-  const client = useClient()
   const hasProfile = Boolean(useProfile().data?.profile)
   const [source, setSource] = useState(initial)
   const [withName, setWithName] = useState(false)
@@ -67,12 +59,7 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const [passphrase, setPassphrase] = useState('')
   const [saved, setSaved] = useState<string>()
   const previewed = useThrottled(source, 400)
-  const preview = useQuery({
-    queryKey: ['share-file-preview', previewed],
-    queryFn: ({ signal }) => client.call(shares['shares.preview'], previewed, signal),
-    placeholderData: (before) => before,
-    gcTime: 0,
-  })
+  const preview = useSnapshot('share-file-preview', shares['shares.preview'], previewed, { keepPrevious: true })
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
   const ready = preview.isSuccess && !preview.isPlaceholderData && previewed === source && !tooShort
   const save: Action = async (call) => {

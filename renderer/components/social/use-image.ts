@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: loads a blob from any source.
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 

@@ -1,4 +1,4 @@
-import { useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useInfiniteQuery, useMutation, useQueryClient } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
@@ -15,15 +15,6 @@ export interface ConversationEdit {
 }
 
 const keyOf = (conversation: ConversationId) => ['conversations', 'one', conversation] as const
-
-/** One conversation without its messages. */
-export function useConversation(conversation: ConversationId) {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: keyOf(conversation),
-    queryFn: ({ signal }) => call(conversations['conversations.get'], { conversation }, signal),
-  })
-}
 
 /** Optimistically updates title, star and archive state, rolling back on error. */
 export function useEditConversation(conversation: ConversationId) {

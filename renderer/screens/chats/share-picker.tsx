@@ -1,12 +1,10 @@
 /** Picks library content, shows it as the members will see it, and sends it. */
-import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { search } from '../../../node-core/contract/api/library/search.ts'
 import { chats } from '../../../node-core/contract/api/social/chats.ts'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
@@ -16,7 +14,7 @@ import { ActionButton, Field, Modal, Pending } from '../../components/social/con
 import { ShareParts } from '../../components/social/share-parts.tsx'
 import { Preview } from '../../components/social/share-preview.tsx'
 import social from '../../components/social/social.module.css'
-import { useRead } from '../../queries/social.ts'
+import { useRead, useSnapshot } from '../../queries/social.ts'
 import css from './chats.module.css'
 
 export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
@@ -67,7 +65,6 @@ function Library({ pick, close }: { pick: (id: ConversationId) => void; close: (
 
 function Confirmation({ chat, conversation, close }: { chat: string; conversation: ConversationId; close: () => void }) {
   const text = useText()
-  const client = useClient()
   const [source, setSource] = useState<ShareSource>({
     items: [conversation],
     region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1],
@@ -76,13 +73,8 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
   const { items, omit, keep, redact, region } = source
   const share = { items, omit, keep, redact, region }
   const enabled = Boolean(items?.length)
-  const preview = useQuery({
-    queryKey: ['share-preview', share],
-    queryFn: ({ signal }) => client.call(shares['shares.preview'], { ...share, attachments: false }, signal),
-    placeholderData: keepPreviousData,
-    gcTime: 0,
-    enabled,
-  })
+  const request = { ...share, attachments: false }
+  const preview = useSnapshot('chat-share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
   const shown = enabled ? preview.data : undefined
   return (
     <>

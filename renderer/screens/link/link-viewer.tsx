@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: runs without a session.
 import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-query'
 import type { ComponentProps } from 'react'
 import { useEffect, useState } from 'react'

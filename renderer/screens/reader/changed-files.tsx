@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: combines several requests.
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
@@ -9,7 +10,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useConversation } from '../../queries/library/conversation.ts'
+import { useSummary } from '../../queries/library/conversations.ts'
 import css from './outline.module.css'
 
 const agents: readonly string[] = ['claude-code', 'codex', 'gemini-cli', 'qwen-code', 'opencode', 'cursor', 'vivim']
@@ -19,7 +20,7 @@ export function ChangedFiles({ conversation, leaf }: { conversation: Conversatio
   const text = useText()
   const { call } = useClient()
   const [open, setOpen] = useState(false)
-  const source = useConversation(conversation).data?.source ?? ''
+  const source = useSummary(conversation).data?.source ?? ''
   const { data, error } = useQuery({
     queryKey: ['conversations', 'changed-files', conversation, leaf ?? null],
     enabled: open,

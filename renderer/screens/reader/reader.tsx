@@ -8,7 +8,7 @@ import buttons from '../../components/button.module.css'
 import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useConversation } from '../../queries/library/conversation.ts'
+import { useSummary } from '../../queries/library/conversations.ts'
 import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
 import css from './reader.module.css'
@@ -34,7 +34,7 @@ export default function Reader({ conversation, leading }: { conversation: Conver
 
 function Opened({ conversation, leading }: { conversation: ConversationId; leading: ReactNode }) {
   const text = useText()
-  const { data, error, refetch } = useConversation(conversation)
+  const { data, error, refetch } = useSummary(conversation)
   const { leaf, unit, setLeaf } = useReaderUrl(conversation)
   const path = { conversation, leaf }
   // A history entry's saved position takes precedence over the URL.

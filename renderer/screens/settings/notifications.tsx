@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: reads from the desktop shell.
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'

@@ -1,4 +1,5 @@
 /** Web Push settings for this browser. */
+// biome-ignore lint/style/noRestrictedImports: also reads the browser's subscription.
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { push } from '../../../node-core/contract/api/social/push.ts'
 import { useClient } from '../../app/client-context.tsx'

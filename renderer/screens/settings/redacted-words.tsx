@@ -1,19 +1,13 @@
-import { useQuery } from '@tanstack/react-query'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { Form, TextArea } from '../../components/social/controls.tsx'
+import { useSnapshot } from '../../queries/api.ts'
 
 /** Edits the words that are redacted from every share. A device that may not share does not see it. */
 export function RedactedWords() {
   const text = useText()
-  const client = useClient()
-  const { data } = useQuery({
-    queryKey: ['redacted-words'],
-    queryFn: ({ signal }) => client.call(shares['shares.get-words'], {}, signal),
-    gcTime: 0,
-  })
+  const { data } = useSnapshot('redacted-words', shares['shares.get-words'], {})
   if (!data) return null
   const linesOf = (value: string): string[] => value.split('\n').filter((line) => line.trim())
   return (

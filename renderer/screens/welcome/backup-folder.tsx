@@ -1,5 +1,5 @@
 /** Chooses the folder for automatic backups: with the system's dialog in the desktop app, and from a list in a browser. */
-import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
@@ -11,6 +11,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Actions } from '../../components/parts.tsx'
 import { Modal, Pending } from '../../components/social/controls.tsx'
+import { useSnapshot } from '../../queries/api.ts'
 import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
 import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
@@ -67,12 +68,8 @@ function FolderList({ chosen }: { chosen: () => Promise<void> }) {
   const [trail, setTrail] = useState<string[]>([])
   const heading = useRef<HTMLParagraphElement>(null)
   const path = trail.at(-1)
-  const { data, error, isPlaceholderData } = useQuery({
-    queryKey: ['folders', path],
-    queryFn: ({ signal }) => call(firstRun['first-run.folders'], { path }, signal),
-    placeholderData: keepPreviousData,
-    gcTime: 0,
-  })
+  const folders = useSnapshot('folders', firstRun['first-run.folders'], { path }, { keepPrevious: true })
+  const { data, error, isPlaceholderData } = folders
   useEffect(() => checkProof(error), [error, checkProof])
   const use = useMutation({
     mutationFn: (folder: string) => call(firstRun['first-run.back-up'], { path: folder }),

@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: reloads on every mount, and for no topic.
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'

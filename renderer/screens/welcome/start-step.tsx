@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: needs a library key, which `keyOf` does not give.
 import { useQuery } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'

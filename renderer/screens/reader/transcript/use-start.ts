@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: combines several requests.
 import { useQuery } from '@tanstack/react-query'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'

@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: reads from the desktop shell.
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useId, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
