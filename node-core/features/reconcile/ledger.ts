@@ -112,6 +112,10 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storag
   return {
     flush,
     note,
+    async noteAhead(account: Did, item: Item): Promise<void> {
+      note(account, { ...item, version: Math.max(0, item.version - 1) })
+      await flush(account)
+    },
     record(batch: RecordBatch, account: Did, item: Item): void {
       const treeOf = (): Tree | undefined => trees.peek(`${account} ${item.scope}`)
       if (!supersedes(item, treeOf()?.get(item.id))) return

@@ -122,6 +122,7 @@ export function createReconcile(
     addKind: (kind) => void kinds.push(kind),
     addGroups: restored.addGroups,
     note: ledger.note,
+    noteAhead: ledger.noteAhead,
     record: ledger.record,
     find: ledger.find,
     forgetScope: ledger.forgetScope,

@@ -64,6 +64,11 @@ export interface Reconcile {
   addGroups(source: GroupSource): void
   /** Records an item shortly afterwards, unless a newer version is known. A crash before then only repeats a fetch. */
   note(account: Did, item: Item): void
+  /**
+   * Records an item on disk before it is applied, for when its author may lose it and nobody else may have it. It counts as one
+   * version older until `note` follows, so after a crash it can be both returned and fetched again.
+   */
+  noteAhead(account: Did, item: Item): Promise<void>
   /** Records the account's own new item as part of `batch`, because nobody else may have it to fetch from. */
   record(batch: RecordBatch, account: Did, item: Item): void
   find(account: Did, scope: string, id: string): Promise<Item | undefined>

@@ -6,8 +6,9 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { openBox, parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { isDid, Parked } from '../../network/delivery/index.ts'
 import { circleScope } from '../circles/index.ts'
+import type { Item } from '../reconcile/index.ts'
 import { mayShareTo } from './access.ts'
-import { itemId, noteProof, scopeOf } from './claims.ts'
+import { itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import type { Downloads } from './downloads.ts'
 import {
@@ -41,34 +42,47 @@ export interface Receiver {
 export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver {
   const { delivery, circles, reconcile } = deps
 
-  /** Notes an author's claims about a post. A stranger's count only for a post that is or was stored, which bounds the ledger. */
-  async function note(account: Did, author: string, key: string, proofs: readonly PostProof[], isStored: boolean): Promise<void> {
+  /** The claims about a post to note. A stranger's count only for a post that is or was stored, which bounds the ledger. */
+  async function itemsOf(
+    account: Did,
+    author: string,
+    key: string,
+    proofs: readonly PostProof[],
+    isStored: boolean,
+  ): Promise<Item[]> {
+    const items: Item[] = []
     for (const proof of isDid(author) ? proofs : []) {
       const { scope, state } = proof.claim
       const isCircle = scope !== 'public' && scope !== 'direct'
       const isMember = isCircle && (await circles.roster(account, scope))?.members.has(author)
       const isWelcome = isCircle ? isMember : isStored || (await deps.people.isTrusted(account, author))
-      const isKnown = (): Promise<unknown> =>
-        reconcile.find(account, scopeOf(proof.claim, author, account), itemId(postIdOf(author, key)))
-      if (proof.claim.key === key && (isWelcome || (state !== 'live' && (await isKnown()))))
-        noteProof(deps, account, author, account, proof)
+      const item = itemOf(author, account, proof)
+      const isKnown = (): Promise<unknown> => reconcile.find(account, item.scope, item.id)
+      if (proof.claim.key === key && (isWelcome || (state !== 'live' && (await isKnown())))) items.push(item)
     }
+    return items
   }
 
   const store: Receiver['store'] = async (account, post, proofs = [], inline) => {
+    // Only this node can return a direct copy to a restored author, who could otherwise never revoke it.
+    const direct = proofs.filter(({ claim }) => claim.scope === 'direct')
+    for (const item of await itemsOf(account, post.author, post.key, direct, post.circle !== undefined))
+      await reconcile.noteAhead(account, item)
     await deps.announce.post(account, post)
     if (!isDid(post.author)) return
     // The feed may hold the post for approval, or have a newer revision.
     const isStored = (await deps.posts.find(account, post.id))?.revision === post.revision
-    await note(account, post.author, post.key, proofs, isStored)
+    for (const item of await itemsOf(account, post.author, post.key, proofs, isStored)) reconcile.note(account, item)
     if (!isStored) return
     if (post.audience !== 'public') await downloads.updateKept(account, post.id)
     await downloads.keep(account, post, inline)
   }
   const withdraw: Receiver['withdraw'] = async (account, author, key, revision, proofs = []) => {
     const id = postIdOf(author, key)
+    const items = await itemsOf(account, author, key, proofs, false)
+    for (const item of items) await reconcile.noteAhead(account, item)
     await deps.announce.withdrawal(account, { id, author, revision })
-    await note(account, author, key, proofs, false)
+    for (const item of items) reconcile.note(account, item)
     if (isDid(author)) await downloads.updateKept(account, id)
   }
 
