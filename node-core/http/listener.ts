@@ -40,12 +40,20 @@ export function newSecureServer(handler: Handler, stopping: AbortSignal, tls: Tl
 const FIRST_BYTE_TIMEOUT_MS = 30_000
 const handshake = 0x16
 
+export interface SharedPort extends NetServer {
+  /** Includes connections that no HTTP server tracks yet: those before their first byte or in a TLS handshake. */
+  closeAllConnections(): void
+}
+
 /**
  * Shares one port between servers. `choose` picks a server for each connection, given whether it starts with a TLS
  * handshake. That server then owns the connection.
  */
-export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Server | SecureServer): NetServer {
-  return createNetServer((socket) => {
+export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Server | SecureServer): SharedPort {
+  const sockets = new Set<Socket>()
+  const port = createNetServer((socket) => {
+    sockets.add(socket)
+    socket.once('close', () => sockets.delete(socket))
     const gone = () => socket.destroy()
     socket.on('error', gone)
     socket.setTimeout(FIRST_BYTE_TIMEOUT_MS, gone)
@@ -59,6 +67,11 @@ export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Se
       // The TLS handshake does not start until the socket resumes.
       process.nextTick(() => socket.resume())
     })
+  })
+  return Object.assign(port, {
+    closeAllConnections() {
+      for (const socket of sockets) socket.destroy()
+    },
   })
 }
 

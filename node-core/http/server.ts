@@ -6,7 +6,7 @@
 import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
-import type { Server as NetServer, Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import fastify, { type FastifyPluginAsync, type FastifyRequest } from 'fastify'
 import { isExtensionRequest } from '../contract/capture.ts'
@@ -26,7 +26,7 @@ import { encryptedRoutes } from './encrypted/routes.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
-import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed } from './listener.ts'
+import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed, type SharedPort } from './listener.ts'
 import { createLive } from './live.ts'
 import { prepareLocal } from './local.ts'
 import { createMetrics, type Metrics } from './metrics.ts'
@@ -287,13 +287,13 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const tunnel = createTunnelListener(() => web, config.tunnelUrl, stopping.signal)
   const servers: (Server | SecureServer)[] = [tunnel.server]
   let peerServer: Server | undefined
-  const ports: NetServer[] = []
+  const ports: SharedPort[] = []
   const close = async (grace = 2000) => {
     stopping.abort(new VivimError('unavailable'))
     const closed = [...ports, ...servers].map((server) => new Promise((resolve) => server.close(resolve)))
     for (const server of servers) server.closeIdleConnections()
     const cancelTimer = realAfter(grace, () => {
-      for (const server of servers) server.closeAllConnections()
+      for (const server of [...servers, ...ports]) server.closeAllConnections()
     })
     await Promise.all(closed)
     cancelTimer()

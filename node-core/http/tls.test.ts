@@ -109,6 +109,25 @@ describe('the HTTP server with a TLS certificate', () => {
     expect(error).toMatchObject({ code: 'ECONNRESET' })
   })
 
+  it.each([
+    ['has sent nothing', ''],
+    ['has not finished its TLS handshake', '\x16\x03\x01'],
+  ])('drops a connection that %s when it closes and the grace period ends', async (_, bytes) => {
+    const socket = connect(http.port, '127.0.0.1').on('error', () => {})
+    try {
+      await once(socket, 'connect')
+      socket.write(bytes, 'latin1')
+      // Connections are accepted in order, so the server has the first one once it answers this one.
+      await get('https', {})
+      const closed = http.http.close(0)
+      // Well below the 30 seconds after which a silent connection is dropped anyway.
+      await expect.poll(() => socket.closed, { timeout: 5000 }).toBe(true)
+      await closed
+    } finally {
+      socket.destroy()
+    }
+  })
+
   it('returns 403 when the Origin header’s scheme or host differs from the connection’s', async () => {
     const path = '/api/v1/account'
     const [account] = http.accounts
