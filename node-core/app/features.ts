@@ -48,7 +48,7 @@ export const features = featureList<Core>()
     create: async (context) => ({ host: (await import('./network/relay.ts')).createHost(context) }),
   })
   .add('sync', {
-    hosted: ['sync', 'nodes.list', 'nodes.sync', 'nodes.remove'],
+    hosted: ['sync'],
     create: async (_, { store, blobs, library, peer, proxies }) =>
       (await import('./sync.ts')).createSync(store, { blobs, library, host: peer.host, proxies }),
   })
@@ -332,6 +332,7 @@ export const features = featureList<Core>()
   })
   // Last, because it starts replication, which may need the peer.
   .add('renewal', {
+    hosted: ['nodes.list', 'nodes.sync', 'nodes.remove'],
     create: async (_, { store, sync, devices }) => (await import('./renewal.ts')).createRenewalFeature(store, sync, devices),
   })
 

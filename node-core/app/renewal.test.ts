@@ -50,7 +50,6 @@ beforeEach(async () => {
     },
     {
       onForked: (listener) => void say.push(listener),
-      onReauthorized() {},
       following: { restart: async ({ device }) => void restarted.push(device), pullAll: async () => isServing },
     },
     { authorization: { refresh: async () => {}, grantOf: () => grant } },

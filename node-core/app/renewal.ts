@@ -3,6 +3,7 @@
  * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
  */
 
+import type { nodes as nodeMethods } from '../contract/api/nodes.ts'
 import type { roots } from '../contract/api/roots.ts'
 import type { Did } from '../contract/ids.ts'
 import { rootHandlers } from '../features/devices/root-handlers.ts'
@@ -10,6 +11,7 @@ import type { Feature } from '../features/feature.ts'
 import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
 import type { OpenAccount } from '../features/identity/keyring.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
+import type { NodeDeps } from '../features/sync/nodes/handlers.ts'
 import { isForked } from '../log/forks.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'
@@ -26,11 +28,11 @@ export type RenewedStore = StoreWith<'keychain' | 'keyring' | 'keysOf' | 'clock'
     writer: AccountDeps['writer']
     logger: Pick<OpenedStore['logger'], 'info'>
   }
-export interface RenewedNodes extends Pick<Sync, 'onForked' | 'onReauthorized'> {
+export interface RenewedNodes extends Pick<Sync, 'onForked'> {
   following: Pick<Sync['following'], 'restart' | 'pullAll'>
 }
 
-export interface Renewal {
+export interface Renewal extends Pick<NodeDeps, 'reauthorized'> {
   /** Replaces the device key if needed and the root key is available. Throws keychain and storage errors. */
   renew(account: number): Promise<void>
   /** Checks every account. Call when replication starts. */
@@ -87,13 +89,6 @@ export function createRenewal(
   store.onFork((account) => later(account))
   store.onOpen?.((account) => later(account))
   nodes.onForked((account, by) => later(account, by))
-  nodes.onReauthorized((id, authorized) =>
-    exclusive(async () => {
-      const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
-      await adopt(renewed)
-      return renewed.account
-    }),
-  )
   const begin = (): void => {
     for (const { id } of store.opened) later(id)
   }
@@ -101,6 +96,12 @@ export function createRenewal(
   begin()
   return {
     renew: (id) => exclusive(() => renew(id, undefined)),
+    reauthorized: (id, authorized) =>
+      exclusive(async () => {
+        const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
+        await adopt(renewed)
+        return renewed.account
+      }),
     begin,
     stop() {
       stopping.abort()
@@ -109,16 +110,19 @@ export function createRenewal(
   }
 }
 
-/** Adds the methods that replace the root key, and starts replication. */
+/** Adds the methods that replace the root key and manage other nodes, and starts replication. */
 export function createRenewalFeature(
   store: RenewedStore & StoreWith<'accountDeps' | 'accountOf'>,
   sync: Sync,
   devices: Pick<Devices, 'authorization'>,
-): Feature<typeof roots> {
+): Feature<typeof roots & typeof nodeMethods> {
   const { keysOf, accountOf, accountDeps } = store
-  const { renew, begin, stop } = createRenewal(store, sync, devices)
+  const { renew, reauthorized, begin, stop } = createRenewal(store, sync, devices)
   return {
-    handlers: rootHandlers({ keysOf, accountOf, accountDeps, renew, authorization: devices.authorization }),
+    handlers: {
+      ...rootHandlers({ keysOf, accountOf, accountDeps, renew, authorization: devices.authorization }),
+      ...sync.nodeHandlers(reauthorized),
+    },
     start() {
       begin()
       sync.following.begin()

@@ -1,7 +1,6 @@
 /** Wires up sync with the user's other nodes and devices. */
 
 import type { Proxies } from '../adapters/web/proxies.ts'
-import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import { listDevices } from '../features/devices/listing.ts'
 import { repeatRevocations } from '../features/devices/repeat-revocations.ts'
@@ -79,7 +78,6 @@ export function createSync(
   })
   const forkListeners: ((account: number, by: Did) => void)[] = []
   const channels: ReplicationChannel[] = []
-  let reauthorized: NodeDeps['reauthorized'] = () => Promise.reject(new VivimError('unavailable'))
   const authorizationOf = async (account: number, device: Did): Promise<HostAuthorization> => {
     const authorityEvents = await readAuthorityEvents(reader, account, keysOf(account).sealer)
     const found = listDevices(store.accountAt(account).did, authorityEvents).devices.get(device)
@@ -128,10 +126,6 @@ export function createSync(
     onForked: (listener: (account: number, by: Did) => void): void => void forkListeners.push(listener),
     /** Adds a live channel to future replication connections. */
     addChannel: (channel: ReplicationChannel): void => void channels.push(channel),
-    /** Sets the handler that switches this device to a new key authorized by another node. */
-    onReauthorized: (how: NodeDeps['reauthorized']): void => {
-      reauthorized = how
-    },
     channels: [
       syncChannel({
         ...news,
@@ -139,10 +133,10 @@ export function createSync(
         onError: store.failed('live sync'),
       }),
     ],
-    handlers: {
-      ...syncing,
-      ...streamHandlers(news),
-      ...nodeHandlers({
+    handlers: { ...syncing, ...streamHandlers(news) },
+    /** Creates the `nodes.*` handlers. Adding a node may replace this device's key, which the caller does in `reauthorized`. */
+    nodeHandlers: (reauthorized: NodeDeps['reauthorized']) =>
+      nodeHandlers({
         reader,
         keysOf,
         following,
@@ -155,8 +149,7 @@ export function createSync(
         peers,
         after,
         device: accountDeps.device,
-        reauthorized: (...asked) => reauthorized(...asked),
+        reauthorized,
       }),
-    },
   }
 }
