@@ -8,20 +8,34 @@ import { rename } from './rename.ts'
 export async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
   const aside = `${path}.new`
   try {
-    const file = await open(aside, 'w', 0o600)
-    try {
-      // A temporary file left by a crash would keep its old mode.
-      await file.chmod(0o600)
-      await file.writeFile(bytes)
-      await file.sync()
-    } finally {
-      await file.close()
-    }
+    await writeFlushed(aside, [bytes], 'w')
     await rename(aside, path)
     await syncFolder(dirname(path))
   } catch (error) {
     await rm(aside, { force: true }).catch(() => undefined)
     throw diskError(error)
+  }
+}
+
+/** Writes and fsyncs a temporary file with mode 0600, for the caller to rename or remove. Returns its size in bytes. */
+export async function writeFlushed(
+  path: string,
+  pieces: Uint8Array[] | AsyncIterable<Uint8Array>,
+  flags: 'w' | 'wx',
+): Promise<number> {
+  const file = await open(path, flags, 0o600)
+  try {
+    // A temporary file left by a crash would keep its old mode.
+    if (flags === 'w') await file.chmod(0o600)
+    let size = 0
+    for await (const piece of pieces) {
+      await file.writeFile(piece)
+      size += piece.length
+    }
+    await file.sync()
+    return size
+  } finally {
+    await file.close()
   }
 }
 

@@ -5,7 +5,7 @@
  * computed from the content on write and authenticated as associated data on read.
  */
 import { createHash, type Hash } from 'node:crypto'
-import { open, readdir, rm, stat, utimes } from 'node:fs/promises'
+import { readdir, rm, stat, utimes } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
@@ -17,7 +17,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import type { LeaseCheck } from '../../ports/cluster.ts'
 import type { KeyedHash } from '../../ports/sealer.ts'
 import { abortable } from '../abortable.ts'
-import { diskError, isMissing, makeFolder, syncFolder } from '../durable-file.ts'
+import { diskError, isMissing, makeFolder, syncFolder, writeFlushed } from '../durable-file.ts'
 import { openRandomAccess } from '../random-access-file.ts'
 import { rename } from '../rename.ts'
 import { gather } from './gather.ts'
@@ -106,15 +106,8 @@ class FsBlobs implements Blobs {
   ): Promise<{ id: BlobId; added: number }> {
     const aside = join(this.#incoming, hex(this.#random(16)))
     try {
-      const file = await open(aside, 'wx', 0o600)
-      try {
-        const place = () => associatedData(nameOf(keys, hash.copy().digest()))
-        for await (const piece of sealFrames(bytes, { keys: keys.seal, random: this.#random, place }))
-          await file.appendFile(piece)
-        await file.sync()
-      } finally {
-        await file.close()
-      }
+      const place = () => associatedData(nameOf(keys, hash.copy().digest()))
+      await writeFlushed(aside, sealFrames(bytes, { keys: keys.seal, random: this.#random, place }), 'wx')
       const id = blobIdOf(hash.digest())
       const path = this.#path(account, id)
       await makeFolder(dirname(path))

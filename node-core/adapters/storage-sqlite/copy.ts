@@ -2,9 +2,10 @@
 import { open, readdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
+import { syncFolder } from '../durable-file.ts'
 import { rename } from '../rename.ts'
 import { toStorageError } from './errors.ts'
-import { makePrivateDirectory, sizeOf, storeFiles, syncDirectory } from './files.ts'
+import { makePrivateDirectory, sizeOf, storeFiles } from './files.ts'
 import { ensureFree } from './free-disk.ts'
 import { copyPages } from './job.ts'
 
@@ -28,7 +29,7 @@ export async function makeCopy(path: string, bytes: number, fill: (unfinished: s
     await (await open(unfinished, 'wx', 0o600)).close()
     await fill(unfinished)
     await rename(unfinished, path)
-    await syncDirectory(directory)
+    await syncFolder(directory)
   } catch (error) {
     await removeStore(unfinished)
     throw toStorageError(error, directory)

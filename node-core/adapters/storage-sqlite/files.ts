@@ -1,6 +1,7 @@
 /** Database file paths, and helpers to create them privately and durably. */
 import { chmod, mkdir, open, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isMissing } from '../durable-file.ts'
 
 /** Paths within `directory`. An open `store` also has `-wal` and `-shm` files. */
 export const storeFiles = (directory: string) => ({
@@ -38,17 +39,3 @@ export async function sizeOf(path: string): Promise<number | undefined> {
     throw error
   }
 }
-
-/** Fsyncs `directory` so that created, renamed and removed entries survive a power loss. */
-export async function syncDirectory(directory: string): Promise<void> {
-  if (process.platform === 'win32') return // directories cannot be opened there; NTFS journals names
-  const handle = await open(directory, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-}
-
-/** Whether a file operation failed because there is no such file. */
-export const isMissing = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ENOENT'

@@ -7,8 +7,9 @@
 import { open, readFile, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
+import { isMissing, syncFolder } from '../durable-file.ts'
 import { toStorageError } from './errors.ts'
-import { isMissing, makePrivateFile, storeFiles, syncDirectory } from './files.ts'
+import { makePrivateFile, storeFiles } from './files.ts'
 import { isDiskFull, releaseReserve } from './reserve.ts'
 
 export interface DirectoryLock {
@@ -34,7 +35,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
         try {
           if (clean) {
             await rm(files.running, { force: true })
-            await syncDirectory(directory)
+            await syncFolder(directory)
           }
         } finally {
           holder.close()
@@ -84,5 +85,5 @@ async function writeRunning(path: string, directory: string): Promise<void> {
   } finally {
     await file.close()
   }
-  await syncDirectory(directory)
+  await syncFolder(directory)
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { open, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
-import { diskError, isMissing, syncFolder } from '../../adapters/durable-file.ts'
+import { diskError, isMissing, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -92,10 +92,8 @@ export async function writeBackup(
   const unfinished = `${path}.${Buffer.from(parts.random(4)).toString('hex')}.part`
   const before = (bytes: number): Promise<void> => ensureFree(folder, bytes)
   try {
-    const bytes = await writeNew(
-      unfinished,
-      backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal),
-    )
+    const content = backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal)
+    const bytes = await writeFlushed(unfinished, content, 'wx')
     await refuseExisting(path)
     await rename(unfinished, path)
     await syncFolder(folder)
@@ -244,21 +242,6 @@ function createChecksum() {
 }
 
 /** Writes and fsyncs a new file. Returns its size. */
-async function writeNew(path: string, content: AsyncIterable<Uint8Array>): Promise<number> {
-  const file = await open(path, 'wx', 0o600)
-  try {
-    let bytes = 0
-    for await (const piece of content) {
-      await file.appendFile(piece)
-      bytes += piece.length
-    }
-    await file.sync()
-    return bytes
-  } finally {
-    await file.close()
-  }
-}
-
 async function removeCopy(copy: string): Promise<void> {
   for (const end of ['', '.part', '.part-wal', '.part-shm', '.part-journal']) await rm(copy + end, { force: true })
 }

@@ -1,8 +1,9 @@
 /** `vivim export`: writes all or filtered conversations to an unencrypted ZIP. */
 import { once } from 'node:events'
-import { open, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Writable } from 'node:stream'
+import { writeFlushed } from '../../../adapters/durable-file.ts'
 import { rename } from '../../../adapters/rename.ts'
 import { api } from '../../../contract/api/index.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -74,25 +75,14 @@ async function* counting(chunks: AsyncIterable<Uint8Array>, total: number | unde
 /** Writes the file atomically and returns its size in bytes. */
 export async function toFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<number> {
   const part = `${path}.part`
-  let size = 0
   try {
-    const file = await open(part, 'w', 0o600).catch((cause: unknown) => {
-      throw new VivimError('bad-request', `${path} cannot be written.`, { cause })
-    })
-    try {
-      await file.chmod(0o600)
-      for await (const chunk of chunks) {
-        await file.writeFile(chunk)
-        size += chunk.length
-      }
-      await file.sync()
-    } finally {
-      await file.close()
-    }
+    const size = await writeFlushed(part, chunks, 'w')
     await rename(part, path)
     return size
   } catch (error) {
     await rm(part, { force: true })
+    if (error instanceof Error && 'syscall' in error && error.syscall === 'open')
+      throw new VivimError('bad-request', `${path} cannot be written.`, { cause: error })
     throw error
   }
 }
