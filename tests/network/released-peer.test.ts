@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
-import { releasedNode } from '../kit/nodes/released-node.ts'
+import { releasedMachine } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 
 const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }
@@ -83,7 +83,7 @@ it.for(Object.entries(transports))(
   'follows, shares, replies, revokes and chats with a node of the last release over %s',
   async ([, flags], context) => {
     await requires(context, 'release')
-    await using old = await releasedNode('old', flags)
+    await using old = await processNode(await releasedMachine(), 'old', flags)
     await using current = await processNode(await newMachine(), 'current', flags)
 
     // The release must be able to read the invite that it is given.

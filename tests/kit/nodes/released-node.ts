@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
-import { type ProcessNode, processNode } from './process-node.ts'
 
 const COMMIT = '3a448a35'
 const root = join(import.meta.dirname, '../../..')
@@ -52,7 +51,3 @@ export async function releasedMachine(options: MachineOptions = {}): Promise<Mac
   await building
   return newMachine({ ...options, program })
 }
-
-/** A running node of the release, with a profile. `flags` replace the default options of `vivim serve`. */
-export const releasedNode = async (handle: string, flags?: readonly string[]): Promise<ProcessNode> =>
-  processNode(await releasedMachine(), handle, flags)
