@@ -14,7 +14,7 @@ import { ActionButton, Field, Modal, Pending } from '../../components/social/con
 import { ShareParts } from '../../components/social/share-parts.tsx'
 import { Preview } from '../../components/social/share-preview.tsx'
 import social from '../../components/social/social.module.css'
-import { useRead, useSnapshot } from '../../queries/social.ts'
+import { useSnapshot } from '../../queries/social.ts'
 import css from './chats.module.css'
 
 export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
@@ -35,8 +35,8 @@ function Library({ pick, close }: { pick: (id: ConversationId) => void; close: (
   const text = useText()
   const [query, setQuery] = useState('')
   const q = useThrottled(query.trim(), 300)
-  const recent = useRead(conversations['conversations.list'], { limit: 10 })
-  const found = useRead(search['search.find'], { q, limit: 20 }, { enabled: q !== '' })
+  const recent = useSnapshot('chat picker recent', conversations['conversations.list'], { limit: 10 })
+  const found = useSnapshot('chat picker search', search['search.find'], { q, limit: 20 }, { enabled: q !== '' })
   const items = q ? found.data?.items.flatMap((hit) => hit.conversation ?? []) : recent.data?.items
   return (
     <>
