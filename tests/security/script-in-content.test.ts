@@ -289,7 +289,7 @@ it('runs no script in the reader’s panels, menus and dialogs', async () => {
   expect(await page.title()).toBe('VIVIM')
 })
 
-it('runs no script in import reports, or in names shown by filters, pickers, devices and sign-ins', async () => {
+it('runs no script in import reports, or in the names of tags, models, projects, devices and sessions', async () => {
   await page.goto(`${node.origin}/import`)
   await shows(`${fileName}.zip`)
   const reports = page.getByRole('main').locator('li a[href^="/import/"]')

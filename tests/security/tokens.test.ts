@@ -43,7 +43,7 @@ describe('the HTTP server', () => {
     expect((await server.ask('/api/v1/account', { token: accessToken })).status).toBe(200)
   })
 
-  it('accepts a sign-in link and a signed renewal challenge only once, and refuses a signature for another node', async () => {
+  it('refuses a reused sign-in link, a reused session renewal, and a renewal that was signed for another node', async () => {
     const { sessions, nodeKey } = server
     await using real = await startHttpServer({ handlers: sessionHandlers({ sessions, instance: nodeKey.did, hostOf }) })
     const post = async (path: string, body: object) => real.ask(path, { method: 'POST', body: JSON.stringify(body) })

@@ -41,7 +41,7 @@ it('refuses requests to a closed account, and restores its data and sessions whe
   expect(node.errors).toEqual([])
 })
 
-it('no longer treats a closed account as served by this node, even when it was looked up while closing', async () => {
+it('stops treating an account as hosted on this node once it is closed, even if it was looked up while closing', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await node.client(did).call('profile.set', { handle: 'closing' })

@@ -55,7 +55,7 @@ it('relays a call’s offer, answer, ICE candidates and hang-up over WebSocket',
   await expect.poll(missedCalls).toBe(0)
 })
 
-it('delivers a call’s offer to a device that connects late, and counts an unanswered call as missed but not a declined one', async () => {
+it('delivers a pending call to a callee who connects late, and counts unanswered calls, but not declined ones, as missed', async () => {
   const id = await ring(ada, bo)
   using late = await liveOf(bo, ['signal'])
   const { payload, eventId } = await late.next()
@@ -122,7 +122,7 @@ it.each([
   expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, ...fields }))).toBe('bad-request')
 })
 
-it('does not let a third person see or disturb a call, and rate-limits calls per caller', async () => {
+it('returns “not-found” when a third person tries to answer or end a call, and refuses their fifth call in a row', async () => {
   const id = await ring(ada, bo)
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, iceRequest, { id, ice }))).toBe('not-found')
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, endRequest, { id, reason: 'ended' }))).toBe('not-found')
@@ -151,7 +151,7 @@ it('returns the same error to a caller who is a stranger, is blocked, or calls a
   expect(await codeOf(ring(bo, ada))).toBe('forbidden')
 })
 
-it('accepts a call from someone the user wrote to, but not from someone who only wrote to the user', async () => {
+it('lets the recipient of a pending message request call its sender, but refuses a call in the other direction', async () => {
   const { id: chat } = await cy.call('chats.open', { who: ada.address })
   await cy.call('chats.send', { chat, text: 'Hello' })
   await expect.poll(async () => (await ada.call('chats.get', { chat }).catch(() => undefined))?.state).toBe('request')

@@ -192,7 +192,7 @@ describe('pasting text or a link to import it', () => {
     expect(sites.state.requests).toHaveLength(1)
   })
 
-  it('fetches no unsupported URL, and no site that resolves to a private address', async () => {
+  it('refuses, without a fetch, a link that is not a supported share link or whose host resolves to a private address', async () => {
     for (const link of ['https://chatgpt.com/c/chat01', 'https://chatgpt.com.example/share/share01', `${node.url}/share/share01`])
       await expect(paste(link)).rejects.toMatchObject({ code: 'bad-request' })
     resolved = '10.0.0.1'
@@ -238,7 +238,7 @@ describe('a browser extension’s add-only token', () => {
       headers: { authorization: `Bearer ${token}`, ...(init.origin && { origin: init.origin }) },
     })
 
-  it('works only between its confirmation and its revocation, and never from a web page', async () => {
+  it('is accepted from the extension only after pairing and until it is revoked, and gets 403 from a web page', async () => {
     const token = 'vivim_generated-by-the-extension'
     const body = JSON.stringify({ site: 'text', replies: ['Hello'] })
     const status = async (origin: string) =>
@@ -271,7 +271,7 @@ describe('a browser extension’s add-only token', () => {
     await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('is the only kind accepted from an extension’s origin: an ordinary API token gets 403', async () => {
+  it('cannot be replaced by an ordinary API token, which gets 403 when it is sent from the extension’s origin', async () => {
     const { token } = await node.call('tokens.create', { name: 'Reader' })
     expect((await send(token, '/api/v1/conversations', { origin: extension })).status).toBe(403)
     expect((await send(token, '/api/v1/extension/token', { origin: extension })).status).toBe(403)

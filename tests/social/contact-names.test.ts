@@ -6,7 +6,7 @@ const [alice, bob] = await Promise.all([socialNode({ handle: 'alice' }), socialN
 afterAll(() => Promise.all([alice.close(), bob.close()]))
 const lookUp = async (who: string) => (await alice.call('people.lookup', { who })).id
 
-it('finds a contact by handle or display name, and nobody else', async () => {
+it('finds a person by bare handle or display name only after the user has followed them', async () => {
   await bob.call('profile.set', { name: 'Bob Brown' })
   await expect(lookUp('@bob')).rejects.toMatchObject({ code: 'not-found' })
   await follow(alice, bob)

@@ -55,7 +55,7 @@ it('does not reveal the author of a private post when its continuation is shared
   expect(JSON.stringify(content)).not.toMatch(/\bada\b|did:/)
 })
 
-it('refuses to continue a post’s conversation unless both its policy and the caller’s rights allow saving it', async () => {
+it('refuses to continue a post’s conversation when the post forbids saving or the request uses an ordinary API token', async () => {
   const denied = await received({ people: [bo.did], permissions: { save: false } })
   await expect(bo.call('continuations.prepare', { id: denied })).rejects.toMatchObject({ code: 'forbidden' })
   const { token } = await bo.call('tokens.create', { name: 'Reader' })

@@ -35,7 +35,7 @@ const vivim = ({ call }: Pick<Machine, 'call'>, ...args: string[]): Promise<stri
   run(args, { connect: async () => ({ call, remote: true, [Symbol.asyncDispose]: async () => {} }) })
 
 it.each(['link', 'shortLink'] as const)(
-  'lists an offline recipient in a share’s delivery status under the handle from their invite’s %s',
+  'shows an offline recipient’s handle in a share’s delivery status when they were addressed by their invite’s %s',
   async (kind) => {
     await using world = await start(4)
     const [ada, , , di] = world.machines
@@ -53,7 +53,7 @@ it.each(['link', 'shortLink'] as const)(
   },
 )
 
-it('names the sender of an accepted one-time invite while they are offline', async () => {
+it('returns the inviter’s handle and the state “waiting” when a one-time invite is accepted while the inviter is offline', async () => {
   await using world = await start(4)
   const [ada, , , di] = world.machines
   const { link } = await di.call('invites.create', {})
@@ -92,7 +92,7 @@ it('prints “Not told yet” in “share revoke” for a recipient who is offli
   expect(await vivim(ada, 'share', 'revoke', draft.id)).toBe('Revoked.\n')
 })
 
-it('lists a share revoked after the restored backup under its title, or as “Untitled share” if the backup lacks it', async () => {
+it('lists revoked shares by title after a restore, and as “Untitled share” if they were created after the backup', async () => {
   await using world = await start()
   const [ada] = world.machines
   const earlier = await world.publish(ada, 'In the backup', { circles: [circle] })

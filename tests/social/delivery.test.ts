@@ -31,7 +31,7 @@ it('delivers 40 messages in order to a local and a remote account, and delivers 
   expect(await alice.context.metrics.metrics()).toContain('vivim_delivery_sent_total{transport="https",result="ok"} 40')
 })
 
-it('delays later messages after a temporary delivery failure, but not after a rejection', async () => {
+it('retries a temporarily failed message before sending later ones, and skips a permanently rejected one', async () => {
   bob.failures.set('first', new VivimError('conflict')).set('second', new VivimError('not-found'))
   for (const one of ['first', 'second', 'third']) await alice.send(one, bob.did)
   await settled(alice)
@@ -39,7 +39,7 @@ it('delays later messages after a temporary delivery failure, but not after a re
   expect(await alice.status()).toMatchObject({ failed: 1, items: [{ to: bob.did, host: bob.host, error: 'not-found' }] })
 })
 
-it('lets an urgent message and one from another ordered stream overtake a message that the recipient cannot accept yet', async () => {
+it('delivers an urgent message, and one from another queue, ahead of a message that the recipient has rate-limited', async () => {
   const send = (body: string, options: object) =>
     alice.context
       .records(alice.did)
@@ -87,7 +87,7 @@ it('keeps messages across restarts while the recipient is down, except cancelled
   expect(bob.received).toEqual(['kept'])
 })
 
-it('answers a request of just under 700 KiB, refuses a larger one, and returns a handler’s error to the sender', async () => {
+it('delivers a request of just under 700 KiB to another node, and fails with “too-large” at 700 KiB', async () => {
   const ask = (body: string) => alice.delivery.request(alice.did, bob.did, echo, body)
   expect((await ask('x'.repeat(700 * 1024 - 5))).length).toBe(700 * 1024 - 5)
   await expect(ask('x'.repeat(700 * 1024))).rejects.toMatchObject({ code: 'too-large' })
@@ -95,7 +95,7 @@ it('answers a request of just under 700 KiB, refuses a larger one, and returns a
   await expect(alice.send('x'.repeat(200 * 1024), bob.did)).rejects.toMatchObject({ code: 'too-large' })
 })
 
-it('fails to verify a signed statement as another message type, and to decrypt a key with the wrong associated data', async () => {
+it('rejects a signed statement that was altered or is verified as a different message type', async () => {
   const statement = await alice.delivery.sign(alice.did, text, 'agreed')
   expect(await bob.delivery.verify(bob.did, text, statement)).toMatchObject({ from: alice.did, body: 'agreed' })
   const altered = Buffer.from(statement)

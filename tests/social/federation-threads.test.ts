@@ -27,7 +27,7 @@ afterAll(async () => {
 })
 
 describe('an ActivityPub activity forwarded by a third party', () => {
-  it('is replaced by the version on its origin server, and deletes a reply only once the origin has deleted it', async () => {
+  it('is checked against its origin server, so an altered reply shows its original text and a false Delete is ignored', async () => {
     const root = author.note('Forwarding root')
     await publish(root)
     const reply = stranger.note('True words', { inReplyTo: root.id })
@@ -50,7 +50,7 @@ describe('an ActivityPub activity forwarded by a third party', () => {
     expect(away.requests.map(({ url }) => url)).not.toContain(reply.id)
   })
 
-  it('cannot delete a private post that its server hides with 404', async () => {
+  it('does not delete a followers-only post merely because the post’s server answers 404 for it', async () => {
     const note = author.note('Followers only', { to: author.document.followers })
     await publish(note)
     home.documents.delete(note.id)
@@ -106,7 +106,7 @@ describe('a reply to an unknown post', () => {
     expect(home.requests.map(({ url }) => url)).not.toContain(chain[1].id)
   })
 
-  it('is counted under “unknown-thread” by delivery.diagnose, and an activity of an unknown type under “unknown-type”', async () => {
+  it('is counted as not shown, with the reason “unknown-thread”, in the sending host’s delivery diagnostics', async () => {
     const counts = async () =>
       Object.fromEntries(
         (await node.call('delivery.diagnose', { host: home.host })).notShown?.map((one) => [one.reason, one.count]) ?? [],
@@ -137,7 +137,7 @@ describe('an activity that reuses an earlier id', () => {
     expect(await relation(node, 'followers')).not.toContain(fan.id)
   })
 
-  it('is applied when it is an Accept of a new Follow, so that the user follows the actor until the Accept is undone', async () => {
+  it('is applied when it accepts a second Follow, so that the user follows the remote account again', async () => {
     const idol = away.actor('idol')
     for (const undone of [(accept: Json) => accept, (accept: Json) => accept.id]) {
       await node.call('people.follow', { who: idol.id })

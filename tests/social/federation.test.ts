@@ -42,12 +42,12 @@ afterAll(async () => {
 })
 
 describe('interoperability', () => {
-  it('signs its GETs with the id of its published key', async () => {
+  it('signs an outgoing GET request with a keyId that matches the public key in the account’s actor document', async () => {
     const { publicKey } = await getJson(me)
     expect(server.requests.findLast(({ url }) => url === bob.id)?.headers['signature']).toContain(`keyId="${publicKey.id}"`)
   })
 
-  it('accepts a Follow without `to`, signed with RSA under the label hs2019', async () => {
+  it('accepts a Follow that has no `to` field and whose RSA signature names its algorithm as “hs2019”', async () => {
     const actor = server.actor('labelled')
     const activity = actor.activity('Follow', me)
     expect(await actor.send(alice, activity, { algorithm: 'hs2019' })).toBe(202)
@@ -67,7 +67,7 @@ describe('interoperability', () => {
 })
 
 describe('outgoing activities', () => {
-  it('refuses to follow when the node has no public URL to receive the answer', async () => {
+  it('refuses to follow a Fediverse account when the user’s node has no public URL at which to receive the Accept', async () => {
     const actor = server.actor('unanswerable')
     await alice.call('people.lookup', { who: actor.address })
     using _ = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(undefined)
@@ -102,7 +102,7 @@ describe('outgoing activities', () => {
     expect((await next(server, 'Delete')).object.id).toBe(note.id)
   })
 
-  it('sends replies, likes, reshares and reports, and undoes them by id', async () => {
+  it('sends a Like, Announce or Create for a like, reshare or reply, and an Undo or Delete when it is taken back', async () => {
     const { object: note } = await send(bob, 'Create', bob.note('React to me'))
     const { id } = await itemWith(alice, 'React to me')
     for (const [type, method] of [
@@ -134,7 +134,7 @@ describe('outgoing activities', () => {
     expect((await fetch(object.id)).status).toBe(404)
   })
 
-  it('sends profile edits, unfollows, rejections and blocks', async () => {
+  it('sends an Update for a profile edit, an Undo for an unfollow, a Reject for a removed follower and a Block for a block', async () => {
     await alice.call('profile.set', { bio: '1 < 2' })
     expect((await next(server, 'Update')).object).toMatchObject({ id: me, summary: '<p>1 &lt; 2</p>' })
     const actor = server.actor('passing')
@@ -153,7 +153,7 @@ describe('outgoing activities', () => {
 })
 
 describe('incoming activities', () => {
-  it('stores a post with its warning, hashtags and images, and applies edits and deletion', async () => {
+  it('stores a remote post with its content warning, hashtags and images, and applies its later Update and Delete', async () => {
     const attachment = [{ type: 'Document', mediaType: 'image/png', url: `${server.origin}/chart.png`, name: 'A chart' }]
     const note = bob.note(`<p>High <b>water</b> <a href="${server.origin}/tags/sea">#<span>Sea</span></a></p>`, {
       summary: 'Floods',
@@ -172,7 +172,7 @@ describe('incoming activities', () => {
     expect((await feedOf(alice)).map(({ id }) => id)).not.toContain(item.id)
   })
 
-  it('counts a stranger’s reply, like and boost until they are undone', async () => {
+  it('shows a stranger’s reply, like and boost on the user’s post, and removes them when the stranger takes them back', async () => {
     const { note, thread } = await publish('Respond to me')
     const actor = server.actor('reader')
     const reply = actor.note('First', { inReplyTo: note.id })

@@ -134,7 +134,7 @@ describe('a cached feed page', async () => {
     await bo.call('people.unmute', { who: ada.did })
   })
 
-  it('is not served to another account on the node, and a closed account’s feed request fails', async () => {
+  it('is not served to another account on the same node', async () => {
     const { did } = await bo.context.host.create()
     const other = bo.client(did as Did)
     await warm(bo, await publish(bo, 'Mine'))

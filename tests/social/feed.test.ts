@@ -50,7 +50,7 @@ async function signedReply(node: SocialNode, id: string, text: string) {
 }
 
 describe('the feed', () => {
-  it('merges own, public, circle and direct posts, with paging and filters', async () => {
+  it('lists own, public, circle and direct posts newest first, and filters them by author, circle or hashtag', async () => {
     const open = await publish(alice, 'Public #Tea')
     const group = await publish(alice, 'Circle #tea', { circles: [circle] })
     const own = await publish(bob, 'Own #tea')
@@ -119,7 +119,7 @@ describe('threads', () => {
     expect(await noticesAbout(alice, id)).toEqual([])
   })
 
-  it('hides a circle’s thread from a mentioned non-member until they join the circle, which shows new members earlier posts', async () => {
+  it('hides a circle’s thread from a non-member whom a reply mentions, until that person joins the circle', async () => {
     const small = await circleOf(alice, 'Small', [bob], true)
     const id = await publish(alice, 'Surprise party', { circles: [small] })
     await reply(bob, id, `For @${carol.address}`)
@@ -246,7 +246,7 @@ describe('actions on a post', () => {
     expect(await itemAt(alice, id)).toMatchObject({ likes: 0, replies: 0 })
   })
 
-  it('evicts other people’s public posts beyond the count or age limit, but keeps the posts of a circle', async () => {
+  it('removes other people’s public posts, but not circle posts, once the retention limit on post count or age is exceeded', async () => {
     const kept = await feedIds(bob, { circle })
     await bob.call('retention.set', { posts: 10 })
     const before = await logLength(bob)

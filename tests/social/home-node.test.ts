@@ -42,13 +42,13 @@ const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownTo
 /** Without deduplication, a message that was sent again would show. */
 const forgetSeen = () => bob.context.writer.execute([{ sql: 'DELETE FROM delivery_seen', parameters: [] }])
 
-it('writes no social event, serves no discovery document and creates no invite for an account without a profile', async () => {
+it('refuses to create an invite, and answers 404 at /.well-known/vivim, while the account has no profile', async () => {
   expect(await laptop.context.reader.all("SELECT 1 FROM event WHERE type LIKE 'social.%'")).toEqual([])
   expect((await fetch(`${laptop.url}/.well-known/vivim`)).status).toBe(404)
   await expect(laptop.invite()).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('decrypts with the other node’s key when two nodes of an account each created one, and receives messages on one node only', async () => {
+it('delivers to only one of an account’s two nodes when both enabled messaging while disconnected from each other', async () => {
   const activate = ({ context, delivery, did }: MessagingNode) =>
     context.records(did).update((batch) => delivery.activate(batch, did))
   await server.stop()
@@ -102,7 +102,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await laptop.start()
 })
 
-it('delivers only unsent messages after a restore, and rejects the lost node’s signature once the root key is replaced', async () => {
+it('sends only undelivered messages after a restore, and invalidates the lost node’s signatures when the root key changes', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await settled(laptop)

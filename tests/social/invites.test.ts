@@ -44,7 +44,7 @@ it('makes inviter and invitee follow each other without approval, and adds the i
   expect([...ada.errors, ...bo.errors]).toEqual([])
 })
 
-it('returns a distinct error for each kind of invalid invite, and changes nothing', async () => {
+it('refuses used, revoked, expired and damaged invites with a different error code each, and creates no follow', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   await using cy = await socialNode({ handle: 'cy' })
@@ -112,7 +112,7 @@ it('points an invite link at a page that names the inviter, when the node has a 
   expect((await fetch(`${ada.url}/invite/nobody`)).status).toBe(404)
 })
 
-it('reports a node with only a private address as not reachable from the internet', async () => {
+it('reports the node as reachable only on the local network when it listens only on a private address', async () => {
   const settings = { allowLoopbackPeers: false, p2pListen: ['/ip4/127.0.0.1/tcp/0'] }
   await using ada = await socialNode({ handle: 'ada', settings })
   expect(await ada.call('network.status', {})).toMatchObject({ reach: 'lan' })

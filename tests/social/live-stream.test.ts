@@ -39,7 +39,7 @@ it('sends a “changed” event on the same stream for a new notification and fo
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('serves the subscriptions “tab.0” to “tab.9” on one stream, and frees “tab.3” for reuse after unsubscribing from “tab”', async () => {
+it('serves ten subscriptions “tab.0” to “tab.9” on one stream, and frees “tab.3” when the prefix “tab” is unsubscribed', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {

@@ -16,7 +16,7 @@ async function restart(node: SocialNode): Promise<void> {
   await node.start()
 }
 
-it('refuses requests while the social data index is being rebuilt, and receives a refused post when its sender retries later', async () => {
+it('refuses local and remote requests while social data is being reindexed, and accepts a refused post when it is resent', async () => {
   await follow(bo, ada)
   await follow(cy, bo)
   const link = `${bo.url}/s/${await publish(bo, 'Once', { link: true, maxViews: 1 })}/package`

@@ -62,7 +62,7 @@ it('lets a message’s recipient delete only their own copy', async () => {
   expect(await seenBy(ada, message)).toMatchObject({ text: 'Mine' })
 })
 
-it('deletes edits and reactions when their chat is deleted', async () => {
+it('deletes a chat’s stored message edits and reactions when the user deletes the chat', async () => {
   await bo.call('chats.delete', { chat })
   expect(await stored(bo)).toBe('[]')
 })

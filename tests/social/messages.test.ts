@@ -67,7 +67,7 @@ describe('a direct chat', () => {
     await expect.poll(async () => (await ada.call('chats.get', { chat })).typing, soon).toEqual([])
   })
 
-  it('sends a message once per idempotency key, and refuses empty messages and unknown files', async () => {
+  it('delivers a message once when it is sent twice with the same idempotency key', async () => {
     const send = () => ada.call('chats.send', { chat, text: 'once', key: 'retry' })
     expect((await send()).id).toBe((await send()).id)
     await expect(ada.say(chat, ' ')).rejects.toMatchObject({ code: 'bad-request' })
@@ -149,7 +149,7 @@ describe('a direct chat', () => {
     expect(shared).not.toContain('ada@mail')
   })
 
-  it('gives both people the same safety number, and a different one to a third', async () => {
+  it('shows both people the same safety number, which differs from the number that one of them has with a third person', async () => {
     const { number } = await ada.call('safety-numbers.get', { person: bo.did })
     expect(number).toMatch(/^\d{5}( \d{5}){11}$/)
     expect(await bo.call('safety-numbers.verify', { person: ada.did, verified: true })).toEqual({ number, verified: true })
@@ -223,7 +223,7 @@ describe('a group', () => {
     await bo.sees(chat, 'a1', 'b1', 'c1', 'b2')
   })
 
-  it('returns specific errors for replayed, reordered, foreign and damaged MLS commits, and keeps working', async () => {
+  it('still delivers messages after replayed, out-of-order and invalid group updates (MLS commits) were refused', async () => {
     await settled(ada, bo, cy)
     const update = required(cy.captured.updates.findLast(({ commit }) => commit))
     const at = (epochs: number) => ({ ...update.at, epoch: update.at.epoch + epochs })

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { type Move, moveAccount } from '../../node-core/bin/client/move.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
-it('does not finish an account move until the destination has rebuilt its derived tables', async () => {
+it('does not finish an account move until the destination has rebuilt its library tables from the event log', async () => {
   await using cleanup = new AsyncDisposableStack()
   const node = cleanup.adopt(await socialNode(), (one) => one.close())
   const setPosition = (position: number | null) =>

@@ -141,7 +141,7 @@ it('forwards an abuse report only when the reporter asks for it', async () => {
     ])
 })
 
-it('refuses a follow from an account without a profile, and a profile whose handle is missing or already taken', async () => {
+it('refuses to follow anyone before the account has a profile, and to create a profile with a missing or taken handle', async () => {
   const second = alice.client((await alice.call('accounts.create', {})).did)
   await expect(second.call('people.follow', { who: bob.address })).rejects.toMatchObject({ code: 'profile-needed' })
   await expect(second.call('profile.set', { name: 'No handle' })).rejects.toMatchObject({ code: 'bad-request' })
@@ -164,7 +164,7 @@ it('keeps a handle with its current owner when an older account claims it throug
   expect((await bob.call('people.lookup', { who: `victim@${host.host}` })).id).toBe(did)
 })
 
-it('counts only a person’s received posts when the feed is filtered by them, and lists only circles that both are in', async () => {
+it('counts only the posts that the user received from a given person, and lists only the circles that the two share', async () => {
   await using cy = await socialNode({ handle: 'cy' })
   await using di = await socialNode({ handle: 'di' })
   await follow(di, cy)

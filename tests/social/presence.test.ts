@@ -68,7 +68,7 @@ it('streams presence changes over SSE and WebSocket, without writing to any log'
   expect([await logLength(ada), await logLength(bo)]).toEqual(logs)
 })
 
-it('ignores a presence update with a lower sequence number than the last, and refuses one for a circle the sender is not in', async () => {
+it('ignores an out-of-date presence update, and refuses one that is sent to a circle by a non-member', async () => {
   await probe(bo, work, 50, 'busy')
   await probe(bo, work, 49, 'available')
   expect(await seenBy(ada, bo)).toMatchObject({ status: 'busy', counter: 50 })

@@ -48,7 +48,7 @@ describe('discovery', () => {
       })
   })
 
-  it('shows nothing of an account without a profile', async () => {
+  it('answers 404 for the ActivityPub actor of an account that has no profile', async () => {
     await using node = await socialNode()
     expect((await fetch(actorOf(node))).status).toBe(404)
   })

@@ -72,7 +72,7 @@ it('when over quota, stores no new circle keys or members, applies removals, and
   expect(await membersAt(ada, circle)).toEqual(['cy member'])
 })
 
-it('when over quota, refuses an admin’s invitations and promotions, but applies demotions and removals', async () => {
+it('when a circle’s owner is over quota, stores no invitation or promotion by an admin, but applies demotions and removals', async () => {
   const circle = await circleOf(ada, 'Owned', [bo, cy])
   await ada.call('circles.set-role', { circle, who: bo.did, role: 'admin' })
   const before = await fillQuota()
@@ -91,7 +91,7 @@ it('when over quota, refuses an admin’s invitations and promotions, but applie
   expect(await membersAt(ada, circle)).toEqual([])
 })
 
-it('when over quota, stores no chat messages or renames, but applies a later deletion and removal', async () => {
+it('when over quota, defers incoming chat messages and renames, but applies message deletions and member removals at once', async () => {
   const { id: chat } = await bo.call('chats.create', { name: 'Trip', members: [ada.did, cy.did] })
   await settled(...all)
   const { id: message } = await bo.say(chat, 'Regrettable')
@@ -111,7 +111,7 @@ it('when over quota, stores no chat messages or renames, but applies a later del
   expect(await ada.call('chats.get', { chat })).toMatchObject({ name: 'Voyage', members: [{ id: bo.did }] })
 })
 
-it('when over quota, records a person’s withdrawal of consent to a share, but not their later consent changes', async () => {
+it('when a share’s author is over quota, records a person’s withdrawal of consent, but none of that person’s later answers', async () => {
   const share = await publish(ada, 'About Bo', { people: [cy.did] }, { stakeholders: [bo.did], rule: 'unanimous' })
   await bo.call('consents.answer', { share, answer: 'granted' })
   await fillQuota()

@@ -30,12 +30,12 @@ async function outcomes(setUp, change): Promise<string[]> {
   }
 }
 
-it('returns a direct share to its restored author whenever the recipient stored it before crashing', async () => {
+it('lets an author restored from a backup recover a direct share from a crashed recipient, if the recipient had stored it', async () => {
   const share = (ada, who) => ada.call('shares.create', { comment: 'For Bo', policy: { people: [who] } })
   expect(await outcomes(({ machines }) => machines[1].did, share)).toEqual(['Ada false, Bo false', 'Ada true, Bo true'])
 })
 
-it('returns a revocation to its restored author whenever the recipient applied it before crashing', async () => {
+it('lets an author restored from a backup recover a revocation from a crashed recipient, if the recipient had applied it', async () => {
   const share = ({ machines: [ada, bo], publish }) => publish(ada, 'For Bo', { people: [bo.did] })
   const revoke = (ada, id) => ada.call('shares.revoke', { share: id }).then(() => ({ id }))
   expect(await outcomes(share, revoke)).toEqual(['Ada false, Bo false', 'Ada true, Bo true'])

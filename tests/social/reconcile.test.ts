@@ -59,13 +59,13 @@ it('rejects a post that was altered by the member who forwarded it', async () =>
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('records a “summary-invalid” problem for a circle member who claims to have a post but does not send it', async () => {
+it('records a sync error when a circle member claims to have a post but does not send it', async () => {
   await using world = await missPost()
   const { problemsAfter } = world
   expect(await problemsAfter({ items: [], more: false })).toEqual(['summary-invalid'])
 })
 
-it('accepts a missed post that a circle member forwards, and records “envelope-replayed” when it is forwarded again', async () => {
+it('adds a missed post to the feed when a circle member forwards it, and records a replay error if it is forwarded again', async () => {
   await using world = await missPost()
   const { ada, post, page, problemsAfter } = world
   expect(await problemsAfter(page)).toEqual([])
@@ -83,7 +83,7 @@ it('ignores a forwarded copy of a revoked post', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('rejects a peer’s post summary of over 1000 entries and its request for overlapping id ranges, but accepts its next post', async () => {
+it('rejects a peer’s sync messages with over 1000 entries or overlapping id ranges, but still accepts its next post', async () => {
   await using world = await missPost()
   const { ada, faulty, page, answerWith, problemsAfter, publish } = world
   answerWith(

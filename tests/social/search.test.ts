@@ -114,7 +114,7 @@ it('searches only the library, not social content, by default and for AI assista
   await expect(bo.call('search.find', { q: 'x', in: 'posts', starred: true })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('adds stored social data to the search index in the background after a start', async () => {
+it('rebuilds the search index of social content after a restart when the index was emptied', async () => {
   await settled(ada, bo)
   const { length } = await rows('record_text')
   await bo.context.writer.execute([{ sql: 'DELETE FROM record_text', parameters: [] }])

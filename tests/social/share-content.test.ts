@@ -57,14 +57,14 @@ it('shares agent-injected text on request, but does not attribute it to the user
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('counts the selected message parts in a share preview, and includes agent-injected text that was explicitly selected', async () => {
+it('includes agent-injected text in a share preview when the user explicitly selects it', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })
   expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
 })
 
-it('keeps agent-injected text hidden when its opening part is omitted from a share, also after the share is edited', async () => {
+it('leaves all of an agent-injected reminder out of a share when the user omits only the part that opens it', async () => {
   const [conversation] = items as [ConversationId]
   const { items: units } = await ada.call('conversations.units', { conversation })
   const unitOf = (words: string) => units.find(({ text }) => text.includes(words)) as (typeof units)[number]
@@ -77,7 +77,7 @@ it('keeps agent-injected text hidden when its opening part is omitted from a sha
   await ada.call('shares.revoke', { share })
 })
 
-it('leaves out a share’s title when it repeats a question that was omitted', async () => {
+it('does not reveal an omitted question through the share’s title when the title repeats that question', async () => {
   const title = 'Is this rash serious?'
   const { id } = await ada.call('library.capture', { title, text: `${title}\n\nHow do I prune roses?` })
   const { items: units } = await ada.call('conversations.units', { conversation: id })

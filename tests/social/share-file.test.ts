@@ -39,7 +39,7 @@ it('writes a share file with exactly the previewed content, which leaks no redac
   await expect(save({ digest: 'other' })).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('imports a signed share file once, with its author and picture', async () => {
+it('creates one conversation, with the verified author and the image, when a signed share file is imported twice', async () => {
   const html = await save({ withName: true })
   for (const copy of [html, html.replaceAll('\n', '\r\n')]) await importInto(reader, 'tides.html', copy)
   const [conversation, ...others] = await conversationsOf(reader)

@@ -37,7 +37,7 @@ async function waysIn(node: SocialNode, id: string) {
   ])
 }
 
-it('sends exactly the preview: redacted, without system prompts or image metadata', async () => {
+it('gives a share’s recipient exactly the previewed content: redacted, and without system prompts or image metadata', async () => {
   const photo = Buffer.concat([await readFile('resources/package/icons/32x32.png'), Buffer.from('GPS 38.7')])
   const turn = (id: string, parent: string | null, role: string, ...parts: unknown[]) => ({
     id,
@@ -111,7 +111,7 @@ it.each([false, true])(
   },
 )
 
-it('lets circle admins invite, does not let viewers post, and rotates a circle’s key when it is too old', async () => {
+it('lets a circle member invite people only after becoming an admin, and refuses a post from a member with the viewer role', async () => {
   const circle = await circleOf(ada, 'Roles', [bo])
   const invite = () => bo.call('circles.invite', { circle, who: cy.address, role: 'viewer' })
   await expect(invite()).rejects.toMatchObject({ code: 'forbidden' })
@@ -146,7 +146,7 @@ it('serves a link share with a limit of two views to exactly two of five simulta
   expect(responses.map(({ status }) => status).sort()).toEqual([200, 200, 404, 404, 404])
 })
 
-it('delivers no share before consent is given, and asks again when the content changes', async () => {
+it('withholds a share until the person whose consent it needs agrees, and withholds it again when its text is edited', async () => {
   const share = await publish(ada, 'Joint work', { people: [bo.did] }, { stakeholders: [cy.did] })
   expect([await has(bo, share), await waysIn(bo, share)]).toEqual([false, 0])
   await cy.call('consents.answer', { share, answer: 'granted' })
@@ -172,7 +172,7 @@ it('warns that a person mentioned in a draft will see it', async () => {
   expect((await ada.call('shares.preview', { share: id })).stakeholders).toMatchObject([{ reachable: true }])
 })
 
-it('previews and edits the policy of a share whose conversation was deleted', async () => {
+it('can still preview a share and change its audience after its source conversation is deleted', async () => {
   const { id: conversation } = await ada.call('library.capture', { text: 'Soon gone' })
   const share = await publish(ada, 'Kept', { people: [bo.did] }, { items: [conversation] })
   await ada.call('conversations.delete', { conversation })

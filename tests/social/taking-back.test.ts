@@ -116,7 +116,7 @@ it('removes the quote of someone else’s post when they redact the quoted text'
   await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
 })
 
-it('stays under 60% of the account’s quota when large shares arrive from others, and still lists them all in the feed', async () => {
+it('keeps a recipient’s storage use under 60% of their quota when large shares arrive, and lists them all in the feed', async () => {
   await using world = await startChain()
   const { bo, cy, publish, settle } = world
   const { context } = nodeOf(cy)

@@ -18,7 +18,7 @@ afterAll(async () => {
   expect([...ada.errors, ...bo.errors]).toEqual([])
 })
 
-it('streams a Create activity for each post, and skips revoked posts when the stream resumes after a restart', async () => {
+it('streams a Create activity for each post, and replays missed posts, except revoked ones, to a client that reconnects', async () => {
   using own = await liveOf(ada, ['activity'])
   using live = await liveOf(bo, ['activity'])
   const id = await publish(ada, 'First')

@@ -27,7 +27,7 @@ it('never sends the recovery phrase over plain HTTP to another machine', () => {
   expect(parseHostAddress('https://vivim.example.org/#join=ab-c')).toEqual({ origin: 'https://vivim.example.org', code: 'ab-c' })
 })
 
-it('opens a backup only with its owner’s phrase, and detects damage', async () => {
+it('refuses a backup that is damaged, or that is opened with anyone else’s recovery phrase, even the server operator’s', async () => {
   const [user, other] = [await signUp(host.url, await newCode()), await signUp(host.url, await newCode())]
   const operatorPhrase = (await host.call('account.phrase', {})).phrase
   const own = join(host.data, 'own.backup')

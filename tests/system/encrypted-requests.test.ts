@@ -45,7 +45,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-it('sends no encrypted request under a key that the paired node did not sign', async () => {
+it('refuses to send a request when the server’s encryption key is not signed by the paired node', async () => {
   const asked: unknown[] = []
   const swapping: Fetch = async (path) => {
     asked.push(path)
@@ -86,7 +86,7 @@ it('refuses to pair a device that expects a different node', async () => {
   expect(claimed?.instance).toBe(instance)
 })
 
-it('rejects a forged error, and a response that belongs to another request', async () => {
+it('rejects an unencrypted error response, and an encrypted response that is replayed from an earlier request', async () => {
   let earlier: ArrayBuffer | undefined
   const repeating: Fetch = async (path, init) => {
     if (path !== encryptedPath) return await plain(path, init)
@@ -129,7 +129,7 @@ it('uploads a file after renewing an expired token, and downloads an export, thr
   expect(Buffer.from(file.subarray(-22, -18)).toString('hex'), 'the end of a ZIP file').toBe('504b0506')
 })
 
-it('authenticates requests on a libp2p stream, and gives them no local privileges', async () => {
+it('requires a token for requests over libp2p, and refuses them the recovery phrase and /metrics', async () => {
   await expect.poll(async () => (await http.json('network.status')).addresses).not.toEqual([])
   const target = targetOf((await http.json('network.status')).addresses[0])
   await using peer = await barePeer()

@@ -45,7 +45,7 @@ it('logs and counts a failed import, backup and sign-in, without logging content
   expect(output).not.toMatch(/walnut|did:key|#link=/)
 })
 
-it('adds --data to the commands it suggests, and fails “account phrase” on a missing data directory without creating it', async (test) => {
+it('includes the --data option in suggested commands, and does not create a missing data directory for “account phrase”', async (test) => {
   await requires(test, 'terminal')
   expect((await http.json('status.get')).commandOptions).toBe(` --data ${machine.data}`)
   const awkward = "/srv/it's $HOME"

@@ -10,7 +10,9 @@ import { answersOk, createService, freePort, programPath, until } from '../../re
 import { requiresPrograms } from '../kit/requires.ts'
 import { startEtcd } from '../kit/services/etcd.ts'
 
-it('creates the database, and promotes the synchronous replica when the primary stops', { timeout: 300_000 }, async (context) => {
+it('creates the database in a Patroni cluster, and promotes the synchronous replica when the primary stops', {
+  timeout: 300_000,
+}, async (context) => {
   requiresPrograms(context, ...postgresPrograms, 'psql', 'patroni', 'etcd', 'haproxy')
   await using cleanup = new AsyncDisposableStack()
   const user = unprivilegedUser()

@@ -35,7 +35,7 @@ it('suggests sslrootcert when the database’s certificate is from a private aut
   })
 })
 
-it('reports a refused database connection without its address', async () => {
+it('leaves the database’s IP address out of the error message when the connection is refused', async () => {
   const error = await open(await freePort()).catch((reason) => reason)
   expect(error.detail).toContain('The connection was refused')
   expect(error.detail).not.toContain('127.0.0.1')

@@ -34,7 +34,7 @@ it('keeps a revoked node’s offline writes, even a note on a deleted conversati
   }
 })
 
-it('requires a second account’s own recovery phrase after a backup with two accounts is restored', async () => {
+it('refuses to open the second account of a restored backup when only the first account’s recovery phrase was given', async () => {
   await using lost = await newMachine()
   await using restored = await newMachine()
   await lost.serve()

@@ -47,7 +47,7 @@ async function getOverPipe(path: string) {
   return (await windows.script(`require('node:http').get(${request}, (answer) => answer.pipe(process.stdout))`)).json()
 }
 
-it('starts in the user’s profile with its keys in the Credential Manager, and answers on a named pipe', async () => {
+it('runs on Windows with its keys in the Credential Manager instead of a file, and answers requests on a named pipe', async () => {
   expect((await windows.script('console.log(process.platform, process.versions.node)')).stdout).toMatch(/^win32 24\./)
   expect(await readdir(windows.pathOf(data))).not.toContain('keychain.json')
   expect(JSON.stringify(await getOverPipe('status'))).toContain('Windows Credential Manager')
@@ -116,7 +116,7 @@ it('exchanges a post and a reply with a Linux node over libp2p', async () => {
   await expect.poll(async () => JSON.stringify(await ask('feed', 'show', post.id)), longPoll).toContain('En été.')
 })
 
-it('exports a library that another store imports', async () => {
+it('imports an exported library into a second data directory on Windows, where a search finds as many results', async () => {
   await windows.vivim(['export', `${documents}\\tout.zip`])
   const other = ['--data', `${documents}\\importé`]
   await windows.vivim(['import', `${documents}\\tout.zip`, ...other])
