@@ -38,7 +38,7 @@ const access = (tokens: string[]): TokenProvider => ({
 })
 
 describe('an API request', () => {
-  it('takes its URL from the API method’s definition, and is never cached by the browser', async () => {
+  it('is sent to the URL in the API method’s definition, with browser caching turned off', async () => {
     const { fetch, requests } = server([200, { name: 'x', more: 1 }])
     expect(await requestJson(fetch, method, { id: 'a/b', q: 'c d' }, 'token')).toEqual({ name: 'x' })
     const [request] = requests
@@ -55,7 +55,7 @@ describe('an API request', () => {
     expect(requests[0]?.headers.get('authorization')).toBeNull()
   })
 
-  it('fails with the node’s error, or with “internal” or “unavailable” when the response is invalid', async () => {
+  it('throws the node’s error code, or “internal” or “unavailable” when there is no valid response', async () => {
     const failing = async (status: number, body: unknown) =>
       await requestJson(server([status, body]).fetch, accounts['account.get'], {}).catch((error: unknown) => error)
     expect(await failing(409, { code: 'conflict', detail: 'Twice.' })).toMatchObject({ code: 'conflict', detail: 'Twice.' })
@@ -89,7 +89,7 @@ describe('an API request', () => {
 it.each([
   ['four-random-test-words.trycloudflare.com', 'POST'],
   ['vivim.example.org', 'GET'],
-])('opens the event stream on the host %s with an HTTP %s request', async (hostname, verb) => {
+])('opens the event stream of a page served from %s with an HTTP %s request', async (hostname, verb) => {
   vi.stubGlobal('location', { hostname })
   onTestFinished(() => void vi.unstubAllGlobals())
   const fetch: Fetch = async (_, init) => new Response(`event: ready\ndata: {"stream":"${init?.method}"}\n\n`)

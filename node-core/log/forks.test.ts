@@ -42,7 +42,7 @@ const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
 describe('a forked event chain (two events with one sequence number)', () => {
-  it('gives two nodes the same content and Merkle root in whatever order its events arrived', async () => {
+  it('gives two nodes the same content and Merkle root, even when they receive its events in different orders', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
@@ -75,7 +75,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     for (const one of [store, second]) expect(await problems(one)).toEqual([])
   }, 120_000)
 
-  it('gives the same database rows when both branches contain the same change at the same time', async () => {
+  it('gives two nodes the same tag rows when they receive two branches that add the same tag in opposite orders', async () => {
     const other = await otherDevice(store, 1)
     const tails = [behind(other, other.grant, 'same'), behind(other, other.grant, 'same')]
     await give(store, [other.grant, ...tails])
@@ -83,7 +83,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('has its second branch stored in full when another node relays it, but only its first event when the forked device sends it', async () => {
+  it('has the rest of its second branch rejected when sent by the forked device, but stored when relayed by another node', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -148,7 +148,7 @@ describe('an event that reports another device’s forked chain', () => {
 })
 
 describe('a device whose event chain has forked', () => {
-  it('keeps the changes of both branches when it is revoked, and its later events are rejected', async () => {
+  it('can be revoked without losing the changes that it made on either branch', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])

@@ -37,7 +37,7 @@ const signed = async (other: Other, of = store) =>
     .map(({ envelope }) => isSigned(envelope))
 
 describe('a sequence of events covered by one signature', () => {
-  it('is stored with only its last signature, and still verifies after syncing on to two more nodes', async () => {
+  it('is stored with only the last event’s signature, and still verifies after it is copied to a second and third node', async () => {
     const other = await otherDevice(store, 1)
     const third = await secondNode(store, 'third')
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
@@ -71,7 +71,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not authenticate events that are not hash-linked from its newest event', async () => {
+  it('does not make a forged event valid when that event is inserted between two genuine ones', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant])
     const [one] = several(other, 1) as [MadeEvent]
@@ -114,7 +114,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('is sent from the first missing event when the requester already has its start', async () => {
+  it('is sent from event 4 onward to a node that already has events 1 to 3', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant, ...several(other, 6)])
     const [first] = await eventsOf(store, { [other.did]: 3, [store.account.did]: 1, [store.account.device]: 1 })

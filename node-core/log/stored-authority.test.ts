@@ -90,7 +90,7 @@ describe('device authorization in a stored log', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('marks no table for a rebuild when a revocation invalidates no event, and rejects that device’s later writes', async () => {
+  it('needs no rebuild of derived tables when a device is revoked without invalidating any of its events', async () => {
     await edit('kept')
     await revokeByRoot(await head())
     expect(await store.writer.outdated(store.account.id)).toEqual([])
@@ -103,7 +103,7 @@ describe('device authorization in a stored log', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('treats event N as invalid when a revocation names N as the last valid event but gives the wrong id for it', async () => {
+  it('ends at event N - 1 when a revocation names event N as the last valid one but gives the wrong id for it', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

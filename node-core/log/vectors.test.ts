@@ -25,7 +25,7 @@ const owner = vectors.owner as Did
 const { events } = vectors
 
 describe('the test vectors in envelope.json', () => {
-  it('use the account in keys.json, and the DIDs derived from their root and device keys', () => {
+  it('contain the same account DID as keys.json, and DIDs that match their root and device keys', () => {
     expect(owner).toBe(keys.account.did)
     expect(didOf(root)).toBe(owner)
     expect(didOf(device)).toBe(vectors.device)

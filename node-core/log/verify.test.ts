@@ -167,7 +167,7 @@ describe('verifying a log', () => {
     expect(await codes()).toEqual(expected)
   })
 
-  it('reports errors for an event with a changed header byte, and for two events whose positions were swapped', async () => {
+  it('finds errors when a byte of an event’s header was changed, or when two events were swapped in the log', async () => {
     const rows = await store.reader.all<{ position: number; envelope: Uint8Array; id: Uint8Array }>(
       'SELECT position, envelope, id FROM event ORDER BY position',
     )

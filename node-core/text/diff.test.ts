@@ -10,7 +10,7 @@ const changed = (text: string, edits: ReturnType<typeof differences>): string =>
   )
 
 describe('the difference of two texts', () => {
-  it('transforms one text into the other without splitting a character', () => {
+  it('is a list of edits that turns the first text into the second without splitting a surrogate pair', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '.', '\n', '👩‍💻', '🔥', '🔦', '語', '木'), maxLength: 25 })
     fc.assert(
       fc.property(text, text, (before, after) => {
@@ -38,7 +38,7 @@ describe('the difference of two texts', () => {
     expect(wordsOf('one two', 'one new two')).toEqual([['', 'new ']])
   })
 
-  it('is one large change when 30,000 consecutive words all differ', () => {
+  it('is a single edit when 30,000 consecutive words all differ', () => {
     const [before, after] = ['a', 'b'].map(
       (letter) => `same ${Array.from({ length: 30_000 }, (_, n) => letter + n).join(' ')} end`,
     )

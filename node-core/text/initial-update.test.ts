@@ -21,7 +21,7 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('a text’s initial Yjs update', () => {
-  it('matches what Yjs encodes', () => {
+  it('has the same bytes that Yjs encodes for a new document with that text and client id', () => {
     fc.assert(
       fc.property(client, fc.string({ unit: 'binary', maxLength: 300 }), (who, words) => {
         const doc = new Y.Doc()
@@ -51,7 +51,7 @@ describe('a text’s initial Yjs update', () => {
     )
   })
 
-  it('uses a different client id for different text or a different note, so they never collide', () => {
+  it('gets a different Yjs client id when the text or the note id differs', () => {
     fc.assert(
       fc.property(note, note, (id, other) => {
         expect(firstClient(id, 'a')).not.toBe(firstClient(id, 'ab'))

@@ -14,15 +14,18 @@ it('loads only uncached keys, and loads each key once when concurrent readers re
   expect(load.mock.calls).toEqual([[['a', 'b']], [['c']]])
 })
 
-it.each(['delete', 'clear'] as const)('does not cache a value whose load overlapped a call to %s', async (outdate) => {
-  const { cache } = cacheOf()
-  const slow = Promise.withResolvers<string>()
-  const early = cache.get(1, 'a', () => slow.promise)
-  cache[outdate](1, 'a')
-  const late = cache.get(1, 'a', async () => 'new')
-  slow.resolve('old')
-  expect([await early, await late, await cache.get(1, 'a', async () => 'again')]).toEqual(['old', 'new', 'new'])
-})
+it.each(['delete', 'clear'] as const)(
+  'does not cache a value that was still loading when the cache’s %s() method was called',
+  async (outdate) => {
+    const { cache } = cacheOf()
+    const slow = Promise.withResolvers<string>()
+    const early = cache.get(1, 'a', () => slow.promise)
+    cache[outdate](1, 'a')
+    const late = cache.get(1, 'a', async () => 'new')
+    slow.resolve('old')
+    expect([await early, await late, await cache.get(1, 'a', async () => 'again')]).toEqual(['old', 'new', 'new'])
+  },
+)
 
 it('clears one account’s cached values and keeps the other accounts’', async () => {
   const { cache } = cacheOf()

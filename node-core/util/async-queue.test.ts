@@ -28,7 +28,7 @@ it('resolves a pending read with the next queued value, and ends the read when i
   expect((await second).done).toBe(true)
 })
 
-it('passes already queued and later values to a callback, and none after the queue ends', () => {
+it('calls the consumer’s callback with each value added before the queue ends, and with none added afterwards', () => {
   const queue = createAsyncQueue<string>(2, 'end')
   const seen: string[] = []
   queue.put('waiting')

@@ -4,7 +4,7 @@ import { createRateLimiter } from './rate-limiter.ts'
 const stopped = { now: () => 0 }
 
 it.each([1000, -1000])(
-  'stops refusing a key that exceeded its per-second rate limit once the clock has moved by %i ms',
+  'allows requests again after a per-second rate limit was exceeded, once the clock has moved by %i ms',
   (moved) => {
     let now = 0
     const allow = createRateLimiter({ now: () => now }, 2, 1000)
@@ -16,7 +16,7 @@ it.each([1000, -1000])(
   },
 )
 
-it('refuses new rate-limit keys for an account that already has 10,000, without affecting other accounts', () => {
+it('refuses a request under a new rate-limit key when its account already has 10,000 keys, but not for other accounts', () => {
   const allow = createRateLimiter(stopped, 5)
   for (let image = 0; image < 10_000; image++) allow('busy', `image ${image}`)
   expect(allow('busy', 'new image')).toBe(false)

@@ -34,7 +34,7 @@ it('asks before leaving the page with an unsaved draft', () => {
   expect(goes()).toBe(true)
 })
 
-it('removes only the saved text from a draft, and keeps what was typed while it was being saved', () => {
+it('keeps text typed into a draft while a save was in progress, and removes the part that was saved', () => {
   const drafts = createDrafts(browser, new EventTarget())
   drafts.write('note', 'Buy limes\nand call')
   drafts.markSaved('note', 'Buy limes')

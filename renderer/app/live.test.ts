@@ -65,7 +65,7 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
 }
 
 describe('the tabs of one browser', () => {
-  it('share one event stream, and another tab resumes it from the last event id when the owning tab closes', async () => {
+  it('share one event stream, which a second tab resumes from the last event id when the tab that opened it closes', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))

@@ -63,7 +63,7 @@ describe('a browser tab’s saved scroll positions', () => {
     expect(() => clearEntryPositions('here', refused)).not.toThrow()
   })
 
-  it('ignore invalid stored data, and stay in memory when storage is unavailable', () => {
+  it('are not loaded from invalid stored data, and are kept in memory when storage is unavailable', () => {
     fc.assert(
       fc.property(
         fc.oneof(

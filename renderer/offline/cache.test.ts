@@ -104,14 +104,14 @@ describe('the offline cache', () => {
     expect(await held.part(idOf(2), 'path')).toBeUndefined()
   })
 
-  it('keeps every tag when several cache instances add tags to one conversation concurrently', async () => {
+  it('loses no tag when three cache instances each add a tag to the same conversation concurrently', async () => {
     await held.put(wholeOf(1), 1)
     const tags = ['one', 'two', 'three'].map((tag) => ({ target: idOf(1), tag, time: 1 }))
     await Promise.all(tags.map((tag) => createOfflineCache(database).change(idOf(1), 'tags', (all) => [...all, tag])))
     expect((await held.part(idOf(1), 'tags'))?.map(({ tag }) => tag).sort()).toEqual(['one', 'three', 'two'])
   })
 
-  it('evicts least recently used conversations first, starred ones last, and never those with unsynced changes', async () => {
+  it('evicts the least recently used conversations when full, keeping starred ones longest and unsynced ones always', async () => {
     for (const n of [1, 2, 3, 4]) await held.put(wholeOf(n, { starred: n === 1 }), n)
     const [row] = await held.rows()
     const one = row?.size ?? 0

@@ -63,7 +63,7 @@ describe('sync events signed in the browser', () => {
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('omit a dependency on another device’s event that this device’s previous event already listed', async () => {
+  it('do not repeat a dependency that the browser’s previous event already listed', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -75,7 +75,7 @@ describe('sync events signed in the browser', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('list only one dependency on a device that has signed two conflicting event histories', async () => {
+  it('depend on only one of the two latest events of a device whose event history has forked', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))

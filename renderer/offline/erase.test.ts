@@ -116,7 +116,7 @@ describe('the content of a change kept in the browser’s sync outbox', () => {
     expect(await kept()).toEqual([null, 'library.note-written', null, null, null])
   })
 
-  it('is erased when its note was deleted while the browser was long offline, but not when the note was only compacted', async () => {
+  it('is erased when its note was deleted during a long offline period, but kept when the note’s edits were only merged', async () => {
     const [one, other] = [await writeNote(null), await writeNote(null, 'begin')]
     await meet()
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })

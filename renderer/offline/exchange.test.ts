@@ -107,7 +107,7 @@ describe('offline changes that the node rejects as dated in the future', () => {
         }
       : { heads: [], merkleRoot: new Uint8Array(32) }) as Call
 
-  it('are signed again, and none is lost wherever closing the page interrupts the signing', async () => {
+  it('all stay queued when the page closes at any point while they are being signed again', async () => {
     const signer = await newSigner()
     const cursor = { epoch: encoded(1), seq: 1 }
     const words = ['one', 'two', 'three', 'four']

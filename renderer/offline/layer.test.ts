@@ -113,7 +113,7 @@ const write = (text: string) => layer.client.call(notes['notes.create'], { text 
 const written = async () => (await store.call('notes.list', { limit: 50 })).items.map(({ text }) => text)
 const allSent = () => figures?.away === false && figures.waiting === 0
 
-it('sends a note to the node after a running cache refresh ends, when it was saved offline during that refresh', async () => {
+it('sends a note that was saved offline during a cache refresh to the node once the refresh ends', async () => {
   const continues = Promise.withResolvers<void>()
   meanwhile = (name) => (name === 'conversations.list' ? continues.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
@@ -198,7 +198,7 @@ it('queues a new note locally within six seconds when a running sync hangs, and 
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('refetches the note list after an interrupted sync or another tab’s sync, but not after a sync without changes', async () => {
+it('refetches the note list only when it may be outdated, such as after an interrupted sync or a sync in another tab', async () => {
   const brought = async () => {
     asked = []
     layer.retry()

@@ -117,7 +117,7 @@ describe('a conversation in the offline cache', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('stays marked as stale when the page closed right after the node accepted a local change to it', async () => {
+  it('is marked for refetching even if the page closes just after the node accepts a local change to it', async () => {
     const target = { conversation: fromBase32(store.idOf(one)) }
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }

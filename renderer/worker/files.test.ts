@@ -6,18 +6,18 @@ const files = new Set(['/index.html', '/assets/index-1.js', '/icon.svg'])
 const asked = (path: string, mode = 'navigate', method = 'GET') => fileFor({ method, mode, url: origin + path }, origin, files)
 
 describe('the service worker’s file lookup', () => {
-  it('returns the app page for any screen’s URL', () => {
+  it('returns /index.html for the URL of an app screen, such as /search', () => {
     for (const path of ['/', '/c/abc?unit=x', '/search', '/settings/offline', '/import/x', '/help#keys'])
       expect(asked(path), path).toBe('/index.html')
   })
 
-  it('returns the built file for an asset', () => {
+  it('returns an asset’s own path when the build contains it, and undefined when it does not', () => {
     expect(asked('/assets/index-1.js', 'cors')).toBe('/assets/index-1.js')
     expect(asked('/icon.svg', 'no-cors')).toBe('/icon.svg')
     expect(asked('/assets/gone.js', 'cors')).toBeUndefined()
   })
 
-  it('returns nothing for the node’s own routes', () => {
+  it('returns undefined for URLs that the node must answer, such as /api/v1/sync', () => {
     for (const path of ['/api/v1/conversations', '/api/v1/sync', '/.well-known/did.json', '/actor/x/did.json', '/metrics']) {
       expect(asked(path), path).toBeUndefined()
       expect(asked(path, 'cors'), path).toBeUndefined()

@@ -141,7 +141,7 @@ it('serves a killed node’s accounts from the other nodes, and their WebSocket 
   await cluster.proxy.healthy('nodes', 3)
 })
 
-it('moves an account from a paused process to another, and keeps accepting writes when the paused one resumes', async () => {
+it('moves an account from a paused process to another, and the cluster still accepts writes after the first resumes', async () => {
   const paused = await holderOf(author)
   paused.service.pause()
   // These wait in the paused process's socket buffers.

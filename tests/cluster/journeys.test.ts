@@ -41,7 +41,7 @@ async function run(node: SocialNode, step: 'doctor.verify' | 'doctor.rebuild'): 
   return problems
 }
 
-it('imports, searches, edits, deletes and rebuilds with the same results on SQLite and PostgreSQL', async () => {
+it('returns the same lists and search results on SQLite and PostgreSQL after imports, edits and a rebuild', async () => {
   const [first, revised] = [await exportZip(), await exportZip(true)]
   async function journey(database: (typeof databases)[number]) {
     await using node = await nodeOn(database)

@@ -125,7 +125,7 @@ it('renews a browser’s session through either process', async () => {
   for (const { url } of [one, two]) expect((await send(url, 'notes.list', {}, renewed.accessToken)).status).toBe(401)
 })
 
-it('refuses a handle that is in use on another process, and allows it once its owner has changed theirs', async () => {
+it('refuses a handle taken by an account on another process, and allows reuse of a handle that its owner gave up', async () => {
   const cy = await newUser(two, one, 'cy')
   await expect(cy.call(one.url, 'profile.set', { handle: 'Ada' })).rejects.toMatchObject({ code: 'already-there' })
   await cy.call(one.url, 'profile.set', { handle: 'cyan' })
@@ -169,7 +169,7 @@ it('accepts forwarded requests only from processes with the master key', async (
   expect((await fetch(`${one.url}/api/v1/accounts`, { headers })).status).toBe(401)
 })
 
-it('rejects a process’s file deletion and keeps the file when another process takes over the account meanwhile', async () => {
+it('does not delete a file when another process takes over its account just before the deletion', async () => {
   const account = await one.context.host.create()
   const { id } = await one.context.blobs.put(account.did, inPieces(Uint8Array.of(1)))
   const paused = await openFsBlobs({

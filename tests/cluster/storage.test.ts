@@ -112,7 +112,7 @@ describe('account leases in a cluster', () => {
   const setKey = (name: string): string =>
     `INSERT INTO keychain_entry VALUES ('${name}', 'a') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`
 
-  it('stop other processes from changing the account’s row or its device keys, but let them change its quota', async () => {
+  it('stop a process without the lease from deleting the account or changing its device keys, but not from setting its quota', async () => {
     const { one, two } = await withAccount()
     for (const text of [setKey('device:new'), setKey('node:laptop'), 'UPDATE account SET quota = 5']) await two.run(text)
     const entries = ['device:laptop', 'device:old', 'node:laptop', 'tls:laptop', 'tls:old']
@@ -126,7 +126,7 @@ describe('account leases in a cluster', () => {
     }
   })
 
-  it('pass a lease check, which returns the time left, only for their holder and only until they expire', async () => {
+  it('return their remaining time when checked by the holder, and fail the check for other processes or after expiry', async () => {
     const { url, one, two } = await withAccount()
     const ada = 'ada' as Did
     expect(await leaseCheck(one.storage, 'one')(ada)).toSatisfy((left: number) => left > 400_000 && left <= 600_000)
@@ -147,7 +147,7 @@ describe('account leases in a cluster', () => {
     }
   })
 
-  it('change holder only after the old holder’s open transaction ends, and its next write fails', async () => {
+  it('cannot be taken over while the old holder has an open transaction, and block its writes after the takeover', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -175,7 +175,7 @@ describe('account leases in a cluster', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([])
   })
 
-  it('block writes after the database connection is lost during a transaction, until storage.resume() is called', async () => {
+  it('block a process’s writes after it loses its database connection mid-transaction, until storage.resume() is called', async () => {
     const url = await emptySchema()
     let uncertain = 0
     const one = await member(url, 'one', { onUncertainCommit: () => uncertain++ })
@@ -191,7 +191,7 @@ describe('account leases in a cluster', () => {
     expect(await one.run(insert(7, 1))).toEqual({ changes: 1 })
   })
 
-  it('prevent a new release from migrating the database while another process is running', async () => {
+  it('prevent a newer version of the app from migrating the database while another process is running', async () => {
     const url = await emptySchema()
     const one = await member(url, 'one')
     await one.leases.acquire(7)
@@ -235,7 +235,7 @@ describe('the PostgreSQL schema', () => {
     expect((await sql(url, triggers)).flatMap(Object.values)).toEqual(['fence_account', 'fence_delete', 'fence_write'])
   })
 
-  it('prepares every statement that SQLite prepares, with the same column names', async () => {
+  it('accepts the SQL statements in the source code that are valid on SQLite, with the same result column names', async () => {
     const sqlite = new Database(':memory:')
     for (const step of productMigrations) if ('sql' in step) sqlite.exec(step.sql)
     const client = new pg.Client((await postgres.clusterSettings()).databaseUrl)

@@ -72,7 +72,7 @@ it('retries a failing host once per back-off period, without delaying deliveries
   expect(await pass(1000)).toEqual(['dead@a', 'one@a', 'two@a'])
 })
 
-it('keeps a 15-day-old queued message after its first failed delivery, and gives up after a day of further failures', async () => {
+it('abandons an undeliverable message only after a day of failed attempts, even if it was queued 15 days ago', async () => {
   await using store = await testStore()
   const { add, pass } = manualQueue(store)
   await add('dead1@a', 'dead2@a')
@@ -82,7 +82,7 @@ it('keeps a 15-day-old queued message after its first failed delivery, and gives
   expect(await counts(store)).toEqual({ total: 2, pending: 0 })
 })
 
-it('trims the delivery queue to 100,000 rows, and later deletes the rows of abandoned deliveries', async () => {
+it('trims a delivery queue of 105,000 rows to 100,000, and has deleted the abandoned deliveries three weeks later', async () => {
   await using store = await testStore()
   const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
     INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)

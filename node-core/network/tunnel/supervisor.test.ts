@@ -44,6 +44,6 @@ it('does not restart the tunnel provider during a short outage', async () => {
   expect(await startsAfter(['reachable', ...failures(4), 'reachable', ...failures(4)])).toEqual([0])
 })
 
-it('does not restart a provider whose address was never reachable from this machine', async () => {
+it('does not restart the tunnel provider when its public address has never been reachable from this machine', async () => {
   expect(await startsAfter(failures(20))).toEqual([0])
 })

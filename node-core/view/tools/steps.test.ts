@@ -36,8 +36,9 @@ it.each([
   ['Task', { description: 'Look', prompt: 'Find it' }, { kind: 'agent', task: 'Look', prompt: 'Find it' }],
   ['Edit', { file_path: 7 }, { kind: 'other' }],
   ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
-])('classifies a call to the tool %s as an edit, shell command, plan, subagent or other step', (name, data, step) =>
-  expect(stepOf(call(name, data))).toMatchObject(step),
+])(
+  'chooses how to display a call to the tool %s (such as a file edit or shell command) from its name and input',
+  (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step),
 )
 
 it('never throws when it formats a tool call, for any tool and input', () => {
@@ -54,7 +55,7 @@ it('pairs the results of parallel tool calls by id, and other results in order',
   expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])
 })
 
-it('counts each file that an agent’s tool calls changed once, and ignores failed edits', () => {
+it('counts a file that an agent edited twice as one changed file, and does not count a file whose edit failed', () => {
   const edit = (path: string, id: string) => call('Edit', { path, old_string: before, new_string: after }, id)
   const shell = ['cd app && npm test', 'cat pytest.ini'].map((command) => call('Bash', { command }))
   const units = [edit('a', '1'), edit('a', '2'), edit('b', '3'), result('No match', '3', true), ...shell]

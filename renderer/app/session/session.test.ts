@@ -87,7 +87,7 @@ const pageOf = (fetch: Fetch, kept: { store?: StoredValue<StoredSession>; device
   })
 
 describe('the browser’s sign-in session', () => {
-  it('signs in with a one-time link first, and with its stored non-extractable key on the next page load', async () => {
+  it('is created from a one-time link, and restored on the next page load with a stored non-extractable key', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const first = pageOf(fetch, { store })
@@ -113,7 +113,7 @@ describe('the browser’s sign-in session', () => {
     expect(none.currentState).toEqual({ state: 'signed-out', why: 'link-invalid' })
   })
 
-  it('keeps the existing session when the sign-in link was already used', async () => {
+  it('stays signed in when a sign-in link that was already used is opened again', async () => {
     const { fetch } = server()
     const store = storeInMemory<StoredSession>()
     await pageOf(fetch, { store }).start({ link: secret })
@@ -165,7 +165,7 @@ describe('the browser’s sign-in session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('refuses to sign a sign-in challenge from a different node, and keeps its own session', async () => {
+  it('signs no challenge from a different node, and can still sign in to its own node afterwards', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -218,7 +218,7 @@ describe('the browser’s sign-in session', () => {
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
   })
 
-  it('signs in with the new device key when the key is replaced while a sign-in with the old key is being rejected', async () => {
+  it('retries with the new device key when the old key is replaced during a sign-in that the node rejects', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]

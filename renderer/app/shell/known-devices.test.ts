@@ -24,7 +24,7 @@ const device = (n: number, fields: Partial<Device> = {}): Device => ({
 const reported = (devices: readonly Device[], known: string, own?: Did) =>
   unknownDevices(devices, known, own).map(({ did }) => did)
 
-it('lists every device not seen before for the new-device alert, whatever its authorization time', () => {
+it('includes a previously unseen device in the new-device alert, no matter when it was authorized', () => {
   const before = [device(1), device(2)]
   const known = withKnown('', [didOf(1), didOf(2)], before)
   expect(reported(before, known)).toEqual([])

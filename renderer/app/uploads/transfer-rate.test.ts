@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { rateOf, type Sample, secondsLeft, withSample } from './transfer-rate.ts'
 
-it('computes the upload rate from recent progress only, and returns null when the upload has just started or has stalled', () => {
+it('computes the upload rate from the last few seconds, and returns null for an upload that just started or has stalled', () => {
   let samples: readonly Sample[] = []
   const seen = (at: number, bytes: number) => {
     samples = withSample(samples, { at, bytes })

@@ -4,7 +4,7 @@ import { countFilters, filterInput, libraryDefaults, searchDefaults, toggled } f
 const now = new Date(2026, 2, 31, 15, 30).getTime()
 
 describe('conversation list filters', () => {
-  it('by default hide archived conversations in the library, and hide nothing in search', () => {
+  it('by default exclude archived conversations from the library, but not from search results', () => {
     expect(filterInput(searchDefaults, now)).toEqual({})
     expect(filterInput(libraryDefaults, now)).toEqual({ archived: false })
     expect(countFilters(libraryDefaults, libraryDefaults)).toBe(0)
@@ -18,7 +18,7 @@ describe('conversation list filters', () => {
     expect(toggled(two, 'source', 'chatgpt').source).toEqual(['claude'])
   })
 
-  it('start a date range at local midnight, and include the whole last day of a custom range', () => {
+  it('turn a date range into timestamps from local midnight on its first day to the end of its last day', () => {
     expect(filterInput({ ...searchDefaults, period: 'week' }, now)).toEqual({ from: new Date(2026, 2, 25).getTime() })
     expect(filterInput({ ...searchDefaults, period: 'custom', first: '2026-03-01', last: '2026-03-31' }, now)).toEqual({
       from: new Date(2026, 2, 1).getTime(),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { timeLeft } from './time-left.ts'
 
-it('rounds a remaining time up to tens of seconds, or to whole minutes or hours as it grows', () => {
+it('rounds the time left for display, such as 12 seconds to “20 seconds” and 95 seconds to “2 minutes”', () => {
   const output = [0, 7.9, 8, 12, 54, 55, 89, 95, 3600, 5999, 6000, 40_000]
     .map(timeLeft)
     .map(({ unit, count }) => `${count} ${unit}`)

@@ -26,6 +26,6 @@ it('toggling a message part changes only that part’s selection, and keeps the 
   )
 })
 
-it('omits a deselected message entirely, including its tool calls that are not listed', () => {
+it('leaves a whole message out of a share when all of its selectable parts are deselected', () => {
   expect(withTicks({ items: [conversation] }, all, 'C-2' as MessageId, [])).toEqual({ items: ['C'], omit: ['C-2'] })
 })

@@ -70,7 +70,7 @@ describe('a paginated conversation list', () => {
     )
   })
 
-  it('drops its old items when a reloaded page does not overlap them, so that the list has no gap', () => {
+  it('is replaced by a refetched page that shares no conversation with it, so that the list has no gap', () => {
     const old = newListing({ items: [summary(1, 10), summary(2, 9)], next: 'x' as Cursor })
     const fresh: Page = { items: [summary(3, 20), summary(4, 19)], next: 'y' as Cursor }
     expect(overlaps(old, fresh.items, 0)).toBe(false)

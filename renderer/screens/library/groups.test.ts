@@ -13,7 +13,7 @@ const rows = (times: (number | null)[], firstDay = 1) =>
   ).map((row) => (row.kind === 'item' ? row.at : row.span.of === 'month' ? new Date(row.span.month).toDateString() : row.span.of))
 
 describe('date headings in the conversation list', () => {
-  it('put a conversation dated in a future year under its month instead of “today”', () => {
+  it('show the month, not “today”, for a conversation dated in a future year', () => {
     expect(rows([at(2027, 9, 28), at(2026, 3, 2, 0), at(2026, 3, 1, 8)])).toEqual(['Fri Oct 01 2027', 0, 'today', 1, 2])
   })
 
@@ -51,7 +51,7 @@ describe('date headings in the conversation list', () => {
     ])
   })
 
-  it('start the week on the user’s first weekday', () => {
+  it('show “this week” for last Sunday’s conversation only when the user’s week starts on Sunday', () => {
     expect(rows([at(2026, 2, 29, 1)], 7)).toEqual(['week', 0])
     expect(rows([at(2026, 2, 29, 1)], 1)).toEqual(['Sun Mar 01 2026', 0])
   })

@@ -10,12 +10,14 @@ it.each([
   ['after $n$ years, $(1 + r)^n$', 'after n years, (1 + r)^n'],
   ['\\approx 23.4$ years', '[formula] years'],
   ['both \\(\\pi\\) and \\[x^{2}\\]', 'both [formula] and [formula]'],
-])('converts %j to %j', (text, expected) => expect(readable(text)).toBe(expected))
+])('replaces LaTeX formulas in the search snippet %j with plain text or a placeholder, giving %j', (text, expected) =>
+  expect(readable(text)).toBe(expected),
+)
 
 it.each(['$5 or $6', 'echo "$first\\nand$second"', 'kill $$ now'])('leaves %j unchanged, since it has no formula', (text) =>
   expect(readable(text)).toBe(text),
 )
 
-it('keeps a formula that matched, and moves the highlights after one that did not', () => {
+it('keeps a formula that contains a search match, and shifts its highlight when an earlier formula is replaced', () => {
   expect(readableSnippet({ text: '$\\alpha$ $\\beta$', marks: [[11, 15]] }, '?')).toEqual({ text: '? $\\beta$', marks: [[4, 8]] })
 })

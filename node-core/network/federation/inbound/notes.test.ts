@@ -85,7 +85,7 @@ describe('replying to a remote post', () => {
     ['followers may, and the viewer does not follow', only(`${author}/followers`), [me], false],
     ['anyone may after approval', only(PUBLIC, 'manualApproval'), [me], true],
     ['comments are off', { commentsEnabled: false }, [me], false],
-  ])('is allowed or refused according to the post’s reply policy when %s', (_name, fields, viewer, allowed) => {
+  ])('is allowed only if the post’s reply policy permits the viewer to reply (case: %s)', (_name, fields, viewer, allowed) => {
     expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
   })
 })

@@ -56,7 +56,7 @@ describe('converting HTML from other servers to Markdown', () => {
   })
 
   it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
-    'cuts off the input and outputs at most 200,000 characters when %s is repeated 200,000 times',
+    'truncates HTML that repeats %s 200,000 times, producing at most 200,000 characters',
     (piece) => {
       const markdown = remoteHtmlToMarkdown(`${piece.repeat(200_000)}END`)
       expect(markdown).not.toContain('END')

@@ -26,7 +26,7 @@ it.each(['word ', '"', '𝒳', '#a ', 'www.a.example '])(
   },
 )
 
-it('formats a federated post as its comment, title, link and an excerpt that ends at a paragraph', () => {
+it('renders a federated post as the author’s comment, the title, a link, and an excerpt of whole paragraphs', () => {
   const paragraphs = Array.from({ length: 30 }, (_, n) => answer(`See https://b.example/${n} ${'word '.repeat(30)}end.`))
   const html = portableHtml({ ...post, comment: 'Look', title: 'Tides', units: [prompt('Why?'), ...paragraphs] })
   expect(html).toMatch(

@@ -34,7 +34,7 @@ it.each([
   ['missing', 0],
   ['actor', 1],
 ])(
-  'evicts the oldest cached lookup after 5,001 “%s” URLs, where a failed lookup never evicts a successful one',
+  'caches at most 5,000 lookups of “%s” URLs, and never evicts a successful lookup to cache a failed one',
   async (name, evicted) => {
     const { state, load } = setUp()
     await load('known')

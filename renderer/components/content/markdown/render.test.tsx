@@ -179,7 +179,7 @@ describe('Markdown rendering', () => {
     expect(shown('Here.[^1]\n\n[^1]: ملاحظة')).toMatch(/<div class="[^"]*note[^"]*" dir="rtl">/)
   })
 
-  it('starts a message’s headings at <h3>, and a numbered list at its own first number', () => {
+  it('renders a message’s top-level heading as <h3>, and numbers a list that begins with “7.” from 7', () => {
     expect(shown('# a')).toMatch(/^<h3 /)
     expect(shown('## a\n\n#### b\n\n## c\n\n> ### d\n\n# e').match(/<h\d/g)).toEqual(['<h3', '<h4', '<h3', '<h4', '<h3'])
     const steps = '# a\n\n## b\n\n### c\n\n#### d\n\n##### e'

@@ -39,7 +39,7 @@ describe('find in conversation', () => {
     const text = 'İstanbul: the CAFÉ\n\t  noir'
     expect(matchRanges(text, 'café noir').map(([from, to]) => text.slice(from, to))).toEqual(['CAFÉ\n\t  noir'])
   })
-  it('finds any string embedded in random text, and every match contains it after case and accent folding', () => {
+  it('finds any query inserted into random text, and each match contains the query, ignoring case and accents', () => {
     const word = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 6 }).filter((text) => folded(text).trim() !== '')
     fc.assert(
       fc.property(word, fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }), (sought, before, after) => {

@@ -8,7 +8,7 @@ const unit = (text: string, kind: Unit['kind'] = 'prose') =>
 const edit = (original: string, text: string, updated = 1) => ({ id: `${updated}`, text, updated, edits: { original } }) as Note
 
 describe('the user’s edit of a message’s text', () => {
-  it('is the one made on the current text, or, if there is none, an older edit reapplied to the current text', () => {
+  it('is reapplied when the original text has changed, unless the user has also edited the changed text', () => {
     expect(versionOf(unit('now'), [edit('before', 'x', 9), edit('now', 'mine')])?.text).toBe('mine')
     expect(versionOf(unit('one two, three'), [edit('one two', 'one 2')])?.text).toBe('one 2, three')
     expect(versionOf(unit('now'), [edit('now', 'now')])).toBeUndefined()

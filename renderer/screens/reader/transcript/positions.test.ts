@@ -25,7 +25,7 @@ describe('the reading position', () => {
     expect(place([80, 2000, 80], 400)).toEqual({ index: 1, above: 220 })
   })
 
-  it('is block index -1 while the page header is in view, and the last content block when scrolled to the end', () => {
+  it('is -1 while the page header is in view, and the index of the last content block when scrolled to the end', () => {
     expect(place([80, 80], 99)).toEqual({ index: -1, above: 99 })
     expect(place([80, 80], 240)).toEqual({ index: 1, above: 60 })
   })

@@ -55,7 +55,7 @@ it('collapses consecutive tool calls, but not a single call or the surrounding t
   expect(kinds(units, [messageId(4)]).slice(0, 7)).toEqual(Array(7).fill('unit'))
 })
 
-describe('transcript rows', () => {
+describe('the row layout of a conversation transcript', () => {
   const units = talk(
     { role: 'user', units: 2 },
     { folded: true, units: 2, author: 'python' },
@@ -127,7 +127,7 @@ describe('transcript rows', () => {
     expect(around([first, second])).toBeUndefined()
   })
 
-  it('returns the same rows in whatever order they are requested, and includes every visible message', () => {
+  it('returns the same row for each index, in whatever order the indexes are requested', () => {
     const output = fc.record({
       role: fc.constantFrom('user' as const, 'assistant' as const, 'tool' as const),
       units: fc.integer({ min: 1, max: 3 }),
