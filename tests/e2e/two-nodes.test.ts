@@ -104,7 +104,7 @@ describe('a second node', () => {
     expect((await a.all('conversations.list')).map(({ id }: { id: string }) => id)).not.toContain(conversation)
   })
 
-  it('frees disk space, like the first node, when something large is deleted', async () => {
+  it('shrinks on disk by over 4 MiB when a large conversation is deleted, and so does the first node', async () => {
     const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
       id: `m${n}`,
@@ -145,7 +145,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('refuses to add the same node twice, and can remove that node and add it again', async () => {
+  it('refuses “device add-node” for a node it already syncs with, but accepts it after “device remove-node”', async () => {
     const { code } = await pairing()
     const again = await second.vivim(['device', 'add-node', there.origin, '--code', code])
     expect([again.code, again.stderr]).toEqual([1, expect.stringContaining('already')])
@@ -189,7 +189,7 @@ describe('a second node', () => {
     expect(items.find(({ name }: { name: string }) => name === 'cut off').state).toBe('active')
   })
 
-  it('receives a note, through the first node, from a third node that was recovered from the phrase and then paired', async () => {
+  it('receives a note that was written on a third node, which is paired only with the first node', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -216,7 +216,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('that wrote a note after its revocation refuses to pair again without --changes, and syncs it with “--changes bring”', async () => {
+  it('needs “--changes bring” to pair again and sync a note that it wrote while it was revoked', async () => {
     // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did

@@ -50,7 +50,7 @@ describe('a watched folder', () => {
     expect(await titles()).toEqual([])
   })
 
-  it('imports its existing and new session files, and one of those imports can be undone', async () => {
+  it('has each existing or new session file imported separately, so undoing one import leaves the other', async () => {
     expect(await json('watch', 'add', 'claude-code')).toMatchObject({ path: join(project, '..'), kind: 'sessions' })
     expect(await until(titles, (now) => now.length === 1)).toEqual(['Warp the loom'])
     await writeFile(join(project, 's2.jsonl'), session('s2', 'Weft and shed'))
@@ -78,7 +78,7 @@ describe('a watched folder', () => {
     expect((await json('watch')).items).toEqual([])
   })
 
-  it('is switched on and off on the page', async (test) => {
+  it('can be added and removed with the buttons on the Import page', async (test) => {
     await requires(test, 'chromium')
     const browser = await launchChromium()
     try {
@@ -103,7 +103,7 @@ describe('a watched folder', () => {
     }
   })
 
-  it('cannot be the node’s data folder or a whole disk, and can be chosen only by the owner on a multi-account node', async () => {
+  it('cannot be the data folder or a whole disk, and cannot be set from a browser session once the node has two accounts', async () => {
     for (const folder of [machine.data, '/', machine.folder])
       expect(await machine.vivim(['watch', 'add', folder])).toMatchObject({ code: 2 })
     const page = await signIn((await machine.done(['link', '--json'])).json().link)

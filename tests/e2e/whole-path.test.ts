@@ -150,7 +150,7 @@ describe('the end-to-end flow from import to export', () => {
     same(await contentOf(there), before)
   })
 
-  it('ends with the node exiting with 0 when stopped, leaving a store with the same conversation and message counts', async () => {
+  it('leaves the stored conversation and message counts unchanged when the node is stopped, and exits with code 0', async () => {
     const before = await http.json('status.get')
     expect(await node.stop()).toBe(0)
     const after = (await machine.done(['status', '--json'])).json()

@@ -61,7 +61,7 @@ describe('a window', () => {
     expect(await page.evaluate(() => document.hasFocus())).toBe(true)
   })
 
-  it('gets the preload’s API, and values that cross the bridge are cloned', async () => {
+  it('lets its page call the API that the preload script exposes, passing callbacks, dates and errors across', async () => {
     const seen = await page.evaluate(async () => {
       const { trial } = globalThis as Trial
       const later = await trial.later([1, { two: 2n }])
@@ -115,7 +115,7 @@ describe('a window', () => {
     expect(reported).toEqual(['hello', 2, 3])
   })
 
-  it('can stream a response from the app’s protocol handler and post a body to it, and the handler sees aborted requests', async () => {
+  it('lets its page stream from, post to and abort requests to the app’s custom protocol handler', async () => {
     const seen = await page.evaluate(async () => {
       const stop = new AbortController()
       const { body } = await fetch('/stream', { signal: stop.signal })
@@ -143,7 +143,7 @@ describe('a window', () => {
     expect(await received('looked')).toHaveLength(1)
   })
 
-  it('provides the paths of chosen or dropped files', async () => {
+  it('gives its page the disk path of a file that the user chooses or drops', async () => {
     const path = join(folder, 'chosen.txt')
     await writeFile(path, 'x')
     expect((await stat(path)).size).toBe(1)
@@ -170,7 +170,7 @@ describe('a window', () => {
   })
 
   // The last on this page: soon after an address of a scheme that it does not know, Chromium lets no input reach it.
-  it('lets the app block navigation and decide what new windows open', async () => {
+  it('stays on its page when the app blocks a navigation, and sends new-window links to the system browser', async () => {
     await page.evaluate(() => location.assign('https://example.org/away'))
     await expect.poll(() => received('will-navigate')).toContain('https://example.org/away')
     await page.click('#out')
@@ -191,7 +191,7 @@ describe('a window', () => {
     ).toEqual([])
   })
 
-  it('reloads as a new page after its process has died', async () => {
+  it('loads its page again after its renderer process crashes', async () => {
     const [before] = await app.drive.windows()
     await app.drive.crashRenderer(1)
     await expect.poll(async () => (await app.drive.windows())[0]?.target).not.toBe(before?.target)
@@ -228,7 +228,7 @@ describe('Electron features outside the page', () => {
     await expect.poll(() => received('child ended')).toEqual([9])
   })
 
-  it('the app runs as a single instance, and quits on request', async () => {
+  it('a second launch passes its arguments to the running app and exits, and File → Quit exits the app with code 0', async () => {
     const second = await start(['--hand-over'])
     await new Promise((resolve) => second.process.once('exit', resolve))
     // Chromium puts what begins with “-” before the rest.

@@ -31,7 +31,7 @@ it('keeps registry URLs out of the lockfile', () => {
   expect(Object.entries(lock.packages).filter(([, entry]) => entry.resolved !== undefined)).toEqual([])
 })
 
-it('locks the optional packages of every platform, so that a clean install is accepted everywhere', () => {
+it('has a lockfile entry for every optional dependency, including those for other platforms', () => {
   const missing = Object.entries(lock.packages).flatMap(([path, entry]) =>
     Object.keys(entry.optionalDependencies ?? {}).filter(
       (name) => !(`${path}/node_modules/${name}` in lock.packages) && !(`node_modules/${name}` in lock.packages),

@@ -13,7 +13,7 @@ it('installs micromamba, which GitHub’s runners lack, in the jobs that run the
   for (const job of installing) expect(job).toMatch(/setup-micromamba.*ci-debian\.sh/s)
 })
 
-it('builds the headless package and the installers on a tag, and keeps their checksums', () => {
+it('has a release workflow that builds the headless package and installers, with SHA-256 checksums, on a version tag', () => {
   const release = read('.github/workflows/release.yml')
   expect(release).toContain('tags: ["v*"]')
   expect(release).toMatch(

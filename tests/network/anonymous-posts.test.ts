@@ -164,7 +164,7 @@ it('refuses an anonymous post from a removed member, and gives a viewer no posti
   expect((await textsAt(owner)).slice(0, 3)).toEqual(['From the owner', 'Still a member', 'Proved'])
 })
 
-it('answers “too-many-requests” after repeated invalid membership proofs, but “proof-invalid” if the circle key is wrong', async () => {
+it('answers “too-many-requests” to a sender of many invalid anonymous posts only if the sender has the circle’s key', async () => {
   const junk = { salt: toBase32(randomBytes(16)), text: 'Junk', proof: new Uint8Array(1) }
   const codeOf = (key?: string) =>
     submit(junk, key).then(
@@ -175,7 +175,7 @@ it('answers “too-many-requests” after repeated invalid membership proofs, bu
   expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
 })
 
-it('lets a restricted relay forward an anonymous post only from or to one of its members', async () => {
+it('forwards an anonymous post through a relay with an access list only if the sender or recipient is on that list', async () => {
   await using member = await barePeer()
   await using sender = await barePeer()
   await using recipient = await barePeer()

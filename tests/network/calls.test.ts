@@ -70,7 +70,7 @@ async function sendFile(from: User, to: User, size: number): Promise<void> {
   await press(to.card, 'Close')
 }
 
-it('shows presence to the circle that was chosen in Settings', async () => {
+it('shows a user’s online or away status to members of the circle that the user selected in Settings', async () => {
   const ids = await befriend(ada.call, bo.call)
   await Promise.all(
     [ada, bo].map(async ({ page, node }, index) => {
@@ -92,7 +92,7 @@ it('shows presence to the circle that was chosen in Settings', async () => {
   await ada.page.getByText('Online', { exact: true }).waitFor()
 })
 
-it('says why a call is refused, and creates no connection for a declined one', async () => {
+it('tells the caller when the other person has calls turned off or declines, and opens no connection on a decline', async () => {
   await bo.call('calls.configure', { enabled: false })
   await press(ada.page, 'Voice call')
   await shows(ada, 'This person does not accept calls')

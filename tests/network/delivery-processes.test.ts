@@ -62,7 +62,7 @@ it('loses no share and shows none twice when either node is killed', async () =>
   expect(alice.output() + bob.output()).not.toMatch(/did:key|tides|alice/)
 })
 
-it('fails the federation check on both nodes after one of them blocks the other’s domain', async () => {
+it('shows a failed federation connectivity check on both nodes after one of them blocks the other’s domain', async () => {
   expect(alice.output()).toContain('Warning: loopback peers are allowed')
   expect((await alice.machine.done(['home'])).stdout).toContain('(this node)')
   expect((await alice.machine.done(['doctor', 'federation', `bob@${bob.host}`])).stdout).toMatch(/ok +handshake/)

@@ -166,7 +166,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await bo.texts(chat)).toEqual(['before'])
   })
 
-  it('holds back a circle post after a backup restore while members are unreachable, until the user sends it anyway', async () => {
+  it('delays a circle post written after a backup restore while a member is offline, until the user chooses to send it', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(owner)
@@ -267,7 +267,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
 
   // Only HTTPS has a handshake.
   if (!hasMailbox)
-    it('shows the local clock as two hours ahead in the delivery status when the only contact’s clock is two hours slow', async () => {
+    it('shows a recipient that their clock is two hours ahead when their only contact’s clock is two hours behind', async () => {
       let behind = 0
       const clock = { ...systemClock, now: () => systemClock.now() - behind }
       const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })

@@ -15,6 +15,6 @@ beforeAll(async () => {
 afterAll(() => prepared[Symbol.dispose]())
 
 it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIONS])(
-  'converges in a simulated network without leaking to outsiders or undoing a revocation (DELIVERY_SEED=%i)',
+  'ends a random network simulation with nodes in agreement, no leak to outsiders and no revocation undone (DELIVERY_SEED=%i)',
   async (seed) => void (await runSchedule(prepared, seed)),
 )

@@ -135,7 +135,7 @@ describe('an edge cache behind a tunnel', () => {
     expect((await edge.get(lasting)).status).toBe(502)
   })
 
-  it('refuses altered text, an altered file, and a signed statement that is outdated or belongs to another post', async () => {
+  it('answers 502 when the tunnel alters a post’s text or file, or returns another post’s page or an outdated one', async () => {
     await using edge = await tunnelled()
     const [id, other] = [await publish(alice, 'Genuine', { public: true }, { items }), await publish(alice, 'Other')]
     const [page, file] = [`/@alice/${id}`, `/actor/${alice.did}/posts/${id}/files/0`]
@@ -154,7 +154,7 @@ describe('an edge cache behind a tunnel', () => {
     expect((await edge.get(page)).status).toBe(502)
   })
 
-  it('refuses a page signed by another account: always at a DID URL, and at a handle URL if the edge has an author allowlist', async () => {
+  it('refuses a post that another account has re-signed, at its DID URL or, given an author allowlist, at its handle URL', async () => {
     await using other = await socialNode({ handle: 'alice' })
     await using edge = await tunnelled({ edgeAuthors: [alice.did] })
     await using unlisted = await tunnelled()

@@ -62,7 +62,7 @@ it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
   },
 )
 
-it('signs object proofs that Fedify verifies, and that cover the VIVIM extension', async () => {
+it('signs an activity so that Fedify verifies it, but rejects it once a VIVIM-specific property is changed', async () => {
   const { id } = await alice.call('shares.create', { comment: 'Proved ✓', policy: { public: true } })
   const activity = await getJson(`${actorOf(alice)}/posts/${id}/activity`)
   expect(await verifyObject(Create, activity, loaders)).toBeInstanceOf(Create)

@@ -58,7 +58,7 @@ it.for(['cone', 'symmetric'] as const)(
   },
 )
 
-it('keeps three relay reservations, and loses no message when the relay in use freezes', async () => {
+it('delivers every share when the relay in use stops responding, because each node is registered with three relays', async () => {
   await using internet = newInternet()
   await using network = await publicNetwork(internet, 3)
   await using ada = await network.connected(internet.home('symmetric').host(), 'ada')
@@ -111,7 +111,7 @@ it('lets a public node act as relay and mailbox for its friends, but refuses som
   await eventually(() => eve.call('network.status', {})).toMatchObject({ relays: [{ state: 'refused', mailbox: false }] })
 })
 
-it('treats a global IPv6 address as reachable only after an inbound connection on it', async () => {
+it('marks a node with a public IPv6 address as reachable only after another node has connected to that address', async () => {
   await using internet = newInternet()
   const host = internet.publicHost()
   await using ada = await nodeOn(host, 'ada', ['--network', 'internet', '--p2p-listen', `/ip6/${host.address6}/tcp/4001`])

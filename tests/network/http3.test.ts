@@ -165,7 +165,7 @@ it('keeps client addresses and URLs out of Caddy’s error log', async (test) =>
   expect(log()).not.toMatch(/quillon|127\.0\.0\.77/)
 })
 
-it('refuses a write that any other proxy marks as early data', async () => {
+it('answers 425 to a POST with the “Early-Data: 1” header, but serves a GET with that header', async () => {
   await using node = await socialNode()
   const headers = { 'early-data': '1' }
   const refused = await fetch(`${node.url}/inbox`, { method: 'POST', headers, body: '{}' })

@@ -63,7 +63,7 @@ it('reads and sends chat messages from an account’s second node, which holds n
   expect([await sessions(laptop), await sessions(server)]).toEqual([4, 0])
 })
 
-it('keeps exchanging chat messages each time the account’s delivery moves between its laptop and its server', async () => {
+it('sends and receives chat messages after the account switches its home node from laptop to server and back', async () => {
   for (const [home, former] of [
     [server, laptop],
     [laptop, server],

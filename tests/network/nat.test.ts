@@ -106,7 +106,7 @@ it('discovers another node on the LAN, but only after networking is turned on', 
   await eventually(() => laptop.sockets().filter((line) => !lingering.test(line))).toEqual([])
 })
 
-it('connects to a relay on each of its seven listen addresses, over IPv4 and IPv6', async () => {
+it('connects a node to a relay through each of the relay’s seven IPv4 and IPv6 listen addresses', async () => {
   await using internet = newInternet()
   await using relay = await relayOn(internet.publicHost())
   const host = internet.publicHost()

@@ -107,7 +107,7 @@ it('keeps the same I2P address when its tunnel restarts, and routes requests for
 
 // A network of five routers sometimes fails to build tunnels within three minutes.
 if (soak)
-  it('shares between I2P server tunnels', async (test) => {
+  it('delivers a share between two nodes that use I2P addresses', async (test) => {
     requiresPrograms(test, 'i2pd')
     await using internet = newInternet()
     await using i2p = await i2pNetwork(internet)

@@ -29,7 +29,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('announces a member’s updated contact card on the circle’s gossipsub topic', async () => {
+it('tells another circle member a member’s new contact card after that member’s network address changes', async () => {
   using learn = vi.spyOn(alice.delivery, 'learn')
   // Any change restarts the peer, here on a new port.
   await bob.call('network.configure', { listed: true })

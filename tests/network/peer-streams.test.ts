@@ -137,7 +137,7 @@ describe('files transferred between peers', () => {
     expect(first.value.length + (await buffer(download)).length).toBe(content.length)
   })
 
-  it('are located through a DHT provider record', async () => {
+  it('are downloaded without a known source address by looking up in the DHT which peer has them', async () => {
     await using provider = await barePeer()
     await serveBlobs(provider, async () => [content])
     await provider.connect(server.target)

@@ -42,7 +42,7 @@ it.for([
     await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
 })
 
-it('serves only the sync routes over a libp2p stream, without loopback privileges', async () => {
+it('answers 404 to non-sync routes such as /metrics over a libp2p sync stream, and 401 to an unauthenticated account request', async () => {
   await using node = await peerNode('alice')
   await using stranger = await barePeer()
   const [address = ''] = (await node.call('network.status', {})).addresses

@@ -13,26 +13,29 @@ beforeEach(async (test) => {
   requiresPrograms(test, 'miniupnpd')
 })
 
-it.for([1, 2] as const)('sends a UPnP IGDv%i router 66 requests an hour to keep its ports mapped', async (version) => {
-  await using internet = newInternet()
-  const home = internet.home()
-  const host = home.host()
-  await using router = await upnpOn(home, version)
-  const hours = sized(3, 48)
-  const child = host.start([process.execPath, join(import.meta.dirname, 'port-mapper.child.ts'), `${hours}`])
-  const { requests, changes } = JSON.parse(child.stdout ? await text(child.stdout) : '')
-  const mapped = { externalHost: home.router.address, externalPort: 19_000 }
-  expect(changes).toMatchObject([
-    [
-      { ...mapped, protocol: 'tcp' },
-      { ...mapped, protocol: 'udp' },
-    ],
-  ])
-  // One address check a minute, and three renewals of two ports.
-  expect(requests.slice(1)).toEqual(Array(hours - 1).fill(66))
-  expect(router.output()).toContain(`WANIPConnection:${version}#AddPortMapping`)
-  expect(router.rules()).not.toContain('19000')
-})
+it.for([1, 2] as const)(
+  'keeps its ports mapped on a UPnP IGDv%i router with 60 address checks and 6 renewal requests an hour',
+  async (version) => {
+    await using internet = newInternet()
+    const home = internet.home()
+    const host = home.host()
+    await using router = await upnpOn(home, version)
+    const hours = sized(3, 48)
+    const child = host.start([process.execPath, join(import.meta.dirname, 'port-mapper.child.ts'), `${hours}`])
+    const { requests, changes } = JSON.parse(child.stdout ? await text(child.stdout) : '')
+    const mapped = { externalHost: home.router.address, externalPort: 19_000 }
+    expect(changes).toMatchObject([
+      [
+        { ...mapped, protocol: 'tcp' },
+        { ...mapped, protocol: 'udp' },
+      ],
+    ])
+    // One address check a minute, and three renewals of two ports.
+    expect(requests.slice(1)).toEqual(Array(hours - 1).fill(66))
+    expect(router.output()).toContain(`WANIPConnection:${version}#AddPortMapping`)
+    expect(router.rules()).not.toContain('19000')
+  },
+)
 
 it.for([1, 2] as const)(
   'becomes publicly reachable through a UPnP IGDv%i router, also after the router’s public address changes',

@@ -140,7 +140,7 @@ it('lists an account in a relay’s directory only when the account’s own node
   await eventually(() => alice.call('network.status', {})).toMatchObject({ reachability: 'relay' })
 })
 
-it('does not let a stale, altered or foreign DHT record replace the current one', async () => {
+it('keeps an account’s current DHT record when a peer writes an older one, an altered one or another account’s', async () => {
   await using relay = await loopbackRelay()
   await using alice = await peerNode('alice')
   await using mallory = await peerNode('mallory')

@@ -18,7 +18,7 @@ const transports: Record<string, Start> = {
 }
 
 it.each(Object.entries(transports))(
-  'asks for consent, shares, replies and withdraws consent over the %s transport',
+  'delivers a share only once a person named in it consents, and removes it if they withdraw consent (%s transport)',
   async (_name, start) => {
     await using cleanup = new AsyncDisposableStack()
     const nodes: SocialNode[] = []

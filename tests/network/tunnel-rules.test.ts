@@ -69,7 +69,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('uses a temporary tunnel address as the public URL only on request, and still uses a permanent one after a restart', async () => {
+it('makes a permanent tunnel address the node’s public URL automatically, but a temporary one only if the user opts in', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })
@@ -92,7 +92,7 @@ it('uses a temporary tunnel address as the public URL only on request, and still
   expect(node.errors).toEqual([])
 })
 
-it('refuses invalid tunnel options and requests from other accounts, and changes nothing', async () => {
+it('leaves the tunnel off when its options are invalid or someone other than the operator tries to turn it on', async () => {
   await using node = await socialNode()
   const url = 'https://vivim.example.org'
   for (const choice of [

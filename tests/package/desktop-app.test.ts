@@ -68,7 +68,7 @@ describe('the packaged desktop app', () => {
   })
 })
 
-it('sets the Electron fuses that restrict the binary to its own code', () => {
+it('sets the Electron fuses so that the app loads only from its ASAR archive and cannot be run as plain Node.js', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableNodeOptionsEnvironmentVariable: false,
@@ -101,7 +101,7 @@ it('flags a Linux desktop entry with a wrong file name or window class, a --no-s
   expect(entryFindings(name, entry.replace('vivim;', 'vivim;application/json;'))).toHaveLength(1)
 })
 
-it('removes every Windows registry key that it wrote when uninstalled', () => {
+it('has a Windows uninstall script that deletes every registry key that the installer writes', () => {
   const script = readFileSync(join(import.meta.dirname, '../../resources/package/installer.nsh'), 'utf8')
   const keys = (command: string) =>
     [...script.matchAll(new RegExp(`${command} SHELL_CONTEXT "([^"]+)"`, 'g'))].map(([, key]) => key)
@@ -118,7 +118,7 @@ it('accepts export files dropped on the macOS Dock icon, including folders that 
   expect(mac?.extendInfo.CFBundleDocumentTypes).toMatchObject([{ LSItemContentTypes: ['public.folder'] }])
 })
 
-it('accepts an update URL only with a signing key and over TLS', () => {
+it('enables app updates only when the build has both an HTTPS update URL and a valid public key', () => {
   const key = Buffer.alloc(32, 7).toString('base64')
   const url = 'https://updates.example/'
   expect(updatesOf({ VIVIM_UPDATES_URL: url, VIVIM_UPDATES_KEY: key })).toEqual({ url, key })

@@ -30,7 +30,7 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 
-it('starts a node from the package, and runs commands against it', async () => {
+it('starts a node from the installed headless package, which serves the web app and answers “vivim status”', async () => {
   const program = join(installed, 'vivim/resources/package/launcher.mjs')
   const own = join(root, 'out/node/vivim.js')
   // As in a container, whose user may be in no table of users: to ask for the name then throws.
@@ -49,7 +49,7 @@ it('starts a node from the package, and runs commands against it', async () => {
   expect(await serving.stop()).toBe(0)
 })
 
-it('switches to the packaged Node when started on Node 20, and forwards signals', async (test) => {
+it('runs commands with the bundled Node.js when launched with Node.js 20, and exits with code 0 when stopped', async (test) => {
   await requires(test, 'posix')
   const launcher = join(installed, 'vivim/resources/package/launcher.mjs')
   const older = ['--import', 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"20.0.0"})']

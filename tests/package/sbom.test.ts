@@ -11,7 +11,7 @@ const lock: { packages: Record<string, { name?: string; version: string; dev?: b
 const bill = billOfMaterials({ electron: true })
 const purls = bill.components.map(({ purl }) => purl).sort()
 
-it('lists exactly the production packages in the lockfile', () => {
+it('lists in the software bill of materials all of the lockfile’s production packages, and no other npm package', () => {
   // npm marks what is there for development alone. The pinned Node runs the repository's scripts; no package brings it.
   const entries = Object.entries(lock.packages).filter(
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
@@ -23,7 +23,7 @@ it('lists exactly the production packages in the lockfile', () => {
   expect(purls.filter((purl) => purl.startsWith('pkg:npm/'))).toEqual([...new Set(expected)].sort())
 })
 
-it('lists Electron and every system’s native code, each package with a strong hash', () => {
+it('lists Electron and every platform’s native modules in the software bill of materials, and uses 512-bit hashes', () => {
   expect(purls.some((purl) => /^pkg:github\/electron\/electron@v\d+\.\d+\.\d+$/.test(purl))).toBe(true)
   expect(billOfMaterials({ electron: false }).components).toHaveLength(bill.components.length - 1)
   const names = bill.components.map(({ name }) => name)

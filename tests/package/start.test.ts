@@ -3,7 +3,7 @@ import { configuration } from '../../resources/package/electron-builder.mjs'
 import { withRetries } from '../../resources/scripts/electron-binary.mjs'
 import { sandboxProblem } from '../../resources/scripts/start.mjs'
 
-it('explains that it falls back to the browser when the system blocks user namespaces', () => {
+it('tells the user that the app will open in the browser when the system blocks Electron’s sandbox', () => {
   expect(sandboxProblem('missing/electron', true)).toMatch(/opens in your browser.*chmod 4755 .*chrome-sandbox/s)
   expect(sandboxProblem('missing/electron', false)).toBeUndefined()
 })

@@ -31,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 describe('two accounts on one node', () => {
-  it('are separated by an account column that leads the primary key of every per-account table', () => {
+  it('have separate database rows, because each per-account table’s primary key starts with the account', () => {
     const db = lookInto(machine.data)
     try {
       const columns = columnsOf(db)
@@ -77,7 +77,7 @@ describe('two accounts on one node', () => {
     b = await signInTo(b.account)
   })
 
-  it('open independently: one still works, with a warning, when the other’s keys are missing', async () => {
+  it('are unlocked separately: if one’s keys are missing, the other still shows its content, with a warning', async () => {
     const before = await contentOf(a)
     await node.stop()
     const db = lookInto(machine.data)

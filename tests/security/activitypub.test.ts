@@ -97,7 +97,7 @@ describe('authorization of activities', () => {
     await expectUnchanged()
   })
 
-  it('neither accepts nor sends posts for a follow request that is still pending', async () => {
+  it('neither stores posts from nor sends posts to an actor while the follow request is still pending', async () => {
     const actor = hostile.actor('pending')
     await alice.call('people.follow', { who: actor.id })
     await next(hostile, 'Follow')
@@ -137,7 +137,7 @@ describe('fetching remote documents', () => {
     expect(await bob.send(alice, forged(), { key: actor.signing.key })).toBe(401)
   })
 
-  it('fetches no keyId, context or follower collection, and no actor for an unsigned request', async () => {
+  it('does not fetch URLs named in an activity’s keyId, @context or collection header, or an unsigned request’s actor', async () => {
     const bait = `${bystander.origin}/bait`
     expect(await bob.send(alice, forged(), { keyId: bait })).toBe(401)
     expect(await post(inbox, JSON.stringify(bystander.actor('unsigned').activity('Follow', me)))).toMatchObject({ status: 401 })

@@ -92,7 +92,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('has no column whose value frequencies match those of models, projects, tags, words or messages', () => {
+  it('does not reveal models, projects, tags, words or messages through how often a column’s values repeat', () => {
     const leaks: string[] = []
     const known = {
       models: corpus.map(({ model }) => model),

@@ -170,7 +170,7 @@ describe('a running artifact (model-generated HTML in a sandboxed frame)', () =>
     await page.close()
   })
 
-  it('cannot connect to a peer from its own frame or nested ones', async () => {
+  it('cannot open a WebRTC connection from its own frame or from nested frames', async () => {
     const nested = `const world = \${JSON.stringify(world)}; (${meet})(new RTCPeerConnection(${servers}))`
     const { page } = await show(
       'live',
@@ -261,14 +261,14 @@ describe('the network isolation check', () => {
         }),
     )
 
-  it('passes in a browser that blocks the network', async () => {
+  it('finds that artifacts have no network access when the browser enforces the Connection-Allowlist header', async () => {
     const page = await browser.newPage()
     await page.goto(node.origin)
     expect(await answer(page)).toEqual({ closed: true })
     await page.close()
   })
 
-  it('fails in a browser that does not support the network-blocking header', async () => {
+  it('finds that artifacts are not cut off from the network when the Connection-Allowlist header is removed', async () => {
     const page = await browser.newPage()
     await page.route('**/artifact-check.html', async (route) => {
       const response = await route.fetch()

@@ -177,7 +177,7 @@ describe('the built node', () => {
     expect((await other.ask('account.get')).status).toBe(401)
   })
 
-  it('renews a session only by a fresh challenge signed with its key', async () => {
+  it('renews a session only when the client signs an unused challenge with that session’s private key', async () => {
     const { link } = await http.json('links.create', { capabilities: ['read'] })
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const { session } = await http.json('auth.link', {
@@ -240,7 +240,7 @@ describe('the built node', () => {
     expect((await machine.done(['device', 'list'])).stdout).toMatch(/revoked.*Phone/)
   })
 
-  it('restricts its files, socket and secrets to its user', async (test) => {
+  it('makes its data files accessible only to its OS user, and has no secrets in its command line or environment', async (test) => {
     await requires(test, 'posix')
     expect((await stat(machine.data)).mode & 0o777).toBe(0o700)
     for (const entry of await readdir(machine.data, { withFileTypes: true, recursive: true })) {
@@ -252,7 +252,7 @@ describe('the built node', () => {
     for (const file of ['cmdline', 'environ']) expect(await readFile(join(process_, file), 'utf8')).not.toMatch(/horse|#link=/)
   })
 
-  it('returns an error instead of data when a stored bit is flipped', async () => {
+  it('returns an error instead of corrupted data when one bit of an encrypted database value is flipped', async () => {
     await node.stop()
     const data = join(machine.folder, 'flipped')
     const columns: [table: string, column: string][] = [

@@ -25,7 +25,7 @@ const places = {
 }
 
 describe.each(Object.entries(places))('Electron’s security checklist, applied to the %s', (_, texts) => {
-  it('finds the main, preload and page files to check', () => {
+  it('includes the main script, the preload script and index.html in the files that it checks', () => {
     for (const path of [/main\/main\.[tj]s$/, /preload\/preload\.c?[tj]s$/, /renderer\/index\.html$/])
       expect(Object.keys(texts)).toContainEqual(expect.stringMatching(path))
   })

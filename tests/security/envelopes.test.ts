@@ -150,7 +150,7 @@ it('never has an internal error on an envelope with an arbitrary value in one fi
   )
 })
 
-it('rejects a message from a filtered sender or a blocked domain, or from a sender who falsely claims an allowed host', async () => {
+it('rejects a message whose sender is blocked, is on a blocked domain, or falsely claims to be on an allowed domain', async () => {
   const refused = stranger()
   node.delivery.addFilter(({ peer }) => peer !== refused.card.account)
   expect(await post(await envelope(refused))).toBe('403 forbidden')

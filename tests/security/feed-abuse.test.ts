@@ -59,7 +59,7 @@ it('keeps a stranger’s posts out of the feed and the event log, and refuses th
   expect([await feedIds(alice, { person: eve }), await logLength(alice)]).toEqual([[], before])
 })
 
-it('reveals no post, reply, request, report or event to another account on the same node', async () => {
+it('hides an account’s posts, replies, follow requests, abuse reports and notifications from other accounts on the node', async () => {
   const other = alice.client((await alice.call('accounts.create', {})).did)
   const stop = new AbortController()
   const events = Readable.from(other.events('notifications.stream', {}, stop.signal)).toArray()
@@ -84,7 +84,7 @@ it('reveals no post, reply, request, report or event to another account on the s
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 
-it('turns follows beyond the hourly limit into follow requests, and refuses those beyond the per-host request limit', async () => {
+it('turns follows over the hourly limit into requests for approval, and refuses more once one host has too many waiting', async () => {
   const flood = Array.from({ length: followLimits.perHour + requestLimits.perHost + 10 }, (_, n) =>
     receive(alice, actor(n), followMessage, {}),
   )

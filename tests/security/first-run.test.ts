@@ -36,7 +36,7 @@ it('asks each session for the passphrase before showing it the recovery phrase',
   await expectRefused(await browserSession(node))
 })
 
-it('does not let a browser session create a sign-in link that would prove its holder owns the computer', async () => {
+it('refuses a browser session’s request for a sign-in link that grants the computer owner’s rights', async () => {
   const session = await browserSession(node, { proof: true })
   expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
 })
@@ -51,13 +51,13 @@ it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { h
   },
 )
 
-it('refuses first-run requests from an API token, even with the passphrase', async () => {
+it('refuses calls to the first-run setup API made with an API token, even with the right passphrase', async () => {
   const session = callOver(node.url, (await node.call('tokens.create', { name: 'script', scopes: ['write', 'share'] })).token)
   expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'forbidden' })
   await expectRefused(session)
 })
 
-it('lists the visible subfolders for choosing a backup folder, and refuses the data directory as that folder', async () => {
+it('omits hidden folders from the backup folder picker, and refuses the node’s data folder as the backup folder', async () => {
   const session = await browserSession(node, { proof: true })
   for (const name of ['Disk', '.hidden']) await mkdir(join(folder, name))
   expect((await session('POST first-run/folders', { path: folder })).folders).toEqual([
@@ -69,7 +69,7 @@ it('lists the visible subfolders for choosing a backup folder, and refuses the d
   expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
 })
 
-it('has no status warning once the recovery phrase is confirmed, and refuses to show the phrase again', async () => {
+it('refuses to show the recovery phrase again during setup once the user has confirmed it', async () => {
   const session = await browserSession(node, { proof: true })
   await session('POST first-run/phrase/confirm', await session('POST first-run/phrase', {}))
   expect((await node.call('status.get', {})).warnings).toEqual([])

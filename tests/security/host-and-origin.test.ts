@@ -49,7 +49,7 @@ it.each(['/healthz', '/readyz'])('answers the health check %s for any host, but 
   expect((await server.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
 })
 
-it('accepts requests from its own page', async () => {
+it('accepts an API request whose Origin header is the node’s own local or public address', async () => {
   const origin = `http://127.0.0.1:${server.port}`
   expect((await server.ask('/api/v1/account', { token, headers: { origin } })).status).toBe(200)
   expect(

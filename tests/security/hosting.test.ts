@@ -72,7 +72,7 @@ describe('sign-up', () => {
     await signUp(node.url, code)
   })
 
-  it('does not let the operator or an unknown account sign in with a recovery phrase', async () => {
+  it('refuses sign-in with the operator’s recovery phrase, or with a phrase that belongs to no account on the node', async () => {
     for (const phrase of [(await node.call('account.phrase', {})).phrase, newPhrase(randomBytes)])
       await expect(signInWithPhrase(node.url, phrase)).rejects.toMatchObject(failure('not-found'))
   })
@@ -113,7 +113,7 @@ describe('a hosted user', () => {
     for (const secret of [node.data, node.did, other.did]) expect(status).not.toContain(secret)
   })
 
-  it('has the user role only, while the operator’s browser session can manage accounts', async () => {
+  it('has the role “user”, and the operator can change that user’s quota from a browser session', async () => {
     const operator = await redeem(node.url, node.node.link())
     const user = await newUser()
     expect(await user.call('hosting.role', {})).toEqual({ role: 'user', invited: true })

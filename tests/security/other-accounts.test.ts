@@ -171,7 +171,7 @@ const taking = Object.entries<Method>(api)
   .map(([name]) => name as keyof Api)
 
 describe('another account’s ids', () => {
-  it('are covered by this test for every method that takes an id', () => {
+  it('have a test case in this file for every API method that takes an id, apart from the listed exceptions', () => {
     for (const [name, method] of Object.entries<Method>(api)) {
       if (method.callers === 'open') continue
       for (const field of Object.keys(method.input.shape))
@@ -193,7 +193,7 @@ describe('another account’s ids', () => {
     ])
   })
 
-  it.each(taking.filter((name) => inputs[name]))('reveal nothing when passed to %s', async (name) => {
+  it.each(taking.filter((name) => inputs[name]))('get a 404 or an empty list when passed to %s', async (name) => {
     for (const input of inputs[name]?.(ids) ?? []) {
       const answer = await b.ask(name, input)
       const text = await answer.text()
@@ -270,7 +270,7 @@ describe('another account’s ids', () => {
     expect(received).toEqual(['account.created', 'device.granted', 'library.note-written'])
   })
 
-  it('allow neither reads nor writes through sync', async () => {
+  it('cannot be used in sync requests to read that account’s data or to store its events', async () => {
     const theirs = await a.json('sync.exchange')
     expect(theirs.events.length).toBeGreaterThan(5)
     const { newCursor: cursor, vectorClock } = theirs
@@ -299,13 +299,13 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('leave that account’s data unchanged after every attempt to use them', async () => {
+  it('cannot be used to change that account’s data: it is the same after all the requests above', async () => {
     expect(await contentOf(a)).toEqual(before)
     expect((await a.json('imports.list')).items.map(({ state }: { state: string }) => state)).toEqual(['done', 'done'])
     expect((await a.ask('account.get')).status).toBe(200)
   })
 
-  it('are not reused for the conversation when a second account imports the same export', async () => {
+  it('stay private when a second account imports the same export: its copy of the conversation gets a different id', async () => {
     const run = await b.json('imports.upload', { name: 'mine.zip' }, { body: await plantedChatgpt() })
     await importEnds(b, run.id)
     const [{ id }] = await b.all('conversations.list')

@@ -165,7 +165,7 @@ describe('a request to a third-party address', () => {
     for (const url of ['https://rebound.example/', 'https://10.0.0.1/']) expect(await codeOf(get(web, url))).toBe('forbidden')
   })
 
-  it('times out while the name is still being resolved', async () => {
+  it('fails as “unavailable” when the DNS lookup takes longer than the request’s timeout', async () => {
     const web = createGuardedWeb({ dial, time: 10, names: { addressesOf: () => new Promise(() => {}) } })
     expect(await codeOf(get(web, 'https://good.example/'))).toBe('unavailable')
   })
@@ -222,7 +222,7 @@ describe('a DID', () => {
     expect(keysIn(await resolveDid(web, self, signal), 'authentication')).toEqual([])
   })
 
-  it('document fetched from a node’s public URL shows whether that URL reaches this node, another node or nothing', async () => {
+  it('document served at a public URL is used to detect whether that URL points to this node or to another one', async () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })

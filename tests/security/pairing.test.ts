@@ -90,7 +90,7 @@ describe('a pairing', () => {
     expect(full.device.capabilities).toEqual(['read', 'write', 'share', 'publish', 'grant'])
   })
 
-  it('cannot be opened, viewed, confirmed or refused by a paired device', async () => {
+  it('cannot be created, listed, confirmed or cancelled by an already paired device (403)', async () => {
     const { session } = await paired('Tablet')
     const { pairing, link } = await owner.json('pairings.create')
     await plainDevice(owner, 'Accomplice').claim(secretOf(link))
@@ -135,7 +135,7 @@ describe('a pairing', () => {
     await listening
   })
 
-  it('invalidates a device’s tokens, closes its streams and refuses its key as soon as it is revoked', async () => {
+  it('ends when the device is revoked: its tokens stop working, its streams close and it cannot sign in again', async () => {
     const { device, session } = await paired('Lost phone')
     const stream = (async () => {
       const last: { event: string; code?: string }[] = []
