@@ -54,7 +54,7 @@ it('logs a failing task under the name of its scope, and retries it with back-of
   expect(logged).toEqual(['sending', 'sending', 'sending'])
 })
 
-it('runs a repeating task at its interval, and delays a requested extra run until the minimum gap has passed', async () => {
+it('delays a requested extra run of a repeating task until 300 ms after its previous run when gapMs is 300', async () => {
   const { scheduler, pass, times, record } = setup()
   const request = scheduler.repeat('a', { everyMs: 1000, firstMs: 500, gapMs: 300 }, record)
   await pass(600)

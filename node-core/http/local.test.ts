@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { checkLocal, localAddress, publishLocalAddress, withdrawLocalAddress } from './local.ts'
 
-it('uses a new Windows pipe name at each start, and reports “unavailable” for the pipe of a stopped or crashed node', async () => {
+it('uses a new Windows pipe name at each start, and fails with “unavailable” on checking a stopped or crashed node’s pipe', async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'vivim-pipe-'))
   onTestFinished(() => rm(dataDirectory, { recursive: true }))
   const config = { dataDirectory, shortDirectory: '', platform: 'win32' } as const

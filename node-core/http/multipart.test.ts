@@ -25,7 +25,7 @@ const part = (name: string, content: string) =>
   `--b\r\nContent-Disposition: form-data; name="files"; filename="${name}"\r\n\r\n${content}\r\n`
 
 describe('multipart file uploads', () => {
-  it('are parsed as browsers write them, at any chunk boundaries (property)', async () => {
+  it('are parsed into the original file names and contents, wherever the body is split into chunks', async () => {
     const name = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
       .filter((one) => !/%(22|0D|0A)|\\/.test(one) && one.isWellFormed())

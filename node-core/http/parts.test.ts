@@ -190,7 +190,7 @@ describe('request inputs', () => {
     })
     expect(read(parts({ id: 'a' }, { n: '5x', list: ['x', 'y'] }, undefined))).toMatchObject({ n: '5x', list: ['x', 'y'] })
   })
-  it('take a field from the URL path when the body has it too, and fail validation when the body has a __proto__ key', () => {
+  it('use the id from the URL path when the body has a different id, and are invalid when the body has a __proto__ key', () => {
     const read = inputReader(method('POST /api/v1/things/{id}'))
     const body: unknown = JSON.parse('{"id": "b", "n": 1, "__proto__": {"on": false}}')
     const merged = read(parts({ id: 'a' }, {}, body))
@@ -277,7 +277,7 @@ describe('HTTP error responses', () => {
     expect(logged).toContain('parts.test.ts')
     expect(logged).not.toMatch(/secret|tuppence/)
   })
-  it('keep the code of an app error, and use “bad-request” for a malformed URL and “internal” for unknown errors', () => {
+  it('have the code “bad-request” for a malformed URL, “internal” for an unknown error, and an app error’s own code', () => {
     expect(toVivimError(new VivimError('conflict')).code).toBe('conflict')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400 })).code).toBe('internal')
     expect(toVivimError(Object.assign(new Error(), { statusCode: 400, code: 'FST_ERR_BAD_URL' })).code).toBe('bad-request')
@@ -285,7 +285,7 @@ describe('HTTP error responses', () => {
 })
 
 describe.skipIf(process.platform === 'win32')('the local socket’s path', () => {
-  it('is the same for equivalent data directory paths, and moves to a short directory when it would be too long', () => {
+  it('is the same for two spellings of one data directory, and is under /run/user when the data directory’s path is too long', () => {
     const at = (dataDirectory: string) => localAddress({ dataDirectory, shortDirectory: '/run/user/1', platform: 'linux' })
     expect(at('/home/a/data')).toBe('/home/a/data/run/node.sock')
     expect(at('/home/a/data/../data/')).toBe('/home/a/data/run/node.sock')

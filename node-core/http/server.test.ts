@@ -30,7 +30,7 @@ describe('the public HTTP routes', () => {
     expect((await server.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
     expect((await server.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
   })
-  it('serve did:web documents with the node’s and the account’s public keys, named after the Host header', async () => {
+  it('serve did:web documents with the node’s or the account’s public key, taking the DID’s domain from the Host header', async () => {
     const { account } = await open()
     const headers = { host: 'Node.example.org' }
     const own = (await server.ask('/.well-known/did.json', { headers })).json()
@@ -137,7 +137,7 @@ describe('JSON API methods', () => {
     expect(head).toMatchObject({ status: 200, text: '' })
     expect(head.headers['content-length']).toBe('14')
   })
-  it('name the invalid fields in a validation error, without quoting their values', async () => {
+  it('respond to invalid input with a 400 error that names the invalid fields but does not quote their values', async () => {
     const { token } = await open()
     const answer = await server.ask('/api/v1/search?q=tuppence&limit=1000&order=tuppence&tuppence=1', { token })
     expect(answer.status).toBe(400)
@@ -206,7 +206,7 @@ describe.skipIf(process.platform === 'win32')('the local socket', () => {
     expect((await server.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
   })
-  it('lists accounts on a node that has none, and returns “bad-request” for a method that needs an account', async () => {
+  it('answers 200 to a request for the account list, but “bad-request” to one for the current account, if there are none', async () => {
     await open()
     server.accounts.length = 0
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)

@@ -37,7 +37,7 @@ describe('uploads', () => {
       expect([413, 'ECONNRESET', 'EPIPE']).toContain(large.status)
     }
   })
-  it('reject multipart and compressed bodies', async () => {
+  it('are refused with 415 when the body is multipart or gzip-compressed', async () => {
     const { token } = await open()
     for (const headers of [{ 'content-type': 'multipart/form-data; boundary=x' }, { 'content-encoding': 'gzip' }]) {
       expect((await server.ask(path, { method: 'POST', token, body: new Uint8Array(1), headers })).status).toBe(415)
@@ -101,7 +101,7 @@ describe('downloads', () => {
       },
     }),
   })
-  it('support byte ranges, and cannot be executed as a page by the browser', async () => {
+  it('return 206 with only the requested bytes when the request has a Range header', async () => {
     const { token } = await open({ handlers: handlers() })
     const whole = await server.ask(blob, { token })
     expect(whole).toMatchObject({ status: 200, text: '0123456789' })
@@ -242,7 +242,7 @@ describe('server-sent event streams', () => {
     expect(text).toContain('event: error\ndata: {"type":"urn:vivim:error:internal"')
     expect(text).not.toContain('tuppence')
   })
-  it('are refused with “too-many-requests” beyond 24 per session, and end with “unavailable” when the server closes', async () => {
+  it('are limited to 24 per session, and those that are open end with an “unavailable” error when the server closes', async () => {
     const { token } = await open({ handlers: { 'events.stream': (_, { signal }) => quiet(signal) } })
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))

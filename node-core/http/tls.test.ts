@@ -185,7 +185,7 @@ describe('the HTTP server with a TLS certificate', () => {
     }
   })
 
-  it('closes connections that send neither HTTP nor TLS, and keeps serving while another connection stays silent', async () => {
+  it('closes a connection that sends neither HTTP nor TLS, and answers requests while another connection sends nothing', async () => {
     const say = async (bytes: string) => {
       const socket = connect(http.port, '127.0.0.1')
       let text = ''

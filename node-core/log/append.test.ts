@@ -166,7 +166,7 @@ describe('appending to the event log', () => {
     expect(reported).toEqual(['commit 1', 'answer', 'answer'])
   })
 
-  it('tells onCommit that a batch only added content (contentOnly) when it has only tags, but not when it has a deletion', async () => {
+  it('calls onCommit with contentOnly true for a batch of only tag events, and false for a batch that has a deletion', async () => {
     const reported: unknown[] = []
     const { log } = await bareLog({ onCommit: (_account, contentOnly) => reported.push(contentOnly) })
     const deleted: Change = { type: 'library.note-deleted', parts: [{ note: new Uint8Array(16), chunks: [] }] }
@@ -178,7 +178,7 @@ describe('appending to the event log', () => {
 })
 
 describe('an event log on disk', () => {
-  it('still verifies after a restart with the clock set back, and after the account is recovered as a new device', async () => {
+  it('passes verification after a restart with the clock set back, and after the account is recovered as a new device', async () => {
     const folder = temporaryFolder()
     try {
       const clock = fakeClock()

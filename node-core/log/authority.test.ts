@@ -64,7 +64,7 @@ describe('device authorizations (grants)', () => {
     expect(codeOf(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBeUndefined()
   })
 
-  it('are rejected with event-not-granted when the issuing device has only read and write rights', () => {
+  it('are rejected when the issuing device has only read and write rights', () => {
     const history = started()
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
@@ -75,7 +75,7 @@ describe('device authorizations (grants)', () => {
     expect(codeOf(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
-  it('and revocations are rejected with event-schema when their payload is malformed', () => {
+  it('are rejected when their payload is malformed, as are revocations', () => {
     const history = started()
     const chains = history.chains()
     expect(codeOf(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
@@ -86,7 +86,7 @@ describe('device authorizations (grants)', () => {
 })
 
 describe('a device revocation', () => {
-  it('invalidates the device’s events after a given cutoff, whether they arrive before or after the revocation', () => {
+  it('invalidates the device’s events after the last valid one it names, whether they arrive before or after the revocation', () => {
     const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -137,7 +137,7 @@ describe('a device revocation', () => {
     for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
-  it('also invalidates the devices that the revoked one authorized after its last valid event, but not earlier ones', () => {
+  it('also invalidates a device that the revoked device authorized after its last valid event, but not one authorized before', () => {
     const history = started()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
@@ -186,7 +186,7 @@ describe('a root key replacement', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
-  it('resolves to the same sequence of root keys when two competing replacements arrive in either order', () => {
+  it('that competes with another results in the same history of root keys, whichever of the two arrives first', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')

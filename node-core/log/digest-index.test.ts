@@ -15,8 +15,8 @@ async function tag(store: TestStore, count: number): Promise<void> {
   }
 }
 
-describe('the index of event and chunk hashes', () => {
-  it('finds every event and chunk by its hash, whether few or hundreds were appended since its last update', async () => {
+describe('the index of event and payload hashes', () => {
+  it('finds every event and payload part by its hash, whether few or hundreds were appended since the index was updated', async () => {
     const store = await testStore()
     const { account, storage } = store
     // 600 events and chunks: more than the 512 after which an append updates the index.
@@ -50,8 +50,8 @@ describe('the index of event and chunk hashes', () => {
   })
 })
 
-describe('the integer key of a stored event payload (chunk)', () => {
-  it('packs the account, log position and part number so that the table’s SQL columns decode the same three values', async () => {
+describe('the database row id of an event payload part', () => {
+  it('encodes an account, log position and part number, which the table’s SQL columns decode to the same three values', async () => {
     const storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'log', sql: logMigration + chunkKeysMigration }] })
     const upTo = (max: number, min = 1) => fc.integer({ min, max })
     const place = fc.oneof(
@@ -77,7 +77,7 @@ describe('the integer key of a stored event payload (chunk)', () => {
     )
   })
 
-  it('cannot be computed, and throws, when the account, log position or part number is too large', () => {
+  it('is refused with an error when the account number, log position or part number is too large to fit in it', () => {
     for (const [account, position, part] of [
       [MAX_ACCOUNT + 1, 1, 0],
       [2 ** 13, 2 ** 22, 0],

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('reconciling two hash trees makes their items equal from a given epoch number on, and leaves earlier items unchanged', async () => {
+it('two hash trees reconciled from epoch N hold the same items for epochs N and later, and earlier items are unchanged', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -50,7 +50,7 @@ it('transfers fewer than 120 items to reconcile two sets of 20,000 that differ i
   expect(a.branch('', 0)).toEqual(b.branch('', 0))
 })
 
-it('throws summary-invalid when a peer’s list of hashes or its reply has the wrong length', async () => {
+it('throws an invalid-summary error when a peer sends a truncated hash, too few hashes, or an empty reply', async () => {
   const tree = createTree()
   for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
   const invalid = expect.objectContaining({ code: 'summary-invalid' })

@@ -80,7 +80,7 @@ function counted({ reader, account, keys, writer }: TestStore) {
   return { records, appends }
 }
 
-it('commits four concurrent record updates in one append, and never splits one update across events', async () => {
+it('writes four concurrent updates of 5 records each in one log append, as an event of 15 records and an event of 5', async () => {
   await using store = await testStore()
   const { records, appends } = counted(store)
   const write = (subject: string) =>
@@ -215,7 +215,7 @@ it('keeps and syncs a file until the last record that references it is deleted',
   expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])
 })
 
-it('refuses writes and erasures of social data from a device without the share capability', async () => {
+it('refuses to write or erase social records for a device that has read and write permission but no share permission', async () => {
   await using store = await testStore()
   await set(store, 'k', 1)
   const chunks = await storedDigests(store, 'social.recorded')
@@ -235,7 +235,7 @@ it('refuses writes and erasures of social data from a device without the share c
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('accepts events of unknown types from a newer release, and erases the payload named by an unknown “poll.deleted” event', async () => {
+it('accepts a “poll.created” event of unknown type, and erases its payload when a “poll.deleted” event refers to it', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)

@@ -120,7 +120,7 @@ describe('sign-in links', () => {
     })
     expect(await codeOf(() => at.sessions.redeemLink(secret, undefined, undefined))).toBe('link-invalid')
   })
-  it('expire after five minutes, or when their account is closed', async () => {
+  it('are rejected five minutes after they were created, or once all of their account’s sessions have been ended', async () => {
     const late = secretOf(at.sessions.createLink(alice, ['read']).link)
     at.clock.advance(linkLifetime)
     expect(await codeOf(() => at.sessions.redeemLink(late, undefined, undefined))).toBe('link-invalid')
@@ -128,7 +128,7 @@ describe('sign-in links', () => {
     await at.sessions.endAccount(alice)
     expect(await codeOf(() => at.sessions.redeemLink(closed, undefined, undefined))).toBe('link-invalid')
   })
-  it('are limited in number, evicting the oldest', async () => {
+  it('are limited to 50 unused links, so creating a 51st invalidates the oldest', async () => {
     const secrets = Array.from({ length: 51 }, () => secretOf(at.sessions.createLink(alice, ['read']).link))
     expect(await codeOf(() => at.sessions.redeemLink(secrets[0] ?? '', undefined, undefined))).toBe('link-invalid')
     expect(await codeOf(() => at.sessions.redeemLink(secrets[1] ?? '', undefined, undefined))).toBe('none')
@@ -236,7 +236,7 @@ describe('access tokens', () => {
     const token = await forge()
     expect(await codeOf(() => at.sessions.verify(token))).toBe('session-expired')
   })
-  it('become invalid as soon as the session or account ends, and open streams are notified', async () => {
+  it('are rejected as soon as their session, or every session of the account, is ended', async () => {
     for (const end of [(session: SessionId) => at.sessions.end(alice, session), () => at.sessions.endAccount(alice)]) {
       const { accessToken, session } = await signIn()
       const { ended } = await at.sessions.verify(accessToken)
@@ -260,7 +260,7 @@ describe('sessions', () => {
     const { challenge } = again.challenge(session)
     expect(await codeOf(() => again.renew(session, challenge, prove(proofBytes(challenge, nodeKey.did, session))))).toBe('none')
   })
-  it('close their open streams when they expire', async () => {
+  it('abort their “ended” signal when they expire, and not earlier', async () => {
     const { accessToken: kept } = await signIn()
     const { link } = at.sessions.createLink(alice, ['read'])
     const { accessToken: keyless } = await at.sessions.redeemLink(secretOf(link), undefined, undefined)
@@ -361,14 +361,14 @@ describe('device sign-in', () => {
     expect(await codeOf(() => restarted.signInDevice(elsewhere))).toBe('unauthenticated')
   })
 
-  it('answers device-forked for a key that signed conflicting events, but only to a caller who holds that key', async () => {
+  it('fails for a device that signed conflicting events, and tells that reason only to a caller with the device’s key', async () => {
     at.forked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-forked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('answers device-revoked for a revoked device, but only to a caller who holds its key', async () => {
+  it('fails for a revoked device, and tells that reason only to a caller with the device’s key', async () => {
     at.revoked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-revoked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
@@ -398,7 +398,7 @@ describe('device sign-in', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('survives a node restart, and reusing an earlier refresh token afterwards still ends the session', async () => {
+  it('creates a session that survives a node restart, and that still ends if an old refresh token is then reused', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -409,7 +409,7 @@ describe('device sign-in', () => {
     expect(row).toBeUndefined()
   })
 
-  it('is rejected with session-expired while the account’s keys are missing, without affecting another account’s session', async () => {
+  it('creates a session whose access token is rejected while the account’s keys are missing, unlike another account’s token', async () => {
     grant()
     const device = await signInDevice()
     const browser = await signIn()
@@ -430,7 +430,7 @@ describe('device sign-in', () => {
     expect(await codeOf(async () => damaged.verify(browser.accessToken))).toBe('session-expired')
   })
 
-  it('ends with both tokens rejected once the device’s authorization is removed', async () => {
+  it('issues access and refresh tokens that are both rejected once the device’s authorization is removed', async () => {
     grant()
     const { accessToken, refreshToken } = await signInDevice()
     const { ended } = await at.sessions.verify(accessToken)

@@ -27,7 +27,7 @@ const viewer = fc.record({
   ),
 })
 
-it('never grants a permission after a merge if either policy denied it', () => {
+it('a policy merged from two sharing policies allows an action only if both of them allow it', () => {
   let granted = 0
   fc.assert(
     fc.property(policy, policy, viewer, fc.nat(6), fc.nat(3), (a, b, who, now, views) =>

@@ -57,7 +57,7 @@ describe('the record of when each device last synced', () => {
     expect(await open(store).synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
   })
 
-  it('counts a device as up to date after a partial sync, even though content outside its filter was left out', async () => {
+  it('is updated after a filtered sync, even though the device did not receive the content outside its filter', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     await store.import([1, 2, 3].map((n) => ({ source: 'chatgpt', key: `c${n}`, title: `${n}`, updated: n, messages: [] })))

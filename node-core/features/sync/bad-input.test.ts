@@ -213,7 +213,7 @@ it('answers storage-full when the disk fills during a push, keeps the events sto
   await same()
 })
 
-it('rejects a revoked device’s later events with event-revoked on both nodes, and keeps its earlier ones', async () => {
+it('rejects, on both nodes, an event that a device wrote after its revocation', async () => {
   const fine = other.make('library.tagged', tag('fine'))
   await first.writer.accept(1, [fine], 'any')
   const { id, envelope } = fine.signed
@@ -226,7 +226,7 @@ it('rejects a revoked device’s later events with event-revoked on both nodes, 
   await same()
 })
 
-it('rejects a device’s second event with the same sequence number as event-fork, and other devices still sync', async () => {
+it('rejects an event that reuses a device’s sequence number with different content, while other devices still sync', async () => {
   const one = other.forge('library.tagged', tag('one'))
   const [first1, second1] = [one, other.forge('library.tagged', tag('another'))]
   expect((await ask(first, { changes: [asSent(first1)] })).rejected).toEqual([])
@@ -245,7 +245,7 @@ it('rejects a device’s second event with the same sequence number as event-for
   await same()
 })
 
-it('rejects further writes with event-fork after two copies of a store have written with one device key and then synced', async () => {
+it('refuses further writes on two copies of a store after both have written different events with one key and then synced', async () => {
   const copy = await secondNode(first, 'second')
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -95,7 +95,7 @@ describe('events written while a node’s clock was ahead', () => {
 describe('events accepted from another device while the node’s clock was ahead', () => {
   const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
 
-  it('reach other nodes as the node’s own events, re-signed with a correct time', async () => {
+  it('reach other nodes after the accepting node re-signs them as its own events with a correct time', async () => {
     const phone = await otherDevice(first, 1)
     await first.writer.accept(1, [phone.grant, phone.make('library.tagged', [tag('before')])], 'any')
     await ahead(() => first.writer.accept(1, [phone.make('library.tagged', [tag('ahead')])], 'any'))
@@ -133,7 +133,7 @@ it('revokes a device on every node even when the revoking node’s clock is ahea
 })
 
 describe('a node’s clock', () => {
-  it('that is set back a day leaves already synced events unchanged', async () => {
+  it('can be set back a day without the next sync changing any already synced event', async () => {
     await first.import([conversation('a')])
     await sync()
     const before = await rootOf(first)
@@ -142,7 +142,7 @@ describe('a node’s clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('that is a day ahead of its peer’s gets a “differs” status of one day after a sync, with its events left unchanged', async () => {
+  it('is detected as differing by one day after a sync with a peer that is a day behind, and no event is changed', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

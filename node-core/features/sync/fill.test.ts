@@ -207,7 +207,7 @@ describe('attachments synced between nodes', () => {
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
-  it('cannot be transferred without the required access rights, and fail with “forbidden”', async () => {
+  it('fail to transfer with “forbidden” when the node that sends them has read-only or no access to the other node', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
@@ -274,7 +274,7 @@ describe('event payloads', () => {
     })
   })
 
-  it('of a device authorization cannot be omitted, and cannot be erased by a deletion event', async () => {
+  it('are required in an event that authorizes a device, and a later deletion event cannot erase them from it', async () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
@@ -319,7 +319,7 @@ describe('a synced deletion', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('of a conversation erases the tag and title that another node added meanwhile, but not the note that it added', async () => {
+  it('of a conversation erases a tag and a title that another node added concurrently, but leaves a note added there', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })

@@ -93,7 +93,7 @@ describe('sync over a live connection', () => {
     expect((await live.next()).payload.events.length).toBeGreaterThan(0)
   })
 
-  it('sends an empty event list with “more: true” when a new event is too large for a WebSocket message', async () => {
+  it('tells the client to fetch more (“more: true”, no events) when a new event is too large for a WebSocket message', async () => {
     using live = await node.connect()
     live.send('sync', {}, 1)
     await live.next()

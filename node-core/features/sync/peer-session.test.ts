@@ -64,7 +64,7 @@ describe('a node that signs in to another node', () => {
     expect(await next()).not.toBe(first)
   })
 
-  it('fails with other-node and creates no session when the peer is not the node that it was paired with', async () => {
+  it('fails and creates no session when the peer’s identity differs from that of the node it was paired with', async () => {
     await expect(tokens(newDid()).next()).rejects.toMatchObject({ code: 'other-node' })
     expect(sessionsOf()).toBe(0)
   })

@@ -104,7 +104,7 @@ it('contacts no other node while sync is paused, and fetches the missed changes 
   expect(errors).toEqual([])
 })
 
-it('idle() waits for a pending sync to finish, but does not trigger a retry of an unreachable node', async () => {
+it('idle() resolves after a pending sync finishes, and sends no new request to a node that was unreachable', async () => {
   const { asked, reach, titles, sync } = await follow()
   await sync()
   await first.import([conversation('one')])
@@ -141,7 +141,7 @@ it('syncs events but not files in power-saving mode, and syncs the files once th
   expect(errors).toEqual([])
 })
 
-it('retries immediately after system sleep, regardless of its back-off', async () => {
+it('retries a failed sync without waiting for the back-off delay when a poll is requested, as after system sleep', async () => {
   const { workPolicy, asked, reach, of, titles, sync } = await follow()
   await sync()
   reach.there = false

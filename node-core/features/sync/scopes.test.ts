@@ -110,7 +110,7 @@ const action = fc.oneof(
 )
 
 describe('a sync limited to selected conversations', () => {
-  it('transfers every event but only the selected content, and a later unfiltered sync makes both nodes equal', async () => {
+  it('transfers the content of only those conversations, and a later unfiltered sync makes both nodes equal', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()

@@ -6,7 +6,7 @@ import { syncHandlers } from './handlers.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { createStalledDevices } from './stalled-devices.ts'
 
-it('marks a device as stalled when it rejects events from a newer release in repeated syncs, until it accepts them', async () => {
+it('marks a device as stalled after it rejects a newer release’s events in four syncs, and clears that once it accepts them', async () => {
   await using host = await testStore()
   await using old = await secondNode(host, 'old')
   const stalled = createStalledDevices()

@@ -194,7 +194,7 @@ describe('a client that stops reading', () => {
     node.tell()
   }
 
-  it('stops the node from reading all pending events into memory, and receives them all when it reads again', async () => {
+  it('receives all pending events when it reads again, and the node does not load them all into memory meanwhile', async () => {
     const answer = await connect()
     await fill()
     // Enough time for the node to read everything, if it ignored backpressure.

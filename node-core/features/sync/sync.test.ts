@@ -91,7 +91,7 @@ describe('two nodes that sync', () => {
     expect(Math.max(...asked)).toBeLessThan(2_500_000)
   })
 
-  it('can exchange events as JSON, and a malformed request body gets status 400', async () => {
+  it('can exchange events encoded as JSON over HTTP', async () => {
     await using transport = await startHttpServer({ handlers: handlersOf(first), accounts: [first.account.did] })
     const { accessToken: token } = await transport.signIn(first.account.did)
     const [event] = await eventsOf(first)
@@ -149,7 +149,7 @@ describe('two nodes that sync', () => {
 })
 
 describe('a node that receives a sync request', () => {
-  it('uses the vector clock when the cursor belongs to another node or is ahead of the log', async () => {
+  it('picks the events to send by the client’s vector clock when its cursor is from another node or past the end of the log', async () => {
     await first.import([conversation('a')])
     const transport = transportOf(first)
     const whole = await answerOf(transport, {})
@@ -190,7 +190,7 @@ describe('a node that receives a sync request', () => {
     expect(reported(some)).toEqual(reported(all).filter((one) => wanted.has(one)))
   })
 
-  it('lists the index and error code of each rejected change in its response', async () => {
+  it('responds with the error code of each event that it rejected, and that event’s position in the request', async () => {
     const other = await otherDevice(first, 1)
     const fine = other.make('future.thing', [1])
     const changes = [
@@ -284,7 +284,7 @@ describe('a failing sync', () => {
     expect(await failed).toMatchObject({ error: { code: 'storage-full' }, waiting: 0 })
   })
 
-  it('fetches an event that it rejected as future-dated again at the next sync, once the clock has caught up', async () => {
+  it('rejects a future-dated event, and the next sync fetches it again once the node’s clock has reached that date', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     first.clock.advance(200_000)
@@ -300,7 +300,7 @@ describe('a failing sync', () => {
     expect(await syncOnce(parts, state, signal)).toMatchObject({ equal: true, pulled: 1, refused: [] })
   })
 
-  it('returns the device and sequence number of two conflicting events, and leaves both events stored on both nodes', async () => {
+  it('returns the device and sequence number at which the two nodes hold conflicting events', async () => {
     const other = await otherDevice(first, 1)
     const shared = [other.grant, ...[1, 2, 3, 4].map((n) => other.make('future.thing', [n]))]
     for (const store of [first, second]) await store.writer.accept(1, shared, 'any')

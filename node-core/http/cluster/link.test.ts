@@ -70,7 +70,7 @@ it('treats a request forwarded between cluster processes as remote, even when th
   expect(seen).toEqual(['remote /outer', 'upgrade', 'task'])
 })
 
-it('does not forward a request with 300 headers to another cluster process, since the parser may have dropped some', async () => {
+it('does not forward a request with 300 headers to another cluster process, since some headers may be lost in parsing', async () => {
   const padding = Array.from({ length: 300 }, (_, n) => `x${n}: 1`)
   await send('GET', padding)
   await send('GET', [...padding, ...upgrade])

@@ -64,7 +64,7 @@ it('decrypts requests made with the previous key after a key rotation, until tha
   await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('rotates the request key when its replay cache is full, and refuses further requests under the old key', async () => {
+it('replaces the request encryption key when the cache of seen requests is full, and refuses requests under the old key', async () => {
   const keys = createRequestKeys(fakeClock(), 2)
   const key = await keys.current()
   for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))

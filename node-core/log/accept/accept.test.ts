@@ -22,7 +22,7 @@ const problems = async (of = store) =>
 const count = async () => (await store.events()).length
 
 describe('accepting events from another device', () => {
-  it('stores each event only once, and lists that device as a dependency of the node’s next event', async () => {
+  it('stores events only once when they are received twice, and the node’s next event lists their device as a dependency', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
@@ -34,7 +34,7 @@ describe('accepting events from another device', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('stores all of a 600-event batch, and lets a concurrent local write finish first', async () => {
+  it('lets a local write that started just before a 600-event batch finish first, and still stores the whole batch', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 600 }, (_, n) => other.make('future.thing', [n]))]
     const done: string[] = []
@@ -212,7 +212,7 @@ describe('accepting events from another device', () => {
     expect(await codes(events)).toEqual(['stored'])
   })
 
-  it('stores an event whose payload is missing, and log verification lists it as a problem until the payload is deleted', async () => {
+  it('stores a note event without its payload, and log verification flags the missing payload until the note is deleted', async () => {
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)
     const written = other.make('library.note-written', [{ note, target: null, update: new Uint8Array([0, 0]) }])
@@ -238,7 +238,7 @@ describe('a copy of a store whose original kept writing', () => {
     return { second, copy, held }
   }
 
-  it('accepts the events that its own device wrote after the copy was made, and appends after them', async () => {
+  it('accepts the events that the original wrote after the copy was made, and appends its own after them', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'later')
     expect(await codes((await eventsOf(second)).slice(held.length), copy)).toEqual(['stored'])
@@ -247,7 +247,7 @@ describe('a copy of a store whose original kept writing', () => {
     expect(await problems(second)).toEqual([])
   })
 
-  it('rejects the original’s new events with event-fork when it has also written events since the copy', async () => {
+  it('rejects the original’s new events as conflicting when the copy has written new events too', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'here')
     await write(copy, 'there')

@@ -180,7 +180,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
       expect([what, codeOf(() => parseEnvelope(wrong))]).toEqual([what, 'event-not-canonical'])
   })
 
-  it('never accepts bytes with a flipped bit', () => {
+  it('throws, or returns a header whose signature does not verify, when any one bit is flipped', () => {
     for (let bit = 0; bit < sound.bytes.length * 8; bit++) {
       const wrong = Uint8Array.from(sound.bytes)
       wrong[bit >> 3] = (wrong[bit >> 3] ?? 0) ^ (1 << (bit & 7))
@@ -210,8 +210,8 @@ describe('parsing a signed event header (parseEnvelope)', () => {
   })
 })
 
-describe('the hybrid clock', () => {
-  it('always advances, whatever the system clock shows', () => {
+describe('the hybrid logical clock for event timestamps', () => {
+  it('returns a timestamp later than its previous one, even when the system clock stands still or goes back', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 5 })), (shown) => {
         let last: Hlc = [0, 0]
@@ -277,7 +277,7 @@ describe('validating a device’s next event', () => {
   const code = (chains: Chains, made: Envelope, key = device, value?: unknown): ErrorCode | undefined =>
     codeOf(() => checkNext(chains, signEnvelope(made, key), value))
 
-  it('accepts an event that follows the previous one, also with a known dependency or an unknown type', () => {
+  it('accepts a correctly chained event, including one that depends on a stored event or has an unknown type', () => {
     expect(code(going(), next())).toBeUndefined()
     expect(code(going(), next({ deps: [{ device: owner, seq: 1, id: genesis.id }] }))).toBeUndefined()
     expect(code(going(), next({ type: 'something.new' }))).toBeUndefined()

@@ -167,7 +167,7 @@ describe('a search', () => {
     )
   })
 
-  it('gives the same results however the index segments are merged', async () => {
+  it('returns the same hits as a brute-force scan, however the index segments were merged', async () => {
     await fc.assert(
       fc.asyncProperty(anyDocuments, anySizes, anyQuery, fc.integer({ min: 2, max: 6 }), (documents, sizes, text, smallCount) =>
         eachInNewStore(async () => {
@@ -183,7 +183,7 @@ describe('a search', () => {
     )
   })
 
-  it('gives the same results after large index segments are merged and documents are deleted', async () => {
+  it('returns the same hits as a brute-force scan after large index segments are merged and documents are deleted', async () => {
     const next = countingBytes()
     const number = (below: number) => new DataView(next(4).buffer).getUint32(0) % below
     // Frequent and rare words alike: the smaller, the likelier.
@@ -261,7 +261,7 @@ describe('a search', () => {
 })
 
 describe('the search index on disk', () => {
-  it('makes a search fail with seal-broken when any bit of an encrypted index block is flipped', async () => {
+  it('makes a search fail with a decryption error when any bit of an encrypted index block is flipped', async () => {
     await append(storage, [document(1, 0, 'a fugue for two'), document(1, 1, 'counterpoint')])
     const row = await storage.get<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')
     const sealed = row?.sealed ?? new Uint8Array()
@@ -275,7 +275,7 @@ describe('the search index on disk', () => {
     }
   })
 
-  it('makes a search fail with seal-broken when one encrypted index block is replaced by a copy of another', async () => {
+  it('makes a search fail with a decryption error when one encrypted index block is replaced by a copy of another', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await append(storage, [document(1, 1, 'sonnet')])
     const [first] = await storage.all<{ sealed: Uint8Array }>('SELECT sealed FROM search_block')
@@ -283,7 +283,7 @@ describe('the search index on disk', () => {
     await expect(search('fugue')).rejects.toMatchObject({ code: 'seal-broken' })
   })
 
-  it('makes a search fail with storage-corrupt when its blocks are missing', async () => {
+  it('makes a search fail with a corrupt-storage error when the index’s blocks have been deleted from the database', async () => {
     await append(storage, [document(1, 0, 'fugue')])
     await storage.transaction((tx) => tx.run('DELETE FROM search_block'))
     await expect(search('fugue')).rejects.toMatchObject({ code: 'storage-corrupt' })

@@ -195,7 +195,7 @@ describe('choosing index segments to merge', () => {
   const rows = (...sizes: number[]) =>
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
-  it('merges nothing until there are enough segments of a similar size', () => {
+  it('picks none of 47 small segments of equal size, but all of them when there are 48', () => {
     expect(planMerge(rows(...Array.from({ length: 47 }, () => 1)), defaultMergePolicy)).toEqual([])
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])

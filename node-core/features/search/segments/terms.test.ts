@@ -9,7 +9,7 @@ const anyTerm = fc.oneof(
 )
 
 describe('the search index’s term table', () => {
-  it('gives equal terms the same number, counts them, and sorts them by their bytes', () => {
+  it('gives repeated occurrences of a term one id, counts each term’s occurrences, and sorts terms by their UTF-8 bytes', () => {
     fc.assert(
       fc.property(fc.array(anyTerm, { maxLength: 400, size: 'max' }), (terms) => {
         const table = new TermTable()

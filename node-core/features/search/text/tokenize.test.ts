@@ -90,7 +90,7 @@ describe('tokenizing text for search', () => {
     expect(terms('aBcDeFgHiJkLmNoPqRsTuVwXyZ')).toEqual(['abcdefghijklmnopqrstuvwxyz'])
   })
 
-  it('cuts an overlong word at a character boundary', () => {
+  it('truncates a 500-letter word to the byte limit for a term, giving the same term as for a 600-letter word', () => {
     for (const letter of ['x', 'é', 'я', 'न', '𝒜', '𐐨']) {
       const [term = ''] = terms(letter.repeat(500))
       expect(new TextEncoder().encode(term).length).toBeLessThanOrEqual(termBytes)
@@ -98,7 +98,7 @@ describe('tokenizing text for search', () => {
     }
   })
 
-  it('yields non-empty terms in consecutive positions for any text, each traceable to a substring of it', () => {
+  it('yields, for any text, only non-empty terms that come from a substring of it, and skips no position number', () => {
     const anyText = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       fc.string({ unit: 'grapheme', maxLength: 200 }),
@@ -120,7 +120,7 @@ describe('tokenizing text for search', () => {
     )
   })
 
-  it('gives the same terms for a phrase repeated 2,000 times as for each repetition by itself', () => {
+  it('splits a phrase repeated 2,000 times into the terms of that phrase, repeated 2,000 times', () => {
     const text = 'one twoThree 東京 '.repeat(2000)
     expect(terms(text)).toEqual(Array.from({ length: 2000 }, () => terms('one twoThree 東京 ')).flat())
     expect(tokens(text).at(-1)?.position).toBe(2000 * 4 - 1)

@@ -73,7 +73,7 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
-it('redacts a long text without blocking the event loop, and rejects an unknown phone region', async () => {
+it('lets other event loop work run while it redacts a text with 3,000 phone numbers', async () => {
   const text = 'at +44 20 7946 0958\n'.repeat(3000)
   await redacted('Loads the rules')
   const events: string[] = []
@@ -83,7 +83,7 @@ it('redacts a long text without blocking the event loop, and rejects an unknown 
   await expect(redactFields([{ text }], { region: 'ZZ' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('does not count a code block twice against a share’s size limit', async () => {
+it('does not count a field marked as a copy of other text towards the size limit for redaction', async () => {
   const text = 'let a\n'.repeat(200_000)
   expect((await redactFields([{ text }, { text, isCopy: true }], {})).texts).toHaveLength(2)
   await expect(redactFields([{ text }, { text }], {})).rejects.toMatchObject({ code: 'too-large' })
@@ -106,7 +106,7 @@ it('redacts a secret in the last row of a table in tool input', async () => {
   expect((await redact([{ text: input('Plum-Tart62') }], {})).texts).toEqual([input('[redacted secret]')])
 })
 
-it('replaces each person and address with one consistent placeholder', async () => {
+it('replaces user names and IP addresses with placeholders, using the same placeholder when a value recurs', async () => {
   expect(await redacted('/home/mirela/shop /Users/tomas/a mirela@box 81.2.69.142 81.2.69.160 81.2.69.142')).toBe(
     '~/shop ~user2/a user@box [redacted ip 1] [redacted ip 2] [redacted ip 1]',
   )
