@@ -80,7 +80,7 @@ describe('import jobs', () => {
     }
   }
 
-  it('run for one account while another account’s imports are queued', async () => {
+  it('of one account start without waiting for another account’s running and queued imports', async () => {
     const other = { ...store.account, id: store.account.id + 1 }
     const started: number[] = []
     const jobs = createImportJobs({
@@ -112,7 +112,7 @@ describe('import jobs', () => {
     await jobs.close()
   })
 
-  it('keep an upload encrypted on disk until it is imported, then delete it and produce a report', async () => {
+  it('store the uploaded file encrypted while they run, and delete it when they finish', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs, over, ends } = make({ gate })
     const { id, state } = await jobs.receive(store.account, 'conversations.json', stream(exportOf('Quinces', 'Medlars')))
@@ -141,7 +141,7 @@ describe('import jobs', () => {
     expect(ends).toEqual([store.account.id])
   })
 
-  it('run one after the other', async () => {
+  it('of the same account run one at a time, in the order of upload', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const first = await jobs.receive(store.account, 'a.json', stream(exportOf('A')))
@@ -174,7 +174,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual([])
   })
 
-  it('show none of their conversations when the file turns out to be damaged partway through', async () => {
+  it('fail and add no conversation to the library when the file turns out to be damaged partway through', async () => {
     const source = sourceOf({ 'conversations.json': exportOf('A').toString() })
     const file = source.files[0]
     let reads = 0
@@ -343,7 +343,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('that failed stay failed and are not resumed at the next start, even if the disk filled up right after the rollback', async () => {
+  it('that failed are not resumed at the next start, even if a full disk prevented saving the failure', async () => {
     const { jobs, over } = make()
     const write = store.writer.write
     const append = store.writer.append
@@ -371,7 +371,7 @@ describe('import jobs', () => {
     return createDispatch(imports, handlers, { checkOutputs: true })
   }
 
-  it('import a folder uploaded file by file, but keep none of its files if one has an unsafe name or is aborted', async () => {
+  it('discard all files of a folder upload when one file has an unsafe name or its upload is aborted', async () => {
     const { jobs, over } = make()
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }

@@ -232,7 +232,7 @@ it('imports the exports of several services from one folder, and lists the unrec
   expect(report).toMatchObject({ warnings: [{ ref: 'cat.png' }], conversations: { unreadable: [{ ref: 'odd.json' }] } })
 })
 
-it('lists a truncated JSONL line as unreadable, and still imports the complete record appended on the same line', async () => {
+it('imports a complete JSONL record that follows a truncated one on the same line, and lists the line as unreadable', async () => {
   expect(await imported({ 'a.jsonl': jsonl(why, `{"uuid":"cu${JSON.stringify(because)}`) })).toMatchObject({
     shown: [exchange('claude-code')],
     report: { conversations: { unreadable: [{ ref: 'a.jsonl line 2' }] } },
@@ -255,7 +255,7 @@ it('reads 01/02/2026 as day-first if the file also has 13/02/2026, and as month-
   })
 })
 
-it('groups Gemini turns into conversations by their chat URL, unless they were already imported without one', async () => {
+it('groups Gemini turns by chat URL, but does not regroup turns first imported from an export without URLs', async () => {
   const turns = ['A', 'B', 'C'].map((prompt, at) => activity(`Kysyit asiaa ${prompt}`, at))
   const linked = {
     'a.json': turns.map((turn, at) => ({ ...turn, details: [{ url: `https://gemini.google.com/app/abcdef${at % 2}` }] })),
@@ -268,7 +268,7 @@ it('groups Gemini turns into conversations by their chat URL, unless they were a
 })
 
 it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
-  'does not split a transcript at “%s” inside an answer',
+  'treats the Markdown heading “%s” inside a transcript’s answer as text, not as the start of a new message',
   async (heading) => {
     const { shown } = await imported({ 'quiz.md': `## User\nQuiz\n## Assistant\nOne\n\n${heading}\n\nTwo` })
     expect(shown.map((text) => text.replaceAll('\n', ''))).toEqual([
@@ -284,7 +284,7 @@ it('treats “Q:” and “A:” as speaker labels, except in a transcript that 
   expect(shown).toEqual(['transcript Quiz user:Quiz assistant:Pick one\nQ: Colour?\nA: Red'])
 })
 
-it('keeps conversations with the same first message separate, and extends each on re-import', async () => {
+it('imports two chats that start with the same message as two conversations, and adds later messages to the right one', async () => {
   const chat = (...texts: string[]) => ({
     messages: texts.map((content, at) => ({ role: at % 2 ? 'assistant' : 'user', content })),
   })

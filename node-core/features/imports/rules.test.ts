@@ -35,7 +35,7 @@ describe('a conversation’s active branch', () => {
   it('ends at the last listed leaf when no leaf is newer than the others', () => {
     expect(ids(activePath(conversation([message('a', null), message('b', 'a'), message('c', 'a')])))).toBe('a c')
   })
-  it('treats a message without a timestamp as being as new as its parent', () => {
+  it('ends at a leaf with a timestamp rather than at an undated leaf whose parent is older', () => {
     const messages = [
       message('a', null, { time: 1 }),
       message('b', 'a', { time: 9 }),

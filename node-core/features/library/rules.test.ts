@@ -110,7 +110,7 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('assigns a new search index id to each changed message, and returns that message’s old id for removal', () => {
+  it('gives each changed message a new search index id, and lists its old id as one to remove from the index', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const state = emptyState(new Uint8Array(16), 'chatgpt', 'k')

@@ -47,7 +47,7 @@ describe('a captured text snippet', () => {
     expect((await store.call('search.find', { q: 'bobbins' })).total).toBe(0)
   })
 
-  it('is stored once per idempotency key, and not recreated after deletion', async () => {
+  it('is not stored again when the request is repeated with the same idempotency key, even after the snippet is deleted', async () => {
     const key = toBase32(store.random(16))
     const first = await store.call('library.capture', { text: 'once', key })
     const events = await store.events()
@@ -82,7 +82,7 @@ describe('a captured text snippet', () => {
     await other[Symbol.asyncDispose]()
   })
 
-  it('rejects empty or overlong text', async () => {
+  it('is rejected when its text is blank or longer than the maximum length', async () => {
     for (const input of [
       { text: '' },
       { text: ' \n\t' },

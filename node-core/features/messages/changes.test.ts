@@ -22,7 +22,7 @@ it('shows a message’s latest edit, or shows it as deleted, whatever the order 
   }
 })
 
-it('shows the fallback text when a chat message edit is of an unknown kind', () => {
+it('reads a chat message as plain text when it carries an unknown kind of change, such as “pin”', () => {
   const plain = { key: 'k', time: 1, files: [], text: 'Pinned a message' }
   expect(fromContent(content.parse({ ...plain, body: '', change: { kind: 'pin' } }))).toEqual(plain)
 })

@@ -6,7 +6,7 @@ import { SUITE, suite } from './suite.ts'
 const standard = await getCiphersuiteImpl(getCiphersuiteFromName(SUITE))
 const bytes = (length: number) => new Uint8Array(randomBytes(length))
 
-it('the MLS cipher suite computes the same hashes, keys, ciphertexts and signatures as the MLS library’s own', async () => {
+it('the app’s MLS cipher suite computes the same hashes, keys, ciphertexts and signatures as the MLS library’s built-in suite', async () => {
   const [key, nonce, data] = [bytes(32), bytes(12), bytes(100)]
   const { signKey } = await standard.signature.keygen()
   const results = ({ hash, kdf, hpke, signature }: typeof suite) =>

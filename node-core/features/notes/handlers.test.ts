@@ -36,7 +36,7 @@ it('lists the tags of a conversation or message, and also those of its messages 
 describe('a note with a client-chosen id', () => {
   const id = 'abcdefghijklmnopqrstuvwxya' as NoteId
 
-  it('is created once, returns its current text on a repeat, and is not recreated after deletion', async () => {
+  it('is not duplicated or overwritten when the create request is repeated, and cannot be created again after deletion', async () => {
     const store = await testStore()
     const first = await store.call('notes.create', { id, text: 'once' })
     expect(first).toMatchObject({ id, text: 'once' })
@@ -88,7 +88,7 @@ describe('notes created concurrently', () => {
     expect(found.items.map(({ snippet }) => snippet.text)).toEqual(['douglas 🌲'])
   })
 
-  it('are stored even when one of them is rejected for exceeding the quota', async () => {
+  it('are accepted or rejected individually: one over the storage quota is rejected, and the other two are accepted', async () => {
     await using store = await testStore()
     await store.writer.write([{ sql: 'UPDATE account SET quota = ?', parameters: [10_000] }])
     const large = Buffer.from(store.random(30_000)).toString('base64')

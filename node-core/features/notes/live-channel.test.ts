@@ -76,7 +76,7 @@ describe('a subscription to a note’s live edits', () => {
     expect(two.sent.at(-1)?.payload).toMatchObject({ event: 'opened', data: { others: [{ name: 'a browser' }] } })
   })
 
-  it('rejects a malformed message, and a change from a read-only session or to a note that is not subscribed', async () => {
+  it('is required before a session can send a change, and does not let a read-only session send one', async () => {
     const { note, connect } = await opened()
     const [reader, writer] = [connect(['read']), connect()]
     await reader.say({ do: 'follow', note })

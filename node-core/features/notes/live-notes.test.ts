@@ -169,7 +169,7 @@ describe('a note that is open on several devices', () => {
     expect(errors.length).toBeGreaterThan(0)
   })
 
-  it('rejects updates that are not text or that depend on a missing update', async () => {
+  it('rejects a Yjs update that changes something other than the text, or that depends on an update not yet received', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const map = new Y.Doc()
@@ -184,7 +184,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('begin')
   })
 
-  it('converges on all devices regardless of disconnections and save times', async () => {
+  it('ends with the same text on every device after any sequence of edits, disconnections and saves', async () => {
     const step = fc.record({
       who: fc.nat(2),
       what: fc.constantFrom('write', 'write', 'write', 'delete', 'away', 'back', 'wait', 'by the way'),

@@ -169,7 +169,7 @@ describe('a note that is open at two nodes', () => {
     await expect.poll(() => seenBy(there)).toEqual([])
   })
 
-  it('resubscribes with increasing delays when the other node refuses', async () => {
+  it('is subscribed to again, after a longer delay each time, when the other node refuses the subscription', async () => {
     const { note, nodes } = await openNodes(1)
     const [one] = nodes as [Node]
     const output: { do: string; id: number | undefined }[] = []

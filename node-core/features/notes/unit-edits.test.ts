@@ -31,7 +31,7 @@ async function opened(store: TestStore): Promise<{ conversation: ConversationId;
 const versions = async (store: TestStore, target: UnitId) => (await store.call('notes.list', { target })).items
 
 describe('the user’s edit of a block of an imported message', () => {
-  it('starts from the displayed text, is searchable and editable, and restores the original when deleted', async () => {
+  it('starts as a copy of the block’s text, and is found by search once its text is changed', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast.')])
     const { unit, tool } = await opened(store)
@@ -62,7 +62,7 @@ describe('the user’s edit of a block of an imported message', () => {
       expect((await versions(store, unit)).map(({ text }) => text)).toEqual(['Now: Use less yeast. Really.'])
   })
 
-  it('is reapplied when a later import changes the original text', async () => {
+  it('is merged into the block’s new text when a later import changes that block', async () => {
     const store = await testStore()
     await store.import([talk('Use less yeast in it.')])
     const { unit } = await opened(store)
@@ -90,7 +90,7 @@ describe('importing an export with an edited message block', () => {
 })
 
 describe('rebasing the user’s edit onto a changed original text', () => {
-  it('keeps both changes when they do not overlap, and the user’s when they do', () => {
+  it('applies both the user’s change and the original’s change, and only the user’s when both change the same word', () => {
     expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
     expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
     expect(rebaseEdits('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')

@@ -48,7 +48,7 @@ const cases: [string, Format, string][] = [
 ]
 
 describe.each(cases)('the %s importer, given unexpected values', (name, format, path) => {
-  it(`does not crash when values in ${path} are replaced by arbitrary ones`, async () => {
+  it(`does not crash when random values replace some of the JSON values in the export file ${path}`, async () => {
     const { source } = await makeExport(name, { seed: 5, conversations: 3 })
     const file = source.files.find((each) => each.path === path)
     if (!file) throw new Error(`no ${path}`)

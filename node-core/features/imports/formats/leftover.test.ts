@@ -22,7 +22,7 @@ import { openwebui } from './openwebui/openwebui.ts'
 const message = (): Message => ({ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text: 'Hello there' }] })
 
 describe('keeping unrecognized export fields', () => {
-  it('keeps only the values that were not otherwise imported, by their path', () => {
+  it('stores each field that was not imported in the message’s extra data, under its JSON path such as “content.0”', () => {
     const kept = message()
     const raw = { id: 'x', content: [{ type: 'text', text: 'Hello there', language: 'go' }, 'lost'], note: 'aside' }
     keepLeftover(kept, raw, new Set(['id']))
@@ -35,7 +35,7 @@ describe('keeping unrecognized export fields', () => {
   })
 })
 
-it.each(Object.keys(exportFormats))('stores no leftover fields when every field of a %s export is imported', async (name) => {
+it.each(Object.keys(exportFormats))('finds no unrecognized message fields in a generated %s export', async (name) => {
   const { source } = await makeExport(name, { seed: 1 })
   const read = await readAll(await detectFormat(source), source)
   const kept = read.conversations.flatMap(({ messages }) => messages.flatMap(({ extra }) => extra?.['raw'] ?? []))
@@ -76,7 +76,7 @@ describe('preserving unusual export data', () => {
   ])('chatgpt: keeps a “%s” value of an unexpected type as an unknown part', async (kind, raw, value) => {
     expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
   })
-  it('chatgpt: keeps the developer role, a tool call’s language and citations without text as extra data', async () => {
+  it('chatgpt: stores the “developer” role, a tool call’s programming language and textless citations as extra data', async () => {
     const content = { content_type: 'code', language: 'json', text: 'go' }
     const found = await gpt({ author: { role: 'developer' }, recipient: 'web', content, metadata: { citations: [{ n: 7 }] } })
     expect(found.extra).toMatchObject({
@@ -222,7 +222,7 @@ describe('preserving unusual export data', () => {
     const rollout = (await readAll(codex, sourceOf({ 'rollout-x.jsonl': lines(payloads) }))).conversations[0]
     expect(rollout?.messages[0]?.extra).toEqual({ raw: { 'line 2.content.0': { locale: 'en', trusted: false } } })
   })
-  it('gemini and copilot: keeps the “Bard” header, the title’s verb, file metadata and extra CSV columns as extra data', async () => {
+  it('gemini and copilot: stores fields such as an activity’s “Bard” header or a “Rating” CSV column as extra data', async () => {
     const record = {
       header: 'Bard',
       title: 'Asked Hi you',

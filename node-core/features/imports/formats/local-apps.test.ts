@@ -201,7 +201,7 @@ describe('importing Jan threads', () => {
     ])
   })
 
-  it('imports a thread file or a messages file by itself, and lists a truncated line as unreadable', async () => {
+  it('imports a conversation when given only the thread’s metadata file or only its messages file', async () => {
     const messages = sourceOf({
       download: [message('u', 'user', text('a')), '{"id":', message('a', 'assistant', text('b'))].join('\n'),
     })

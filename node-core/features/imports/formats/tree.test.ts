@@ -32,7 +32,7 @@ describe('ordering a message tree', () => {
   it('treats a node whose parent is missing as a root', () => {
     expect(shown([node('a', 'gone'), node('b', 'a')])).toBe('>a a>b')
   })
-  it('finds a node’s parent from the parent’s list of children', () => {
+  it('takes a message’s parent from another message’s list of children when it names no parent itself', () => {
     expect(shown([node('a', null, ['b']), node('b', null)])).toBe('>a a>b')
     expect(shown([node('a', null), node('b', 'a', ['a'])])).toBe('>a a>b')
   })

@@ -90,7 +90,7 @@ describe('detectFormat', () => {
     expect(await detectFormat(source)).toBe(format)
     for (const other of formats) if (other !== format) expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
   })
-  it.each(all)('detects a single file of %s by its content alone', async (name, format) => {
+  it.each(all)('detects the format %s from one file’s content when the file is renamed to “download”', async (name, format) => {
     const { source } = await makeExport(name, { seed: 5, conversations: 2 })
     const file = source.files.find(({ path }) => !/user\.json|feedback|browser/.test(path)) ?? source.files[0]
     if (!file) throw new Error('no file')

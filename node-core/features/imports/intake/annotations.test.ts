@@ -36,7 +36,7 @@ async function opened() {
 }
 
 describe('the user’s titles, tags and notes in an imported export', () => {
-  it('are applied to a conversation that has none, and a second import writes nothing', async () => {
+  it('are applied by the first import, and are not written again by a second import of the same export', async () => {
     const { store, id, again } = await opened()
     await again()
     const found = await store.call('conversations.get', { conversation: id })
@@ -80,7 +80,7 @@ describe('the user’s titles, tags and notes in an imported export', () => {
     expect((await times())['a']).toEqual([1000, store.clock.now()])
   })
 
-  it('appear only once when two nodes import the same export independently', async () => {
+  it('are not duplicated when two nodes each import the same export and then sync', async () => {
     const { store, id } = await opened()
     const second = await secondNode(store, 'two', store.clock)
     const [unit] = (await store.call('conversations.units', { conversation: id, limit: 1 })).items

@@ -46,7 +46,7 @@ describe('the files of an import', () => {
     expect(read).toBeLessThan(10_000)
   })
 
-  it('are counted as used storage even when there is no quota', async () => {
+  it('add their size to the account’s storage usage even when the account has no quota', async () => {
     const { files, counted } = await opened(0)
     const run = files()
     await run.store(stream(5000))

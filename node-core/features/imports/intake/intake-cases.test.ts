@@ -134,7 +134,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('hides conversations that are written after their import was already undone', async () => {
+  it('hides a conversation from reads and search when its import is undone before the conversation is written', async () => {
     const store = await testStore()
     const importId = store.random(16)
     const intake = createIntake(store.intakeParts(importId))
@@ -185,7 +185,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('stores all 900 messages of a 38 MB conversation within the limit of 1,000 parts per event', async () => {
+  it('stores all 900 messages of a 38 MB conversation without splitting any log event into more than 1,000 parts', async () => {
     const store = await testStore()
     const messages = Array.from({ length: 900 }, (_, n) => message(String(n), `${n} ${'medlar '.repeat(6000)}`))
     const { counts } = await store.import([conversation('a', messages), conversation('b', [message('1', 'one')])])

@@ -31,7 +31,7 @@ const kept = async (store: TestStore) => (await store.events()).filter((type) =>
 
 describe.each(formats)('importing a %s export', (name) => {
   it.each(sampled([1, 2, 3], 1))(
-    'counts conversations as imported at first, unchanged on re-import, and updated if a later export changes them (seed %i)',
+    'counts conversations as imported the first time, unchanged the second, and updated after a changed export (seed %i)',
     async (seed) => {
       const store = await testStore()
       const { source, truth } = await makeExport(name, { seed, conversations: 8 })

@@ -70,9 +70,12 @@ describe('checking a source before import', () => {
       craftZip([{ name: 'a.json', data: Buffer.alloc(1e6), deflate: true, unpacked: 10 }]),
       '“a.json”',
     ],
-  ])('fails with %s for an invalid %s, and says where the fault is', async (code, name, bytes, place) => {
-    await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
-  })
+  ])(
+    'rejects with the error %s for an invalid %s, and the error says where in the file the fault is',
+    async (code, name, bytes, place) => {
+      await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
+    },
+  )
 
   it('warns with the byte offset of invalid UTF-8 in a JSON file, but not in an image', async () => {
     const latin = Buffer.from('[{"a":"caf\xe9"}]', 'latin1')
@@ -81,7 +84,7 @@ describe('checking a source before import', () => {
     expect((await check('photo.png', Buffer.concat([Buffer.from('89504e470d0a1a0a', 'hex'), latin]))).warnings).toEqual([])
   })
 
-  it('accepts a single 200 MB string, which the JSON reader later reports as too large', async () => {
+  it('accepts a JSON file that holds one 200 MB string, leaving the size limit to the JSON reader', async () => {
     const piece = Buffer.alloc(1024 * 1024, 'x')
     const size = 200 * piece.length + 4
     const endless = exportFile('conversations.json', size, async function* () {

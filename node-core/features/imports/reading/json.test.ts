@@ -90,7 +90,7 @@ describe('jsonElements', () => {
     expect(await valuesOf('[]')).toEqual([])
   })
 
-  it('yields an object at the given key path as one element, and nothing when no list or object is there', async () => {
+  it('yields the object at the given key path as one element, and nothing when the path is missing or holds a number', async () => {
     expect(await valuesOf('{"a":{"b":{"c":1}},"z":2}', { at: ['a', 'b'] })).toEqual([{ c: 1 }])
     expect(await valuesOf('{"b":{"a":[1]},"a":2}', { at: ['a'] })).toEqual([])
     expect(await valuesOf('[{"a":[1]}]', { at: ['a'] })).toEqual([])
@@ -129,7 +129,7 @@ describe('jsonElements', () => {
     ])
   })
 
-  it('reports the byte offset of invalid UTF-8 in an element, and continues', async () => {
+  it('yields an error with the byte offset for an element with invalid UTF-8, and still yields the next element', async () => {
     const bytes = Buffer.concat([Buffer.from('["\ufffd", {"t":"a'), Buffer.from([0xff, 0xc3]), Buffer.from('b"},"ok"]')])
     for (const cuts of [[], [3], [13, 14, 15, 16, 17], [bytes.length - 3]])
       expect(await read(chunked(bytes, cuts))).toEqual([

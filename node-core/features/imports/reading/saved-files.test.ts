@@ -40,7 +40,7 @@ it.each([
   ['a.md', Buffer.from('\ufeffcafé €5', 'utf16le')],
   ['a.md', Buffer.from('café €5', 'utf16le').swap16()],
   ['a.md', Buffer.from('café \x805', 'latin1')],
-])('unpacks or decodes the file %s to its original text (case %#)', async (name, bytes) =>
+])('reads the original text from the archived, compressed or non-UTF-8 file %s (case %#)', async (name, bytes) =>
   expect(await read(name, bytes)).toEqual(['a.md: café €5']),
 )
 

@@ -36,7 +36,7 @@ const chatgpt = craftZip([
 ])
 
 describe('opening files as an import source', () => {
-  it('detects an archive by its bytes and treats anything else as one file', async () => {
+  it('lists the entries of a ZIP file even when it is named export.bin, and lists a JSON file as a single file', async () => {
     expect(pathsOf(await open([file('export.bin', chatgpt)]))).toEqual(['conversations.json', 'user.json'])
     const bare = await open([file('conversations.json', '[1]')])
     expect(pathsOf(bare)).toEqual(['conversations.json'])
@@ -90,7 +90,7 @@ describe('opening files as an import source', () => {
     ['import-unsafe-name', craftZip([{ name: '../x', data: 'y' }])],
     ['import-encrypted', craftZip([{ name: 'x', data: 'y', flags: 1 }])],
     ['import-damaged', chatgpt.subarray(0, -5)],
-  ])('rejects the whole source with %s when a nested archive is invalid', async (code, inner) => {
+  ])('fails with the error %s, naming the inner ZIP, when one of two ZIP files inside a ZIP is invalid', async (code, inner) => {
     const outer = craftZip([
       { name: 'a.zip', data: chatgpt },
       { name: 'b.zip', data: inner, deflate: true },
@@ -101,7 +101,7 @@ describe('opening files as an import source', () => {
     })
   })
 
-  it('fails with import-bomb when nested archives exceed the depth limit or, counted together, the limit on entries', async () => {
+  it('rejects nested ZIP files as a ZIP bomb when they are nested too deeply or have too many entries in total', async () => {
     let nested = chatgpt
     for (let level = 0; level < 3; level++) nested = craftZip([{ name: `level${level}.zip`, data: nested, deflate: true }])
     await expect(open([file('a.zip', nested)])).rejects.toMatchObject({ code: 'import-bomb' })
@@ -122,7 +122,7 @@ describe('opening files as an import source', () => {
     await expect(open([file('a.zip', 'no archive')])).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('closes its input and temporary files exactly once, on disposal and when opening fails', async () => {
+  it('closes the input file and temporary files exactly once, whether the source is disposed of or fails to open', async () => {
     const closed: string[] = []
     const watched = (name: string, access: RandomAccess): RandomAccess => ({
       ...access,

@@ -11,7 +11,7 @@ function checked(bytes: Uint8Array, cuts: readonly number[] = []): number | unde
 }
 
 describe('utf8Check', () => {
-  it('accepts valid text at any chunk boundaries', () => {
+  it('finds no invalid byte in valid UTF-8, however the bytes are split into chunks', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), fc.array(fc.nat(), { maxLength: 5 }), (text, cuts) => {
         expect(checked(Buffer.from(text), cuts)).toBeUndefined()

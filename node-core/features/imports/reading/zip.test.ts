@@ -43,7 +43,7 @@ describe('openZip', () => {
     )
   })
 
-  it('reads an entry’s first bytes or whole content repeatedly, but allows random access only if it is uncompressed', async () => {
+  it('can read any entry more than once, but can read from an arbitrary offset only in an uncompressed entry', async () => {
     const long = 'abc'.repeat(300_000)
     const [packed, stored] = await open(
       craftZip([
@@ -105,7 +105,7 @@ describe('openZip', () => {
     ['a\0.json', 'NUL'],
     ['', 'empty'],
     ['../dir/', 'parent folder'],
-  ])('refuses the whole archive for the name %j', async (name, why) => {
+  ])('rejects the whole archive when an entry has the unsafe name %j', async (name, why) => {
     const bytes = craftZip([
       { name: 'conversations.json', data: '[]' },
       { name, data: 'x' },
@@ -118,7 +118,7 @@ describe('openZip', () => {
     [0o060644, 'neither'],
     [0o010644, 'neither'],
     [0o140644, 'neither'],
-  ])('refuses an entry with the file mode %o', async (mode, what) => {
+  ])('rejects an archive with an entry that is neither a regular file nor a folder (file mode %o)', async (mode, what) => {
     const bytes = craftZip([
       { name: 'a.json', data: '[]', mode: 0o100644 },
       { name: 'link', data: '/etc/passwd', mode },
@@ -162,7 +162,7 @@ describe('openZip', () => {
     )
   })
 
-  it('never returns wrong bytes for an archive with a flipped byte', async () => {
+  it('either throws an import error or returns the original contents when one byte of the archive is corrupted', async () => {
     const files = { 'a.json': 'x'.repeat(200), 'dir/b.json': '{"some":"text"}' }
     const bytes = craftZip(Object.entries(files).map(([name, data], index) => ({ name, data, deflate: index > 0 })))
     await fc.assert(
@@ -192,7 +192,7 @@ describe('openZip', () => {
     expect(await textOf(shifted)).toBe('x')
   })
 
-  it('rejects an entry count that differs from the declared one', async () => {
+  it('rejects an archive as damaged when it has more or fewer entries than it declares', async () => {
     const list = [
       { name: 'a', data: 'x' },
       { name: 'b', data: 'y' },
@@ -201,7 +201,7 @@ describe('openZip', () => {
     await expect(open(craftZip(list, { entries: 3 }))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('rejects ZIP bombs by their declared size', async () => {
+  it('rejects an archive whose declared unpacked size, compression ratio or number of entries exceeds the limit', async () => {
     const bomb = craftZip([{ name: 'a.json', data: Buffer.alloc(2_000_000), deflate: true }])
     await expect(open(bomb, { ratioFloor: 1_000_000 })).rejects.toMatchObject({
       code: 'import-bomb',

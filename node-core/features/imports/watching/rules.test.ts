@@ -58,7 +58,7 @@ describe('the rules for watched folders', () => {
     for (const [folder, name] of others) expect([folder, isUnpacked(folder, [name])]).toEqual([folder, false])
   })
 
-  it('treat a file as ready to import only when it is not empty and has been unchanged for the settling time', () => {
+  it('treat a file as ready to import only when it is not empty and has not changed for a minimum time', () => {
     const file = { path: 'a', size: 1, modified: 1_000_000, state: '' }
     expect(isSettled(file, SETTLE_MS - 1, 1_001_000)).toBe(false)
     expect(isSettled(file, SETTLE_MS, 1_001_000)).toBe(true)
@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('retry a failed import in smaller batches if it had several files, or later if the cause was a disk, quota or internal error', () => {
+  it('retry a failed import of several files in smaller batches, and postpone one that hit a disk, quota or internal error', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

@@ -77,7 +77,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('import a session in increments with the same result as all at once, subagents included', async () => {
+  it('give the same titles and message counts whether a session is imported as it grows or once it is complete', async () => {
     const whole = await testStore({ seed: 2 })
     const agent = turn('s1', 5, 'Count the heddles', { agentId: 'a1', isSidechain: true, uuid: 'agent' })
     put('s1.jsonl', session('s1', 'Warp the loom'))
@@ -320,7 +320,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('reject a path that is not a folder or is already watched', async () => {
+  it('cannot be added with a path that is missing, is a file or is already watched', async () => {
     const { watching } = kit()
     await expect(watching.add(store.account, { path: join(folder.path, 'no'), kind: 'exports' }, false)).rejects.toMatchObject({
       code: 'not-found',

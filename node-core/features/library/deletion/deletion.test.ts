@@ -54,7 +54,7 @@ describe('erasing deleted content', () => {
     ).id
   })
 
-  it('removes the content from every event that contains a copy of it', async () => {
+  it('erases a deleted conversation’s tag from both log events when two events contain the same tag data', async () => {
     await store.import([withPicture('a', picture)])
     const { account, keys } = store
     const other = await otherDevice(store, 1)
@@ -164,7 +164,7 @@ describe('erasing deleted content', () => {
     await sound()
   })
 
-  it('also removes a newer version of the conversation that is imported during the deletion', async () => {
+  it('also erases a newer version of the conversation when that version is imported while the deletion is running', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     const { append } = store.writer

@@ -30,7 +30,7 @@ describe('a tag', () => {
     expect((await store.call('tags.list', {})).items).toEqual([again])
   })
 
-  it('is omitted from the tag list without an error when the stored text of its name was erased, and can be added again', async () => {
+  it('whose stored name was erased is left out of the tag list, and is listed again once it is added again', async () => {
     const { store, ids } = await filled(conversation('a'))
     await using _ = store
     for (const tag of ['fruit', 'bread']) await store.call('tags.add', { target: ids[0], tag })

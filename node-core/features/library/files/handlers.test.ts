@@ -26,7 +26,7 @@ const ask = async (store: TestStore, blob: BlobId) => {
   return await handlers['blobs.get']({ blob }, { account: account.did, signal } as Parameters<(typeof handlers)['blobs.get']>[1])
 }
 
-it('answers blob-awaited for an attachment not yet synced from another node, and blob-not-found for an unknown one', async () => {
+it('fails a request for an attachment with “blob-awaited” if it has not synced yet, and “blob-not-found” if it is unknown', async () => {
   const { id } = await first.blobs.put(
     first.account.did,
     (async function* () {

@@ -81,7 +81,7 @@ async function shown({ storage, account, keys }: TestStore) {
   }
 }
 
-it('applying events in a batch equals applying them one by one, for any history (property)', async () => {
+it('shows the same library whether another device’s events are applied in one batch or one by one (property)', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 14 }), async (steps) => {
       const [one, all] = [await made(steps), await made(steps)]

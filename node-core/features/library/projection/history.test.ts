@@ -151,7 +151,7 @@ describe('the library after any sequence of changes', () => {
     )
   })
 
-  it('a library rebuilt from the log equals the incrementally built one, and the log verifies', async () => {
+  it('has the same rows and search results after it is rebuilt from the event log', async () => {
     await fc.assert(
       fc.asyncProperty(histories, async (steps) => {
         const { store } = await play(steps)

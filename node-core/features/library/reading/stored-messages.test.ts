@@ -6,7 +6,7 @@ import { StoredMessages } from './stored-messages.ts'
 
 const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])
 
-it('decodes one message of a stored list to the same value as decoding the whole list gives for it', () => {
+it('returns the same message whether it is decoded alone by index or as part of the whole stored list', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue(), { maxLength: 30, size: 'max' }), fc.jsonValue(), (values, extra) => {
       const messages = [...values, 'x'.repeat(70_000), 2 ** 40, new Uint8Array(300)]

@@ -33,7 +33,7 @@ describe('a note edited concurrently by two writers', () => {
   const edit = { becomes: fc.boolean(), before: fc.boolean(), behind: fc.boolean() }
   const edits = fc.array(fc.record({ who: fc.constantFrom('ann', 'ben'), ...edit }), { minLength: 1, maxLength: 12 })
 
-  it('merges both edits without splitting words', () => {
+  it('contains both writers’ changes after the merge, with every word intact', () => {
     fc.assert(
       fc.property(edits, (words) => {
         const textOf = (...who: string[]): string =>
@@ -153,7 +153,7 @@ describe('a note of many edits', () => {
     expect(await second.call('notes.get', { note: note.id })).toEqual(await first.call('notes.get', { note: note.id }))
   })
 
-  it('leaves no data when one device deletes it while another edits it', async () => {
+  it('has its content erased on both devices when one deletes it while the other edits it', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'secret' })
     const second = await secondNode(first, 'two', first.clock)
@@ -182,7 +182,7 @@ describe('a note of many edits', () => {
 })
 
 describe('a note’s revision id', () => {
-  it('lets an edit based on an old revision merge without restoring deleted text', async () => {
+  it('can be outdated in an update, which is then merged without restoring text that was deleted since', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })

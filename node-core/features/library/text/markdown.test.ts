@@ -85,7 +85,7 @@ describe('splitting Markdown into blocks', () => {
       expect(kinds('``x``\n``')).toEqual(['prose'])
       expect(kinds('```\na\n    ```\n``` x\nb\n```\nc')).toEqual(['code', 'prose'])
     })
-    it('interrupts a paragraph or a list, unless it is indented into a list item', () => {
+    it('ends a numbered list when it is not indented, and stays part of the list item when it is indented', () => {
       expect(kinds('1. one\n```js\nx\n```\n2. two')).toEqual(['list', 'code', 'list'])
       expect(kinds('1. one\n   ```js\n   x\n\n   - y\n   ```\n2. two\n\nafter')).toEqual(['list', 'prose'])
     })
@@ -209,7 +209,7 @@ describe('splitting Markdown into blocks', () => {
     for (const [kind, slice] of split(text)) expect(split(slice)).toEqual([[kind, slice]])
   })
 
-  it('parses malicious text in linear time', () => {
+  it('does work proportional to the text’s length when the text repeats a Markdown marker thousands of times', () => {
     const size = 20_000
     const hostile = [
       '`',

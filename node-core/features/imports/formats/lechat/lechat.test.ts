@@ -19,7 +19,7 @@ const message = (name: string, role: string, second: number, more: object = {}) 
 })
 
 describe('importing a Le Chat export', () => {
-  it('orders messages by time, and reads content chunks, canvases, quotes and files', async () => {
+  it('puts the messages in time order and converts their tool calls, canvases, quotes and files to message parts', async () => {
     const {
       conversations: [chat],
       attached,

@@ -23,7 +23,7 @@ async function readOne(files: Record<string, unknown>) {
 }
 
 describe('importing a LibreChat export', () => {
-  it('records the export time separately from the last update time', async () => {
+  it('reads “exportAt” as the export time when it is a full date, and ignores it when it is only a time of day', async () => {
     const chat = { conversationId: 'c1', endpoint: 'openAI', title: 'T', messages: [message('u1', none, true, 'Hi')] }
     const { conversation } = await readOne({ 'c.json': { ...chat, exportAt: '2025-07-01T00:00:00.000Z' } })
     expect(conversation).toMatchObject({ updated: Date.parse('2025-06-15T15:06:40.000Z'), asOf: Date.parse('2025-07-01') })
@@ -139,7 +139,7 @@ describe('importing a LibreChat export', () => {
     ])
   })
 
-  it('lists a parent cycle and a truncated file as unreadable, and makes a message whose parent is missing a root', async () => {
+  it('lists a chat with a parent cycle and a truncated file as unreadable, and still imports the third chat', async () => {
     const { conversations, unreadable } = await readAll(
       librechat,
       sourceOf({

@@ -44,7 +44,7 @@ async function readOne(...chats: unknown[]) {
 }
 
 describe('importing an Open WebUI export', () => {
-  it('imports answers from parallel models as sibling messages, and keeps multiple roots, tags, folders and flags', async () => {
+  it('imports two models’ answers to the same prompt as sibling messages', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -76,7 +76,7 @@ describe('importing an Open WebUI export', () => {
     expect(countConversation(conversation).branches).toBe(2)
   })
 
-  it('infers a missing parent and role, makes an orphaned message a root, and drops an invalid current-message id', async () => {
+  it('imports a chat with missing parent links, inferring a parent from “childrenIds” or making the message a root', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -230,7 +230,7 @@ describe('parsing <details> blocks in message text', () => {
       { type: 'text', text: 'Yes' },
     ])
   })
-  it('parses malicious text in linear time', () => {
+  it('returns 20,000 unclosed <details> tags unchanged as plain text', () => {
     for (const text of [
       '<details type="reasoning">\n'.repeat(20_000),
       `<details type="tool_calls" ${'a="'.repeat(50_000)}`,

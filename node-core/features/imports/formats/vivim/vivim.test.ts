@@ -45,7 +45,7 @@ describe('importing a VIVIM export', () => {
     expect(await vivim.detect(sourceOf({ 'conversations/a.json': conversation }))).toBe(0)
   })
 
-  it('returns a conversation with its original provider, key and attachment, followed by the user’s edits, tags and notes', async () => {
+  it('reads a conversation with its original provider and attachment first, and the user’s edits, tags and notes after it', async () => {
     const found = await foundIn({
       'e/vivim-export.json': manifest(),
       'e/conversations/a.json': conversation,
