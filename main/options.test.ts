@@ -30,7 +30,7 @@ it('converts options to command-line arguments that parse back to the same optio
   expect(argumentsOf({})).toEqual([])
 })
 
-it('rejects command-line options with invalid values', () => {
+it('throws a RangeError for an invalid --port (65536, -1, x) or an empty --data', () => {
   for (const port of ['65536', '-1', '1e3', 'x', ''])
     expect(() => optionsOf([`--port=${port}`], folder), port).toThrow(RangeError)
   expect(() => optionsOf(['--data='], folder)).toThrow(RangeError)
@@ -55,7 +55,7 @@ it('opens no window when the app is started at system login or with --hidden', (
   expect(initialLaunchRequest(['--capture'], folder, false).show).toBe('capture')
 })
 
-it('accepts a file that a launcher passes as a URL', () => {
+it('converts a file:// URL on the command line into the path of a file to open', () => {
   const path = resolve(folder, 'my export.zip')
   expect(parseLaunchRequest([pathToFileURL(path).href], folder).files).toEqual([path])
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { separateProfile } from './profile.ts'
 
-it('moves files such as “Local State” from the data folder to a separate profile folder once, on macOS and Windows only', () => {
+it('moves Chromium’s “Local State” file from the data folder to a separate profile folder on macOS, but not on Linux', () => {
   const parent = mkdtempSync(join(tmpdir(), 'vivim-profile-'))
   onTestFinished(() => rmSync(parent, { recursive: true }))
   const library = join(parent, 'VIVIM')

@@ -26,7 +26,7 @@ it('writes a file with owner-only permissions and no leftover temporary file, an
   expect(writeSmallFile(join(folder, 'taken'), 'four')).toBe(false)
 })
 
-it('throws and keeps the old content when the new content cannot be written', () => {
+it('throws and leaves a file’s old content in place when its replacement cannot be written', () => {
   const path = join(folder, 'kept.json')
   replaceFileSync(path, 'old')
   mkdirSync(`${path}.new`)

@@ -61,7 +61,7 @@ describe('the global keyboard shortcut', () => {
     expect(given.held.size).toBe(0)
   })
 
-  it('has the status “taken” when its keys cannot be registered, and “wayland” on an unsupported Wayland desktop', () => {
+  it('gets the status “taken” when the system refuses to register it, and “wayland” when a Wayland desktop cannot support it', () => {
     expect(make(system('Alt+Shift+V')).shortcut.choose('Alt+Shift+V').is).toBe('taken')
     expect(make(system(), true).shortcut.choose('Alt+Shift+V').is).toBe('wayland')
     expect(make(system()).shortcut.choose('Alt+F24').is).toBe('taken')
@@ -74,7 +74,7 @@ describe('the global keyboard shortcut', () => {
     }
   })
 
-  it('must combine modifiers with a key, never a key alone', () => {
+  it('is valid as modifiers plus one key (Alt+F5), and invalid as a key alone (F5) or modifiers alone (Alt+Shift)', () => {
     for (const good of ['CommandOrControl+Shift+Space', 'Alt+F5', 'Super+1'])
       expect(accelerator.safeParse(good).success).toBe(true)
     for (const bad of ['A', 'F5', 'Alt+', 'Alt+Shift', 'Alt+a', 'Hyper+A', 'Alt+A+B', ' Alt+A'])

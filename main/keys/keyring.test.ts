@@ -122,7 +122,7 @@ it('refuses to unlock the app’s windows without the passphrase when the node p
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('restarts a node process that was given up on after repeated crashes only when the user enters the right passphrase', async () => {
+it('restarts the node process only for the right passphrase once repeated crashes have ended its automatic restarts', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -235,7 +235,7 @@ it('refuses to show the recovery phrase when system authentication fails or the 
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('withholds the node’s address during an account restore, and ignores an unconfirmed request to lock the app', async () => {
+it('makes callers wait for the node’s address while an account is being restored', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

@@ -42,7 +42,7 @@ it('zeroes the secrets once the node has started, and does not pass the recovery
   expect(keys.recovering).toBe(false)
 })
 
-it('forgets a passphrase that the node rejected, and forgets an accepted one when forget() is called', async () => {
+it('does not reuse a passphrase at the next node start after the node rejected it or forget() was called', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
@@ -94,7 +94,7 @@ it('rejects a passphrase check with “unavailable” when the node process is n
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('sends the node a lock message when the node announces a new session while the app’s windows are locked', () => {
+it('tells the node to lock when it issues a new session token while the app’s windows are locked', () => {
   const { keys, output, answer, lock } = stage()
   keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
   expect(output).toEqual([])

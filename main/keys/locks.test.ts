@@ -47,7 +47,7 @@ it('does not lock the app when the user declines to interrupt the node’s runni
   expect([locks.state.is, done]).toEqual(['open', []])
 })
 
-it('stops the node process and erases its keys before restarting it, when the user unlocks while the app is still locking', async () => {
+it('finishes locking (stops the node, erases the keys) before restarting the node when the user unlocks too early', async () => {
   const { locks, done, end } = stage()
   locks.lockWindows()
   const locked = locks.lockEverything()
@@ -111,7 +111,7 @@ it('locks and unlocks the app’s windows with the system’s screen lock, and l
   expect(locks.state.is).toBe('open')
 })
 
-it('starts locked after a manual or idle lock, but not after a system screen lock or when startup asks for a passphrase', async () => {
+it('stays locked across an app restart after a manual or idle lock, unless startup asks for a passphrase anyway', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'vivim-lock-'))
   const begin = (asked = false) => {
     const { locks } = stage()

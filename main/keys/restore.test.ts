@@ -163,7 +163,7 @@ it('fails a backup restore with “unavailable” when the node process restarts
   await expect(early).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('shows one confirmation for two simultaneous requests to stop the node during a backup restore, and none at other times', async () => {
+it('asks the user to confirm only once when two requests to stop the node arrive together during a backup restore', async () => {
   const { restore, did, started, say } = stage({ givesUp: false })
   expect(restore.mayStop()).toBeUndefined()
   await started()

@@ -29,7 +29,7 @@ describe('after the last window closes', () => {
   })
 })
 
-it('keeps the app running when a quick capture window closes, whatever the setting for closing windows', () => {
+it('keeps the app running when its last open window was the quick capture popup, even with “quit on close” set', () => {
   for (const whenClosed of ['auto', 'stay', 'quit'] as const)
     expect(afterLastWindow({ platform: 'linux', tray: false, ordinary: false, whenClosed })).toBe('stay')
 })
@@ -161,7 +161,7 @@ describe('the Linux autostart .desktop file', () => {
   })
 })
 
-it('uses the AppImage path only when the app is running from that AppImage', () => {
+it('drops the APPIMAGE environment variable when the app’s executable is not inside that AppImage', () => {
   const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
   expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
   // From the terminal of an editor that is an AppImage.

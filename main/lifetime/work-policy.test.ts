@@ -21,7 +21,7 @@ describe('the node’s background work level', () => {
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
   ] as const)(
-    'is paused in sleep, and reduced by default on battery or a metered network (system state %o, settings %o)',
+    'is “paused” while the computer sleeps, and “saving” by default on battery or a metered network (system %o, settings %o)',
     (facts, wishes, level, sync) => {
       expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
     },
@@ -67,7 +67,7 @@ function stage() {
 const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
 describe('the node is notified', () => {
-  it('when the system sleeps and wakes, and is told to poll after waking', async () => {
+  it('to pause background work when the computer sleeps, and to resume it when the computer wakes', async () => {
     const { change, output } = stage()
     await settled()
     output()

@@ -62,7 +62,7 @@ describe('vivim:// deep links', () => {
     `vivim://search?q=a&x=${'-'.repeat(2000)}`,
     'vivim://__proto__',
     'vivim://search?__proto__=x&q=a',
-  ])('rejects the invalid link %s', (text) => {
+  ])('are rejected when invalid: %s', (text) => {
     expect(parseDeepLink(text)).toBeUndefined()
   })
 

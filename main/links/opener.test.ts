@@ -59,7 +59,7 @@ it('passes opened file paths to the node once it is ready, and matches each repl
   expect(subscribers.size + listeners.size).toBe(0)
 })
 
-it('stops waiting for a file to be opened when the node exits', async () => {
+it('rejects a pending request to open a file with “unavailable” when the node process restarts', async () => {
   const { open, ready, become } = stage()
   const opened = open(['/a'])
   ready()

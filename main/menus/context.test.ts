@@ -72,7 +72,7 @@ describe('the context menu', () => {
       expect(open({ linkURL }).items, linkURL).toEqual([])
   })
 
-  it('copies and saves images', () => {
+  it('offers “Copy image” and “Save image” for a click on a loaded image', () => {
     const { names, click } = open({ mediaType: 'image', hasImageContents: true, srcURL: 'blob:app://vivim/1' })
     expect(names).toEqual(['copy-image', 'save-image'])
     expect(click('copy-image')).toEqual({ do: 'copy-image' })

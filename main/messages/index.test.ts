@@ -9,10 +9,13 @@ import ja from './ja.json' with { type: 'json' }
 const places = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort()
 
 describe('the desktop app’s messages', () => {
-  it.each(Object.entries({ ar, de, es, ja }))('are complete in %s, with the same placeholders', (_, catalogue) => {
-    expect(Object.keys(catalogue).sort()).toEqual(Object.keys(en).sort())
-    for (const [id, text] of Object.entries(en)) expect(places(Object(catalogue)[id])).toEqual(places(text))
-  })
+  it.each(Object.entries({ ar, de, es, ja }))(
+    'have a translation in %s for every English message, with the same placeholders as in English',
+    (_, catalogue) => {
+      expect(Object.keys(catalogue).sort()).toEqual(Object.keys(en).sort())
+      for (const [id, text] of Object.entries(en)) expect(places(Object(catalogue)[id])).toEqual(places(text))
+    },
+  )
 
   it('use the first of the user’s preferred languages that has a translation, or else English', () => {
     expect(wordsFor(['fr-FR', 'de-AT', 'es'])('start.failed')).toBe(de['start.failed'])

@@ -102,7 +102,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('gives callers the session token issued after it confirmed a lock, not one issued while the lock was pending', async () => {
+  it('may issue a session token while a lock request is pending, but callers get the one issued after the lock', async () => {
     const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
@@ -139,7 +139,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('two')
   })
 
-  it('ignores malformed IPC messages', async () => {
+  it('cannot set the session token with a malformed IPC message or before it is ready', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'ready', origin: 'http://example.org:80' })
@@ -205,7 +205,7 @@ describe('the node’s child process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
-  it('rejects a caller waiting for its address with “cancelled” on abort, and with “unavailable” when it is stopped', async () => {
+  it('fails pending requests for its address with “unavailable” when it is stopped before it is ready', async () => {
     const { node, child } = stage()
     const gone = new AbortController()
     const cancelled = node.address(gone.signal)

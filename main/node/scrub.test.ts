@@ -22,7 +22,7 @@ it('keeps error names and stack frames in a crash report, and removes error mess
   ])
 })
 
-it('reduces JSON log lines in a crash report to the node’s own messages and each error’s name, code and stack frames', () => {
+it('strips user data from JSON log lines in a crash report, leaving fixed log messages and error names, codes and stack frames', () => {
   const entry = {
     level: 50,
     msg: 'merging the search index',
@@ -49,7 +49,7 @@ it('keeps V8’s out-of-memory message and only the last 40 lines of output in a
   expect(scrub(many).at(-1)).toContain(':99:1')
 })
 
-it('removes a word of user data from a crash report, whether it is in an error message, a file path or a JSON log line', () => {
+it('removes user text from a crash report, whether it is in an error message, a file path or a JSON log line', () => {
   const planted = 'Quetzalcoatl'
   const around = [
     (word: string) => word,

@@ -46,7 +46,7 @@ it('returns no preferences when the preferences file is damaged', () => {
   expect(createPreferences(path, () => undefined).handlers['preferences.load'](undefined, page)).toBe(null)
 })
 
-it('returns the UI language from the saved preferences', () => {
+it('notifies listeners only when the saved UI language changes, and loads that language at the next start', () => {
   const preferences = createPreferences(path, () => undefined)
   const received: (string | undefined)[] = []
   preferences.onLanguage(() => received.push(preferences.language))

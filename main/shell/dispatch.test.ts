@@ -31,7 +31,7 @@ it('returns the result of a desktop method to the calling page', async () => {
   expect(saved).toEqual(['{"theme":"dark"}'])
 })
 
-it('accepts only the IPC methods that the contract defines, with valid arguments', async () => {
+it('answers an IPC call with “not-found” for an unknown method, and with “bad-request” for invalid arguments', async () => {
   for (const name of ['preferences', 'constructor', '__proto__', 'toString', 1, undefined, {}])
     expect(await dispatchShellCall(handlers, page, name, undefined)).toMatchObject({ error: { code: 'not-found' } })
   for (const input of [undefined, 1, 'no JSON', { theme: 'dark' }])

@@ -32,7 +32,7 @@ describe('the tray summary', () => {
     [{ node: failed }, 'failed', 'trouble'],
     [{ node: { state: 'given-up', ends: 5 } }, 'given-up', 'trouble'],
     [{ node: { state: 'stopped' } }, 'stopped', 'on'],
-  ] as const)('given the app state %o, shows the status “%s” and its icon', (more, line, picture) => {
+  ] as const)('for the app state %o has the status line “%s” and the icon “%s”', (more, line, picture) => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 
@@ -165,7 +165,7 @@ describe('the node’s status in the tray', () => {
     }
   }
 
-  it('is fetched when the node is ready, is not fetched again at once on a burst of events, and is cleared on a node restart', async () => {
+  it('is not fetched again immediately when the node sends five events in a row', async () => {
     const { watch, asked, wanted, next, onMessage, event, changes } = stage()
     expect(watch.view).toBeUndefined()
     onMessage({ state: 'ready' })

@@ -18,7 +18,7 @@ function nodeThat({ busy }: { busy: boolean }): IdleDeps['node'] {
   }
 }
 
-it('treats the app as idle only with no window, no user activity and no import', async () => {
+it('treats the app as idle only when no window is open, the user is inactive and no import is running', async () => {
   const alone: IdleDeps = { node: nodeThat({ busy: false }), windowOpen: () => false, untouched: () => 3600 }
   expect(await isIdle(alone)).toBe(true)
   expect(await isIdle({ ...alone, windowOpen: () => true })).toBe(false)
@@ -37,7 +37,7 @@ it.each([
   [{ paused: true }, false],
   [{ typed: true }, false],
 ] as const)(
-  'forbids an update restart if the user locked the app, paused sync or had to type a passphrase (state %o, allowed: %s)',
+  'forbids restarting for an update if the user locked the app, paused sync or typed a passphrase (state %o, allowed: %s)',
   (change, expected) => {
     expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
   },

@@ -11,7 +11,7 @@ const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>
   takeRestartArguments(path, { platform, args: own, now })
 
-it('returns the command-line arguments saved before an update once, and an empty list when they are read again', () => {
+it('returns the command-line arguments saved before an update on the first read, and an empty list on the second', () => {
   expect(take(1)).toEqual([])
   saveRestartArguments(path, args, 1000)
   expect(take(61_000)).toEqual(args)
@@ -28,7 +28,7 @@ it('ignores the arguments saved before an update when the user starts the app by
   expect(take(61_000, [], 'darwin')).toEqual(args)
 })
 
-it('ignores the arguments saved before an update when the app starts much later or their file is damaged', () => {
+it('ignores the command-line arguments saved before an update when they are an hour old or their file is damaged', () => {
   saveRestartArguments(path, args, 1000)
   expect(take(3_601_000)).toEqual([])
   expect(take(61_000)).toEqual([])

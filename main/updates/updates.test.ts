@@ -186,7 +186,7 @@ it('restarts to install an update when the user asks', async () => {
   expect(done.slice(-3)).toEqual(['quit', 'next: library', 'install and start'])
 })
 
-it('installs nothing and shows the reason when an update is untrusted, damaged, refused or unreachable', async () => {
+it('installs nothing and sets the update status to “failed” with the reason when verifying or downloading an update fails', async () => {
   for (const why of ['untrusted', 'damaged', 'refused', 'unreachable'] as const) {
     const load = why === 'untrusted' ? {} : { load: () => Promise.reject(new UpdateRefused(why, '')) }
     const find = why === 'untrusted' ? { find: () => Promise.reject(new UpdateRefused(why, '')) } : {}
@@ -245,7 +245,7 @@ it('never checks for, downloads or installs updates in a build without a self-up
   expect(done).toEqual([])
 })
 
-it('disables update checks when no valid settings were saved', () => {
+it('turns update checks off when the update settings file is empty or invalid', () => {
   const file = join(folder, 'damaged.json')
   for (const text of ['', '{', '{"on":"yes"}']) {
     writeFileSync(file, text)

@@ -25,7 +25,7 @@ describe('the app window’s security policy', () => {
     }
   })
 
-  it('denies every unlisted permission, and denies all permissions to frames other than the main page', () => {
+  it('grants the app’s main page permissions such as fullscreen but not geolocation, and grants none to embedded frames', () => {
     expect(isPermissionAllowed('clipboard-sanitized-write', 'app://vivim/', true)).toBe(true)
     expect(isPermissionAllowed('fullscreen', 'app://vivim/c/1', true)).toBe(true)
     expect(isPermissionAllowed('media', 'app://vivim/people', true, { mediaTypes: ['audio'] })).toBe(true)
@@ -48,7 +48,7 @@ describe('the app window’s security policy', () => {
       expect(isPermissionAllowed('fullscreen', url, true), url).toBe(false)
   })
 
-  it('opens only web and mail addresses externally', () => {
+  it('allows http, https and mailto links to open in another app, but not file:, javascript: or other links', () => {
     for (const url of ['https://example.org/a?b#c', 'http://example.org', 'mailto:a@example.org'])
       expect(mayOpenOutside(url), url).toBe(true)
     for (const url of [
@@ -113,7 +113,7 @@ describe('the app window’s security policy', () => {
     expect(headersOf('artifact-still.html')['content-security-policy']).not.toMatch(/script-src[^;]*unsafe/)
   })
 
-  it('returns a media type for .html, and none for .map or a file without an extension', () => {
+  it('serves .html files as text/html, and assigns no media type to .map files or files without an extension', () => {
     expect(mediaTypeOf('index.html')).toMatch(/^text\/html/)
     expect(mediaTypeOf('assets/a.map')).toBeUndefined()
     expect(mediaTypeOf('noextension')).toBeUndefined()

@@ -31,7 +31,7 @@ describe('durable file writes', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('map ENOSPC and EDQUOT to “storage-full”, and leave other errors unchanged', () => {
+  it('turn disk-full errors (ENOSPC, EDQUOT) into “storage-full”, and leave other errors unchanged', () => {
     for (const code of ['ENOSPC', 'EDQUOT'])
       expect(diskError(Object.assign(new Error(code), { code }))).toMatchObject({ code: 'storage-full' })
     const other = Object.assign(new Error('EIO'), { code: 'EIO' })

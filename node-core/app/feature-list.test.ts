@@ -7,7 +7,7 @@ import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'
 import { migrations } from './migrations.ts'
 
-it('passes each feature module the modules created before it, and stops the modules in reverse order of creation', async () => {
+it('creates the node’s features in order, giving each access to the earlier ones, and stops them in reverse order', async () => {
   const stopped: string[] = []
   const named = (name: string) => ({ stop: () => void stopped.push(name) })
   const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
@@ -21,7 +21,7 @@ it('passes each feature module the modules created before it, and stops the modu
   expect(stopped).toEqual(['second', 'task', 'first'])
 })
 
-it('has no unknown API resource or method in the allow-list for users hosted on a shared node', () => {
+it('names only existing API resources and methods in the list of those that users of a shared node may call', () => {
   const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })

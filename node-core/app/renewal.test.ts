@@ -63,7 +63,7 @@ beforeEach(async () => {
 const own = (): Did => keyring.get(store.account.did).device
 
 describe('a node that is told that its device key signed two conflicting events (a fork)', () => {
-  it('replaces its key once for each peer that reports the fork without proof, and ignores that peer’s repeated reports', async () => {
+  it('replaces its device key on a peer’s first unproven report of the fork, but not when that peer repeats the report', async () => {
     const before = own()
     await reported(one)
     const first = own()
@@ -119,7 +119,7 @@ describe('a node whose device key may not authorize other devices', () => {
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('revokes its device key and switches to a new one that may authorize devices, once the account’s root key is available', async () => {
+  it('replaces that key with one that may authorize devices as soon as the account’s root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

@@ -13,7 +13,7 @@ it('triggers garbage collection only when the process is idle, and again only af
   expect(resting.next({ busy: 0.001, held: mebibytes(40) })).toBe(true)
 })
 
-it('shrinks the heap when it collects garbage', () => {
+it('shrinks the heap by over 20 MiB when garbage collection runs after a million objects are released', () => {
   let garbage: unknown[] | undefined = Array.from({ length: 1_000_000 }, (_, n) => ({ n }))
   const before = process.memoryUsage().heapTotal
   expect(garbage).toHaveLength(1_000_000)

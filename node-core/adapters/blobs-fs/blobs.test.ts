@@ -62,7 +62,7 @@ describe.for(['delete', 'sweep'] as const)('deleting an account’s blob files i
   }
   const kept = { error: 'unavailable', size: 1, files: 1 }
 
-  it('deletes the file while this process holds the account’s lease, even if it loses another account’s lease', async () => {
+  it('deletes the file while this process holds the account’s lease (lock), even after losing the lease of another account', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
   })
 
@@ -125,7 +125,7 @@ describe('FsBlobs', () => {
     expect(await filesIn(join(directory, 'incoming'))).toEqual([])
   })
 
-  it('detects a corrupted or truncated file, and repairs it when the content is stored again', async () => {
+  it('throws on reading a corrupted or truncated blob file, and repairs the file when the same content is stored again', async () => {
     for (const size of [100, 150_000, 1_100_000]) {
       const directory = fresh()
       const blobs = await openIn(directory)

@@ -39,7 +39,7 @@ keychainAcceptance('HandedKeychain', async () => {
 })
 
 describe('the keychain delegated to the desktop app', () => {
-  it('takes its name from the app’s keychain, and fails to open when that keychain is unavailable', async () => {
+  it('fails to open with “keychain-unavailable” when the desktop app’s own keychain is unavailable', async () => {
     const { holder, refuse } = app()
     expect((await openDelegatedKeychain({ holder, held: none })).name).toBe('memory')
     refuse(new VivimError('keychain-unavailable'))
@@ -57,7 +57,7 @@ describe('the keychain delegated to the desktop app', () => {
     expect(asked).toEqual(['open', 'get b', 'get c'])
   })
 
-  it('reports a secret as stored, deleted or absent only after the desktop app confirms it', async () => {
+  it('rejects storing, deleting or reading an uncached secret when the desktop app’s own keychain is unavailable', async () => {
     const { holder, refuse } = app()
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', Uint8Array.of(1)]]) })
     refuse(new VivimError('keychain-unavailable'))

@@ -58,7 +58,7 @@ describe('the peer dialling policy', () => {
   })
 })
 
-it('evicts peer records when the datastore exceeds its size limit, but keeps the newest one and the DHT records', async () => {
+it('evicts peer records when the datastore exceeds its size limit, but not the newest peer record or any DHT record', async () => {
   const store = new BoundedDatastore()
   await store.put(new Key('/dht/record/a'), new Uint8Array(1))
   const keys = Array.from({ length: 2000 }, (_, index) => new Key(`/peers/${index}`))

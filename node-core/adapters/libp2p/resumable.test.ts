@@ -66,7 +66,7 @@ it('delivers every byte of a resumable stream once and in order, wherever its co
     { numRuns: 25 },
   ))
 
-it('applies backpressure to the writer while the reader is paused', async () => {
+it('buffers at most 128 KiB of a 1 MiB stream while the receiver is not reading, and delivers the rest once it reads', async () => {
   const accepted = Promise.withResolvers<Duplex>()
   using link = connect(accepted.resolve, () => 50_000)
   link.stream.end(Buffer.alloc(1 << 20))

@@ -7,9 +7,12 @@ it.each([
   ['darwin', 'arm64', '22.6.0', false],
   ['darwin', 'arm64', '23.0.0', true],
   ['linux', 'x64', '6.1.0', true],
-])('reports WebRTC support on platform %s, CPU %s and kernel %s as %s', async (platform, arch, kernel, expected) => {
-  expect(await supportsWebRtc(platform, arch, kernel)).toBe(expected)
-})
+])(
+  'decides whether WebRTC is supported from the platform (%s), CPU (%s) and kernel version (%s): %s',
+  async (platform, arch, kernel, expected) => {
+    expect(await supportsWebRtc(platform, arch, kernel)).toBe(expected)
+  },
+)
 
 it('turns WebRTC off on Windows, and only there, if localhost does not resolve', async () => {
   const unknown = () => Promise.reject(new Error('ENOTFOUND'))

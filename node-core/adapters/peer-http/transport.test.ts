@@ -87,7 +87,7 @@ describe('an HTTPS peer with a private certificate authority (CA)', () => {
       })
   })
 
-  it('yields no CA for an http:// URL, and the CA lookup fails with “unavailable” when no TLS connection opens', async () => {
+  it('makes the request for its CA certificate fail with “unavailable” when it accepts no TLS connection', async () => {
     const url = await listening(createPlainServer(answers), 'http')
     received.length = 0
     expect(await httpPeers.authorityAt(url, signal)).toBeUndefined()
@@ -129,7 +129,7 @@ describe('the HTTP peer transport', () => {
     expect(visits).toBe(0)
   })
 
-  it('reports a truncated response as unavailable and an aborted request as cancelled', async () => {
+  it('rejects with “unavailable” when the response is truncated, and with “cancelled” when the request is aborted', async () => {
     const url = await listening(
       createPlainServer((_, response) => {
         response.writeHead(200, { 'content-length': '100' }).write('half')

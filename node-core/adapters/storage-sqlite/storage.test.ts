@@ -184,7 +184,7 @@ describe('opening a database after an unclean shutdown', () => {
     return all
   }
 
-  it('runs a quick and a full integrity check in the background, which report no damage for an intact file', async () => {
+  it('finds no damage in an intact file in either background integrity check (quick, then full)', async () => {
     const storage = await open()
     await fill(storage, 20)
     await storage[Symbol.asyncDispose]()
@@ -222,7 +222,7 @@ describe('opening a database after an unclean shutdown', () => {
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('allows a clean close while the background integrity check is still running', async () => {
+  it('does not prevent closing the database cleanly while the background integrity check is still running', async () => {
     const storage = await open()
     await fill(storage, 500)
     await storage[Symbol.asyncDispose]()
@@ -248,7 +248,7 @@ describe('a read-only connection alongside the writer', () => {
     await expect(openSqliteReader({ directory })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('throws when it is closed during an iteration, instead of truncating the result', async () => {
+  it('throws “unavailable” when it is closed while query rows are being read, instead of returning only some rows', async () => {
     await using storage = await open()
     await fill(storage, 3)
     const reader = await openSqliteReader({ directory })
@@ -288,7 +288,7 @@ describe('the write-ahead log', () => {
 })
 
 describe('the free space check', () => {
-  it('passes for one byte, and throws “storage-full” for twice the free disk space', async () => {
+  it('succeeds when one byte is needed, and throws “storage-full” when twice the free disk space is needed', async () => {
     const free = await freeBytes(parent)
     await ensureFree(parent, 1)
     await expect(ensureFree(parent, free * 2)).rejects.toMatchObject({

@@ -60,22 +60,22 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
   const quick = { provider: 'cloudflared' } as const
 
   it.each([quick, { ...quick, target: 'home', url: ADDRESS }])(
-    'makes cloudflared publish only the node’s local port, without using UDP, for the settings %o',
+    'start cloudflared so that it exposes only the node’s local port and uses no UDP (tunnel settings: %o)',
     async (settings) => {
       expect(await run(provider(), settings, cloudflared())).toBe(ADDRESS)
       expect(await readFile(join(home, 'published'), 'utf8')).toBe('http://127.0.0.1:4000\n')
     },
   )
 
-  it('stops cloudflared when Cloudflare has deleted the tunnel', async () => {
+  it('stop cloudflared when Cloudflare has deleted the tunnel', async () => {
     await expect(run(provider(), quick, cloudflared('', NOT_FOUND), true)).rejects.toThrow(/no longer knows.*new address/)
   })
 
-  it('leaves cloudflared running when Cloudflare reports a new tunnel as not found yet', async () => {
+  it('leave cloudflared running when Cloudflare answers “not found” for a tunnel that was just created', async () => {
     await expect(run(provider(), quick, cloudflared(NOT_FOUND, 'exit 1'), true)).rejects.toThrow(/cloudflared stopped/)
   })
 
-  it('runs the macOS Tailscale app in command-line mode', async () => {
+  it('set TAILSCALE_BE_CLI=1 so that the macOS Tailscale app runs as a command-line tool', async () => {
     const script = `[ "$TAILSCALE_BE_CLI" = 1 ] || exit 0\necho https://laptop.tail0000.ts.net/\nexec sleep 600`
     expect(await run(tailscaleProvider, { provider: 'tailscale' }, script)).toBe('https://laptop.tail0000.ts.net')
   })

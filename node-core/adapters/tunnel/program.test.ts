@@ -40,23 +40,26 @@ describe.skipIf(process.platform === 'win32').for([
     ['echo "error while loading shared libraries" >&2; exit 127', 'error while loading shared libraries.'],
     ['exit 3', 'Its exit code was 3.'],
     ['kill -KILL $$', 'It got the signal SIGKILL.'],
-  ])('reports the cause and a fix when its program fails with: %s', async ([script, cause]) => {
-    await writeFile(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
-    const proxies = { setOwn() {} } as unknown as Proxies
-    const providers: Record<typeof provider, TunnelProvider> = {
-      ssh: sshProvider,
-      tor: torProvider(folder, proxies),
-      i2p: i2pProvider(folder, proxies),
-      cloudflared: cloudflaredProvider(folder),
-      tailscale: tailscaleProvider,
-    }
-    const running = providers[provider]({
-      settings: { provider, on: true, target: 'me@example.org', url: 'https://vivim.example.org' },
-      endpoint: { port: 4000, forward() {} },
-      signal: new AbortController().signal,
-      warn() {},
-      connected() {},
-    })
-    await expect(running).rejects.toThrow(`${program} stopped. ${cause} ${remedy}`)
-  })
+  ])(
+    'throws an error that gives the cause and a suggested fix when the tunnel program fails (simulated by: %s)',
+    async ([script, cause]) => {
+      await writeFile(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+      const proxies = { setOwn() {} } as unknown as Proxies
+      const providers: Record<typeof provider, TunnelProvider> = {
+        ssh: sshProvider,
+        tor: torProvider(folder, proxies),
+        i2p: i2pProvider(folder, proxies),
+        cloudflared: cloudflaredProvider(folder),
+        tailscale: tailscaleProvider,
+      }
+      const running = providers[provider]({
+        settings: { provider, on: true, target: 'me@example.org', url: 'https://vivim.example.org' },
+        endpoint: { port: 4000, forward() {} },
+        signal: new AbortController().signal,
+        warn() {},
+        connected() {},
+      })
+      await expect(running).rejects.toThrow(`${program} stopped. ${cause} ${remedy}`)
+    },
+  )
 })

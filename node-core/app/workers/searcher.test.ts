@@ -82,7 +82,7 @@ it('rejects a search that has an invalid cursor with “bad-request”, and an a
   await expect(cancelled).rejects.toThrow('gone')
 })
 
-it('refuses a search when too many are pending', async () => {
+it('rejects a search with “too-many-requests” when 256 searches are already pending', async () => {
   const results = await Promise.allSettled(Array.from({ length: 257 }, () => find('medlar')))
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })

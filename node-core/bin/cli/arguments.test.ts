@@ -74,7 +74,7 @@ describe('command-line parsing', () => {
     expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'bad-request', detail: expect.stringMatching(/./) }))
   })
 
-  it('treats no arguments, “help”, --help and -h as a request for help on the named command, if any', () => {
+  it('parses “help import”, “import --help” and “import -h” as help for that command, and no arguments as general help', () => {
     expect(parse('')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('--help')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('help')).toEqual({ kind: 'help', topic: undefined })

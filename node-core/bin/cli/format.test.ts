@@ -25,7 +25,7 @@ describe('untrusted text', () => {
     expect(escapeControls('over\rwritten')).toBe('over␍written')
     expect(oneLine('  a\n\n b\u2028c ')).toBe('a b c')
   })
-  it('is cut with an ellipsis when it exceeds the given width, and left whole when it fits', () => {
+  it('is shortened to the maximum width with an ellipsis (“abcdef” to “abc…”), and left whole when it fits', () => {
     expect(truncate('👩‍🚀abc', 10)).toBe('👩‍🚀abc')
     expect(truncate('abcdef', 4)).toBe('abc…')
   })

@@ -50,7 +50,7 @@ describe('a conversation printed as terminal text', () => {
     expect(read(units, { all: true })).toContain('system · folded\n')
     expect(read(units, { all: true })).toContain('You are a system prompt')
   })
-  it('marks text that the user edited, and separates it from the following text', () => {
+  it('shows the user’s edit instead of the original text, followed by a “Your version” note', () => {
     const asEdited = (one: UnitView) =>
       one.text.startsWith('Hello') ? { unit: { ...one, text: 'Good day\n\n' }, edited: true } : { unit: one, edited: false }
     const text = read([unit('b', 0, { text: 'Hello\n\n' }), unit('b', 1, { text: 'end' })], { all: false, asEdited })

@@ -33,7 +33,7 @@ function stage({
 }
 
 describe('a terminal', () => {
-  it('uses bold text, except in a pipe, with NO_COLOR or on a dumb terminal', () => {
+  it('styles text (bold, dim) only on a TTY, and not when NO_COLOR is set or TERM is “dumb”', () => {
     expect(stage({ tty: true }).terminal.bold('x')).toBe('\x1b[1mx\x1b[22m')
     expect(stage().terminal.bold('x')).toBe('x')
     expect(stage({ tty: true, environment: { NO_COLOR: '1' } }).terminal.dim('x')).toBe('x')
@@ -91,7 +91,7 @@ describe('progress output', () => {
 })
 
 describe('prompts', () => {
-  it('hide secret input, handle editing keys and restore the terminal mode', async () => {
+  it('for a passphrase do not echo what is typed, and still apply Backspace and Ctrl-U', async () => {
     const { terminal, input, raw, err } = stage({ tty: true })
     const asked = terminal.askHidden('Passphrase: ')
     input.write('wrong\x15cor\x1b[Drekt\x7f\x7fct')
@@ -108,7 +108,7 @@ describe('prompts', () => {
     expect(await terminal.ask('Again? ')).toBe('second')
     expect(err()).toContain('Sure? ')
   })
-  it('end with “cancelled” at Ctrl-C, at the end of the input and when the command is stopped', async () => {
+  it('reject with “cancelled” when the user presses Ctrl-C, the input ends or the command is aborted', async () => {
     for (const end of [(input: PassThrough) => input.write('abc\x03'), (input: PassThrough) => input.end()]) {
       const { terminal, input, raw } = stage({ tty: true })
       const asked = terminal.askHidden('? ')

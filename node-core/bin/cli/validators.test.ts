@@ -59,7 +59,7 @@ const fault = (args: string[]): string => {
 
 describe('command-line option validation', () => {
   it.each(all)(
-    'accepts valid values, and names the expected type for an invalid or missing one: %s',
+    'accepts valid values of the option %s, and says what it expects when its value is invalid or missing',
     (_, command, name, option) => {
       const kind = nameOf(option.takes)
       // A command's own validator must at least refuse an absurdly long value.

@@ -147,7 +147,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     expect((await asText(bytes)).length).toBe(64 * 65_536)
   })
 
-  it('reads an event stream until it ends or fails', async () => {
+  it('yields a stream’s events in order, and throws the node’s error when the stream fails partway', async () => {
     await open(kind)
     expect((await all(client.events('doctor.verify', {}))).map(({ event }) => event)).toEqual(['progress', 'problem', 'done'])
     const seen: string[] = []
@@ -178,7 +178,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
 })
 
 describe('the node’s local socket', () => {
-  it('is reported as responding while the node listens, and as not responding after the node stops', async () => {
+  it('passes the liveness check while the node is listening, and fails it after the node stops', async () => {
     await open('socket')
     const address = server?.socketPath ?? ''
     expect(await isResponding(address)).toBe(true)
@@ -190,7 +190,7 @@ describe('the node’s local socket', () => {
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('aborts pending requests when the command is stopped', async () => {
+  it('ends an open event stream with “cancelled” when the caller aborts it', async () => {
     await open('socket')
     const stopped = new AbortController()
     const waiting = (async () => {

@@ -85,7 +85,7 @@ it('zeroes the buffer that holds a recovery phrase typed by the user once the ph
   expect([...given, ...again].every((byte) => byte === 0)).toBe(true)
 })
 
-it('rejects a recovery phrase for a restore when it is malformed, or belongs to the current account and comes with no backup', async () => {
+it('refuses to restore from a malformed recovery phrase, or from the current account’s own phrase without a backup file', async () => {
   const { parts } = await store()
   const check = (text: string, alone: boolean) => doKeysTask({ do: 'check-phrase', phrase: bytes(text), alone }, parts)
   await expect(check('abandon abandon', false)).rejects.toMatchObject({ code: 'phrase-invalid' })
