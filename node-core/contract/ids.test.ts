@@ -18,7 +18,7 @@ const entity = fc.uint8Array({ minLength: 16, maxLength: 16 })
 const inside = fc.uint8Array({ minLength: 8, maxLength: 8 })
 
 describe('conversation, message and content block ids', () => {
-  it('match their regular expression, and decode to the bytes they were made from', () => {
+  it('can be decoded back to the values that they were built from', () => {
     fc.assert(
       fc.property(entity, inside, fc.nat(9_999_999), (conversation, message, index) => {
         const id = toBase32(conversation) as ConversationId

@@ -41,7 +41,7 @@ describe('a file encrypted in fixed-size frames', () => {
     }
   })
 
-  it('returns the right bytes for any offset and length, whatever chunk size it was written in', async () => {
+  it('returns the original bytes for any offset and length, however the input was split into chunks when written', async () => {
     const bytes = Uint8Array.from(randomBytes(3 * FRAME + 1000))
     for (const size of [1013, FRAME, bytes.length]) {
       const reader = await FrameReader.open(inMemory(await seal(bytes, 'p', size)), keys, 'p')

@@ -25,7 +25,7 @@ describe('HPKE', () => {
     expect(Buffer.from(publicKey).toString('hex')).toBe('3948cfe0ad1ddb695d780e59077195da6c56506b027329794ab02bca80815c4d')
   })
 
-  it('decrypts what the HPKE library encrypts with its own primitives, and the reverse', async () => {
+  it('decrypts messages encrypted by the third-party HPKE library, and produces messages that the library decrypts', async () => {
     const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
     const [info, place] = [Buffer.from('vivim/v1/envelope'), Buffer.from('a b')]
     const recipientPublicKey = await suite.kem.deserializePublicKey(recipient.publicKey)

@@ -28,7 +28,7 @@ describe('a recovery phrase', () => {
     ).toBe(phrase)
   })
 
-  it('is rejected with a missing, unknown or swapped word, and the error does not quote it', () => {
+  it('is rejected when it has only 23 words, an unknown word or a wrong checksum', () => {
     const words = phrase.split(' ')
     expect(refused(words.slice(1).join(' ')).detail).toContain('23 words')
     const unknown = refused([...words.slice(0, 4), 'zzyzx', ...words.slice(5)].join(' '))

@@ -77,7 +77,7 @@ describe('AesSealer', () => {
 })
 
 describe('keyedHash', () => {
-  it('returns a 16-byte hash that changes with the key, the kind label and the text', () => {
+  it('returns a different 16-byte hash when the key, the text or the text’s category (such as “tag”) changes', () => {
     const hash = keyedHash(first)
     expect(hash('tag', 'garden')).toHaveLength(16)
     expect(hash('tag', 'garden')).toEqual(hash('tag', new TextEncoder().encode('garden')))

@@ -47,7 +47,7 @@ describe('the test vectors in keys.json', () => {
     }
   })
 
-  it('decrypt, unwrap and hash to their recorded values', async () => {
+  it('contain ciphertexts that the code decrypts to the plaintexts listed beside them', async () => {
     const { sealed, keyedHash: name, wrapped, hpke, keychainFile } = vectors
     const random = () => {
       throw new Error('opening draws no random bytes')

@@ -88,7 +88,7 @@ describe('a new data directory', () => {
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
-  it('stores its keys in a file when a passphrase is supplied by a command-line option or by systemd', async () => {
+  it('stores its keys in a file, not the available system keychain, when a passphrase file is supplied', async () => {
     const path = await passphraseFile()
     expect((await use(start(undefined, { passphraseFile: path, openOs: async () => new MemoryKeychain() }))).name).toBe(
       'passphrase file',
@@ -169,7 +169,7 @@ describe('a data directory that already has keys', () => {
     expect(await readdir(directory)).toEqual(['keychain.txt'])
   })
 
-  it('refuses a wrong passphrase from a file, and stops prompting after three wrong passphrases in a terminal', async () => {
+  it('fails to open with a wrong passphrase from a file, or after three wrong passphrases typed in a terminal', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const wrong = join(folder, 'wrong')
     await writeFile(wrong, 'something else', { mode: 0o600 })
@@ -211,7 +211,7 @@ describe('choosing the keychain during account recovery', () => {
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
   })
 
-  it('switches to a key file when the keychain is unavailable', async () => {
+  it('switches to a key file when the system keychain that held the keys is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const opened = await use(start(undefined, { passphraseFile: await passphraseFile() }), openKeychainForRecovery)
     expect(opened.name).toBe('passphrase file')

@@ -145,7 +145,7 @@ describe('moving the secret keys between the system keychain and a key file', ()
     },
   )
 
-  it('does not delete a key file during cleanup when there is no staging folder from an interrupted move', async () => {
+  it('does not delete a leftover key file during cleanup unless a staging folder shows that a move was interrupted', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

@@ -8,7 +8,7 @@ import { type Api, api } from './index.ts'
 const methods: [string, Method][] = Object.entries(api)
 
 describe('the API method definitions', () => {
-  it.each(methods)('give %s a valid name, route and access rule', (name, method) => {
+  it.each(methods)('give %s a well-formed name and route, and an input schema that rejects unknown fields', (name, method) => {
     expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
     expect(method.summary).toMatch(/\.$/)
     const { path, pathFields } = addressOf(method)

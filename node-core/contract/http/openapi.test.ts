@@ -26,7 +26,7 @@ describe('the OpenAPI document', () => {
     for (const code of errorsOf(method)) expect(operation.responses[catalogue[code].status].description).toContain(`${code}:`)
   })
 
-  it('lists common error statuses such as 405 for a route, and also 413 and 415 for routes that take a request body', () => {
+  it('lists the statuses 413 and 415 for POST /imports, which takes a body, but not for GET /conversations', () => {
     const statuses = (path: string, verb: string) => Object.keys(document.paths[path][verb].responses)
     expect(statuses('/api/v1/conversations', 'get')).toEqual(['200', '400', '401', '403', '405', '421', '429', '500', '503'])
     for (const [path, verb] of [
@@ -38,7 +38,7 @@ describe('the OpenAPI document', () => {
       expect(statuses(path, verb), path).toEqual(expect.arrayContaining(['405', '413', '415', '421']))
   })
 
-  it('marks the health and documentation routes as public, and /metrics as needing a local request or a token', () => {
+  it('says that the health and documentation routes need no authentication, and /metrics a local request or a token', () => {
     for (const path of ['/healthz', '/readyz', '/api/v1/openapi.json', '/api/v1/docs'])
       expect(document.paths[path].get.security, path).toEqual([])
     const { security, description, responses } = document.paths['/metrics'].get

@@ -15,7 +15,7 @@ describe('messages that explain an import problem', () => {
     expect(wordsOf(importReason('no-id', { field: 'uuid' }))).toBe('it has no id (no “uuid”)')
   })
 
-  it('are each used somewhere in the source code', () => {
+  it('each have a code that appears in at least one non-test source file', () => {
     const sources = globSync('{features,app}/**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.test.ts'))
       .map((path) => readFileSync(join(root, path), 'utf8'))
@@ -30,7 +30,7 @@ describe('messages that explain an import problem', () => {
     expect(wordsOf(importReason('cycle', { message: '{field} $&' }))).toBe('its messages form a cycle (at {field} $&)')
   })
 
-  it('are recognized only when their code is known and all their parameters are present', () => {
+  it('are looked up by code, and the lookup returns undefined for an unknown code or missing parameters', () => {
     const codes = Object.keys(importReasons) as ImportReasonCode[]
     for (const code of codes) {
       const names = [...importReasons[code].matchAll(/\{(\w+)(, number)?\}/g)]

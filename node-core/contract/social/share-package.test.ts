@@ -6,7 +6,7 @@ const [key, nonce] = [new Uint8Array(32).fill(1), new Uint8Array(12)]
 const contents = (comment: string) => ({ content: { comment, units: [], attachments: [] }, published: 1, files: [] })
 const invalid = { code: 'package-invalid' }
 
-it('pads an encrypted share to hide its length, and refuses to decrypt it with a flipped bit or another share’s id', async () => {
+it('encrypts a 5-character and a 2,000-character share to the same length, and refuses to decrypt an altered one', async () => {
   const sealed = await sealPackage('a', key, contents('short'), nonce)
   expect(await openPackage('a', key, sealed)).toEqual(contents('short'))
   expect(await sealPackage('a', key, contents('long'.repeat(500)), nonce)).toHaveLength(sealed.length)

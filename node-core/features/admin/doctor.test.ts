@@ -90,7 +90,7 @@ describe('vivim doctor', () => {
     }
   })
 
-  it('re-dates the events stamped in the future to the current time, and changes nothing on a second run', async () => {
+  it('changes event timestamps that lie in the future to the current time, and changes none on a second run', async () => {
     await using store = await testStore()
     const newest = async () =>
       (await store.reader.get<{ newest: number }>('SELECT max(milliseconds) AS newest FROM event'))?.newest

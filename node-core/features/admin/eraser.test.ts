@@ -27,7 +27,7 @@ async function createAndDelete(store: TestStore) {
   await store.call('notes.delete', { note: id })
 }
 
-it('runs one purge of deleted data for many deletions, and does not repeat it after a restart', async () => {
+it('purges the data of three deleted items in a single run, and does not purge again after a restart', async () => {
   await using store = await testStore()
   const pass = start(store)
   expect(await pass()).toEqual([])

@@ -114,7 +114,7 @@ describe('the cleanup of unused files', () => {
   })
 })
 
-it('retries a search index merge that fails with a conflict error', async () => {
+it('tries again to merge the search index when the first attempt fails with a conflict error', async () => {
   const { begin } = await opened()
   let calls = 0
   await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))
@@ -134,7 +134,7 @@ describe('compaction of a note’s edit history', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('39')
   })
 
-  it('runs once paused background work resumes, however long ago the note was edited', async () => {
+  it('runs after power-saving mode ends, even if the note was last edited ten days earlier', async () => {
     const { store, clock, begin } = await opened()
     const note = await store.call('notes.create', { text: '0' })
     for (let n = 1; n < 40; n++) await store.call('notes.update', { note: note.id, text: `${n}` })

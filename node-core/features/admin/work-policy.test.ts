@@ -5,7 +5,7 @@ const works = ['sync', 'files', 'maintenance'] as const
 const allowedOf = (workPolicy: ReturnType<typeof createWorkPolicy>) => works.filter((work) => workPolicy.allows(work))
 const never = new AbortController().signal
 
-it('allows only sync in power-saving mode, only maintenance when sync is off, and no background work when paused', () => {
+it('limits background work to sync in power-saving mode, to maintenance when sync is off, and to nothing when paused', () => {
   const workPolicy = createWorkPolicy()
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
   workPolicy.set({ level: 'saving', sync: true })

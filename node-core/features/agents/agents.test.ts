@@ -86,30 +86,36 @@ describe('coding agent sessions', () => {
     random: (length: number) => new Uint8Array(length).fill(seed),
   })
 
-  it.each(['codex', 'opencode', 'claude-code'] as const)('never overwrites an existing session of %s', async (program) => {
-    const { command } = await writeSession(program, history, deps("/it's here", 1))
-    expect(command).toMatch(/^cd '\/it'\\''s here' && /)
-    await expect(writeSession(program, history, deps("/it's here", 1))).rejects.toMatchObject({ code: 'EEXIST' })
-  })
+  it.each(['codex', 'opencode', 'claude-code'] as const)(
+    'are not overwritten when a %s session with the same id is written again',
+    async (program) => {
+      const { command } = await writeSession(program, history, deps("/it's here", 1))
+      expect(command).toMatch(/^cd '\/it'\\''s here' && /)
+      await expect(writeSession(program, history, deps("/it's here", 1))).rejects.toMatchObject({ code: 'EEXIST' })
+    },
+  )
 
-  it.each(['codex', 'claude-code'] as const)('finds the folder’s most recently changed session of %s', async (program) => {
-    const paths = []
-    for (const [n, [folder, changed]] of (
-      [
-        ['/a/b', 20],
-        ['/a/b', 10],
-        ['/a-b', 30],
-      ] as const
-    ).entries()) {
-      const { path } = await writeSession(program, history, deps(folder, n))
-      await utimes(path, changed, changed)
-      paths.push(path)
-    }
-    expect(sessionFinders[program](host, '/a/b')?.path).toBe(paths[0])
-    expect(sessionFinders[program](host, '/a')).toBeUndefined()
-  })
+  it.each(['codex', 'claude-code'] as const)(
+    'are searched by project folder, and the most recently modified %s session is returned',
+    async (program) => {
+      const paths = []
+      for (const [n, [folder, changed]] of (
+        [
+          ['/a/b', 20],
+          ['/a/b', 10],
+          ['/a-b', 30],
+        ] as const
+      ).entries()) {
+        const { path } = await writeSession(program, history, deps(folder, n))
+        await utimes(path, changed, changed)
+        paths.push(path)
+      }
+      expect(sessionFinders[program](host, '/a/b')?.path).toBe(paths[0])
+      expect(sessionFinders[program](host, '/a')).toBeUndefined()
+    },
+  )
 
-  it('matches a project folder’s name case-insensitively on Windows only', async () => {
+  it('are matched to a project folder case-insensitively on Windows, and case-sensitively elsewhere', async () => {
     await writeSession('codex', history, deps('c:\\Work', 1))
     await put('.gemini/projects.json', JSON.stringify({ projects: { 'c:\\work': 'work' } }))
     await put('.gemini/tmp/work/chats/session-1.json', '{}')
@@ -121,7 +127,7 @@ describe('coding agent sessions', () => {
 })
 
 describe('coding agent setup', () => {
-  it('writes an ASCII-only batch file when the Windows profile folder has accents, and uses UTF-8 for other accented paths', async () => {
+  it('writes a Windows batch file that switches to UTF-8 only if a path has accents outside the user’s profile folder', async () => {
     const profile = 'C:\\Users\\Zoë'
     async function batchFor(dataDirectory: string) {
       const agentFolders = { ...host.agentFolders, home: profile }

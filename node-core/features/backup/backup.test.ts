@@ -121,7 +121,7 @@ async function contentOf(node: TestStore, blob: BlobId) {
 }
 
 describe('a backup', () => {
-  it('restores the account’s content under a new device key, without the old machine’s sessions or watched folders', async () => {
+  it('restores the account’s content with a new device key, and without the old machine’s sessions or watched folders', async () => {
     const { node, blob, phrase } = await filled()
     const before = await contentOf(node, blob)
     const done = await backupOf(node, at('a.backup'))
@@ -245,7 +245,7 @@ describe('a backup that is downloaded', () => {
     expect(await contentOf(await nodeIn(at('restored'), keychain), blob)).toEqual(await contentOf(node, blob))
   })
 
-  it('blocks a second download with storage-busy, and is cancelled and cleaned up when the client disconnects', async () => {
+  it('causes a second download to be refused while it runs, and leaves no temporary files when the client disconnects', async () => {
     const { node } = await filled()
     const names = await namesIn(at('data'))
     const handlers = await handlersOf(node)
@@ -324,7 +324,7 @@ describe('an invalid backup', () => {
     expect((await verifyBackup(at('good'), phrase)).manifest.accounts).toEqual([node.account.did])
   })
 
-  it('fails with backup-damaged when its manifest has a wrong hash or size, a duplicate, or a path outside the store', async () => {
+  it('fails to restore when its manifest has a wrong hash or size, a duplicate entry, or a path outside the store', async () => {
     const { phrase } = await filled()
     const recovery = x25519Of(deriveSeed(seedOf(phrase), 'recovery')).publicKey
     const content = Buffer.from('content')

@@ -145,7 +145,7 @@ describe('backups into a folder', () => {
     expect(chain.newest.path).toBe(path)
   })
 
-  it('do not restore deleted data', async () => {
+  it('do not bring back an attachment file that was deleted before the backup being restored', async () => {
     const picture = await blobsIn(at('data'))
     await add('second', 'little')
     await backUp()
@@ -158,7 +158,7 @@ describe('backups into a folder', () => {
     expect((await blobsIn(at('restored'))).length).toBe(2)
   })
 
-  it('start with a full backup when the last backup or the record of earlier backups is missing or damaged', async () => {
+  it('fall back from incremental to full when the previous backup or the record of earlier backups is missing or damaged', async () => {
     const first = await backUp()
     await rename(first.path, at('elsewhere'))
     expect((await backUp()).kind).toBe('whole')
@@ -210,7 +210,7 @@ describe('backups into a folder', () => {
 })
 
 describe('a full disk during a backup', () => {
-  it('fails with storage-full, leaves no partial file, and lets the next backup succeed once there is room', async ({ skip }) => {
+  it('makes the backup fail without leaving a partial file, and a retry succeeds once space is freed', async ({ skip }) => {
     const small = at('small')
     await mkdir(small)
     const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'vivim-test', small])
@@ -288,7 +288,7 @@ describe('a chain of incremental backups', () => {
     expect(await codeOf(verifyBackup(at('empty'), phrase))).toBe('not-found')
   })
 
-  it('restores the same account under a new device key, from backups that contain only the database and attachments', async () => {
+  it('restores the same account with a new device key, and contains only the database and attachment files', async () => {
     await backUp()
     await add('second', 'sesquipedalian')
     const { path } = await backUp()

@@ -65,7 +65,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
 }
 
 describe('scheduled backups', () => {
-  it('are deferred on battery until power returns, but no longer than one interval', async () => {
+  it('are postponed while on battery, and run when mains power returns or they are one backup interval overdue', async () => {
     const at = setUp(daily)
     at.power.saving = true
     await at.pass(20)

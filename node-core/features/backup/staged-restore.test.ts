@@ -92,7 +92,7 @@ it('leaves the data directory unchanged when preparing a restore fails or is int
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
 })
 
-it('resumes a staged restore after an interruption at any step', async () => {
+it('finishes swapping in a staged restore on the next attempt, whichever step was interrupted', async () => {
   const start = join(data, 'start')
   await put({ ...old, ...stays, ...arrived }, start)
   const outOfTheWay = ['store.db', 'store.db-wal', 'blobs', 'staging', 'backup-chains']
@@ -124,7 +124,7 @@ it('refuses to apply a staged restore while the store is open, and applies it on
   expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
-it('saves the old keys before a restore replaces the data, then names the old data’s folder in a dismissible notice', async () => {
+it('records a notice with the path of the replaced data after a restore, until the notice is cleared', async () => {
   await put({ ...arrived, ...old })
   expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)

@@ -96,7 +96,7 @@ describe('an account’s signed public record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('signed under a new root key supersedes one forged with the stolen old key, even if the forgery’s sequence number is higher', async () => {
+  it('is preferred, when signed under a new root key, to a forgery under the old key with a higher sequence number', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord

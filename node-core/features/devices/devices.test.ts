@@ -131,7 +131,7 @@ describe('an account’s devices', () => {
     expect(await at.code('devices.grant', { ...asked, device: at.account.did })).toBe('already-there')
   })
 
-  it('get their existing authorization when they request it again, unless they were revoked or ask for more rights', async () => {
+  it('get the same authorization back on a repeated request, but an error if revoked or asking for more permissions', async () => {
     const first = await at.authorize(asked)
     expect(await at.authorize({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
@@ -149,7 +149,7 @@ describe('an account’s devices', () => {
     await expect(at.authorize(asked)).rejects.toMatchObject({ code: 'event-revoked' })
   })
 
-  it('get no API permission other than “read” when their capabilities are “read”, “publish” and “grant”', async () => {
+  it('get read-only API access when they are authorized to read, publish and add devices, but not to write', async () => {
     await at.call('devices.grant', { ...asked, capabilities: ['grant', 'publish', 'read'] })
     expect(at.may(phone)).toEqual(['read'])
   })

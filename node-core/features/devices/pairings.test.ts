@@ -71,7 +71,7 @@ const codeOf = async (work: () => unknown): Promise<string> => {
 
 describe('a device pairing invitation', () => {
   it.each(['link', 'code'] as const)(
-    'can be claimed by %s, waits for the user’s confirmation, then gives the device its signed authorization',
+    'gives the device that claimed it by %s a signed authorization only after the user confirms',
     async (way) => {
       const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
       expect(account).toBe(alice)
@@ -97,7 +97,7 @@ describe('a device pairing invitation', () => {
     expect(await codeOf(() => at.claim(code, key))).toBe('pairing-invalid')
   })
 
-  it('rejects a device key that has signed conflicting events, and stays open for a new key', async () => {
+  it('rejects a claim from a device whose event log has forked, then accepts a claim with a new device key', async () => {
     at.forked.add(claimOf(key).device)
     expect(await codeOf(() => at.claim(secret, key))).toBe('device-forked')
     const fresh = newKey()
@@ -179,7 +179,7 @@ describe('a device pairing invitation', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires once the pairing time limit has passed since it was created, claimed or confirmed', async () => {
+  it('expires after a time limit that restarts when a device claims it and again when the user confirms it', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -212,7 +212,7 @@ describe('a device pairing invitation', () => {
     expect(at.claim(next.code, newKey()).account).toBe(bob)
   })
 
-  it('is dropped to keep its account at eight open invitations, without affecting another account’s invitations', () => {
+  it('counts toward a limit of eight open invitations per account, so creating 20 leaves only eight', () => {
     const theirs = at.pairings.create(bob)
     for (let n = 0; n < 20; n++) at.pairings.create(alice)
     expect(at.pairings.list(alice)).toHaveLength(8)

@@ -99,7 +99,7 @@ describe('writing a ZIP archive', () => {
     },
   )
 
-  it('requests entries one at a time, and closes the open entry when the consumer stops reading', async () => {
+  it('closes the file being added and the list of remaining files when the caller stops reading the archive', async () => {
     const seen: string[] = []
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       try {

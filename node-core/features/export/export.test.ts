@@ -193,7 +193,7 @@ describe('a library export', () => {
     expect((await importInto(node, bytes)).conversations).toMatchObject({ imported: 0, updated: 0, unchanged: 2 })
   })
 
-  it('is read back by the importer as the same conversations, for randomly generated ones', async () => {
+  it('returns randomly generated conversations unchanged when it is read back by the importer', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
         await using node = await testStore({ seed: 4 })

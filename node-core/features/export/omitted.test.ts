@@ -95,7 +95,7 @@ describe('an export with omitted content', () => {
     })
   })
 
-  it('ends with a “cancelled” error when the client aborts the download', async () => {
+  it('stops streaming with a “cancelled” error when the client aborts the download', async () => {
     await using node = await testStore({ seed: 8 })
     const intake = node.intake()
     for (let n = 0; n < 40; n++)

@@ -4,7 +4,7 @@ import { hashtagsIn, mentionsIn } from '../../contract/social/post-text.ts'
 import { mergePages, type PageSource } from './merge-pages.ts'
 import { mentionsHandle } from './rules.ts'
 
-it('pages through two merged feeds newest first, without losing or repeating items that have equal timestamps', async () => {
+it('paginates two merged feeds newest first, returning every item exactly once even when timestamps are equal', async () => {
   type Item = { at: number; id: string }
   const newestFirst = (items: Item[]) => items.toSorted((a, b) => b.at - a.at)
   const sourceOf =

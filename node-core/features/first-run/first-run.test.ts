@@ -12,7 +12,7 @@ function stateOf(now: number, caller: object) {
   return handlers['first-run.state']({}, { session: 'session', direct: true, ...caller } as never)
 }
 
-it('treats a session created from a sign-in link as the computer’s owner for 30 minutes', async () => {
+it('treats a session from a sign-in link as the computer owner’s for 30 minutes, then requires a new link', async () => {
   expect(await stateOf(29 * 60_000, {})).toEqual({ state: 'proven' })
   expect(await stateOf(30 * 60_000, {})).toEqual({ state: 'needs-link' })
 })

@@ -35,7 +35,7 @@ describe('accounts', () => {
   const events = async () =>
     (await storage.all<{ type: string }>('SELECT type FROM event ORDER BY account, position')).map(({ type }) => type)
 
-  it('get consecutive ids when created concurrently, and a second one from the same recovery phrase is rejected', async () => {
+  it('get the ids 1, 2 and 3 when four are created at once and one is rejected for reusing a recovery phrase', async () => {
     const deps = parts()
     const results = await Promise.allSettled(
       [undefined, stranger, stranger, undefined].map((given) => createAccount(deps, given)),
@@ -49,7 +49,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(3)
   })
 
-  it('start their event log with an account-creation event and this device’s authorization, and add none on reopening', async () => {
+  it('start with two events, account creation and device authorization, and gain no events when reopened', async () => {
     const account = await createAccount(parts())
     expect(await events()).toEqual(['account.created', 'device.granted'])
     const { sealer } = createKeyringOf(account)
@@ -60,7 +60,7 @@ describe('accounts', () => {
     expect(await events()).toHaveLength(2)
   })
 
-  it('finish being created after a crash between their first two events', async () => {
+  it('get their missing device authorization on the next open when a crash interrupted their creation', async () => {
     const first = parts()
     let taken = 0
     const dying: AccountDeps = {
@@ -126,7 +126,7 @@ describe('accounts', () => {
     expect(vectors.account.genesis.envelope).toBe(String((here[0] as { envelope: string }).envelope).toLowerCase())
   })
 
-  it('fail to open with keys-missing when the keychain is empty, and decrypt their data again after recovery by phrase', async () => {
+  it('cannot be opened with an empty keychain, but can decrypt their data again once restored with the recovery phrase', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     const keys = await storage.all('SELECT kind, number, by_recovery FROM data_key ORDER BY kind, number')

@@ -7,7 +7,7 @@ import { keepFormerChanges } from './former-devices.ts'
 import { recoverAccount } from './recover-account.ts'
 
 it.each([true, false])(
-  'keeps the notes that a revoked device wrote before account recovery only if the user asks to (asked: %s)',
+  'lets the user choose during account recovery whether to keep a note written on a revoked device (keep: %s)',
   async (keep) => {
     await using home = await testStore()
     await using laptop = await secondNode(home, 'laptop')

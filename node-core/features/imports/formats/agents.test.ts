@@ -72,7 +72,7 @@ describe('importing Codex sessions', () => {
     expect(report.messages.added).toBe(0)
   })
 
-  it('adds the missing first turn to a thread stored from only its later session file, and keeps the stored message ids', async () => {
+  it('adds an earlier session file’s turn to the start of a stored conversation, without changing stored message ids', async () => {
     const stored = ['two', 'two!', 'three', 'three!']
     await storeAsIs({
       source: 'codex',
@@ -107,7 +107,7 @@ describe('importing Codex sessions', () => {
     expect(shownTurns(thread)).toEqual(turns('one'))
   })
 
-  it('collapses unknown agent-injected text, but not similar markup that the user typed', async () => {
+  it('hides text that Codex added as a user message, such as <new_notice>, but shows tags that the user typed', async () => {
     const own = '<my_data>1</my_data>'
     const echo = { type: 'event_msg', payload: { type: 'user_message', message: own } }
     const added = [message(1, 'user', '<new_notice>x</new_notice>'), message(1, 'user', 'Warning: low disk')]
@@ -115,7 +115,7 @@ describe('importing Codex sessions', () => {
     expect(shownTurns(thread)).toEqual([`user: ${own}`])
   })
 
-  it('archives a subagent’s separately imported conversation when its parent session is imported, instead of storing it twice', async () => {
+  it('marks a subagent’s previously imported conversation as archived when it is imported again with its parent session', async () => {
     const source = { subagent: { thread_spawn: { parent_thread_id: 't' } } }
     const child = jsonLines(meta(5, { id: 'c', source }), ...turn(6, 'task'))
     await read({ 'c.jsonl': child })
@@ -155,7 +155,7 @@ describe('importing Claude Code sessions', () => {
     expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two', 'assistant: done'])
   })
 
-  it('shows a queued prompt once if it was imported before it was delivered', async () => {
+  it('does not duplicate a prompt that was still queued at the first import and had been sent by the second', async () => {
     await read({ 's.jsonl': start })
     const [session] = await read({ 's.jsonl': start + jsonLines(queued('dequeue'), line(3, 'user', 'also two')) })
     expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two'])
@@ -216,7 +216,7 @@ it('imports a Cline tool result as a tool message, and feedback inside a tool re
   expect(task?.messages[2]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Again' }])
 })
 
-it('keeps a Cline prompt that is only an image, and collapses a tool’s screenshot', async () => {
+it('imports an image from a Cline user as a visible message, and a tool’s screenshot as a collapsed message', async () => {
   const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data: 'iVBORw0KGgo=' } }
   const user = (text: string) => ({ role: 'user', content: [{ type: 'text', text }, image] })
   const [task] = await read({
@@ -236,7 +236,7 @@ it('keeps a Cline prompt that is only an image, and collapses a tool’s screens
   expect(task?.messages[2]?.parts.map(({ type }) => type)).toEqual(['attachment'])
 })
 
-it('shows only the newest branch of a pi agent session when a model-change entry lies between two messages', async () => {
+it('shows only the second of two alternative answers in a pi agent session when the model was changed between them', async () => {
   const entry = (id: string, parentId: string | null, role: string) => ({
     type: 'message',
     id,

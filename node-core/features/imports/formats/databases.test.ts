@@ -143,7 +143,7 @@ it('imports Zed threads stored as JSON or zstd, and lists one with corrupt data 
   expect(report.conversations.unreadable).toMatchObject([{ ref: 'threads.db broken' }])
 })
 
-it('suggests a database’s folder for watching, and imports it again when only its write-ahead log changes', async () => {
+it('imports a watched SQLite database again when only its write-ahead log has changed', async () => {
   runOpencode()
   const missing = Object.fromEntries(watchedPrograms.map((name) => [name, [join(folder.path, name)]])) as unknown as KnownFolders
   const suggested = await suggestFolders({ ...missing, opencode: [join(folder.path, 'other'), data] }, new Set())

@@ -27,7 +27,7 @@ describe('timestamp parsing', () => {
 })
 
 describe('the microseconds of a timestamp', () => {
-  it('are preserved, together with the milliseconds, for any provider timestamp', () => {
+  it('add up with the parsed milliseconds to the exact time, whether it is given as a number or a string', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1e15, max: 4e15 }), (moment) => {
         const iso = `${new Date(Math.floor(moment / 1000)).toISOString().slice(0, -1)}${String(moment % 1000).padStart(3, '0')}Z`

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { candidates, lineShapes, shapeOf } from './heads.ts'
 
 describe('summarizing the structure of a JSON file', () => {
-  it('lists each key by its path, with its first scalar value', () => {
+  it('maps each key path, such as “[].chat.n”, to the first value found at that path', () => {
     const shape = shapeOf('[{"id":"a","chat":{"n":12,"history":{"ok":true}}},{"id":"b"}]')
     expect([...shape]).toEqual([
       ['[].id', 'a'],
@@ -26,7 +26,7 @@ describe('summarizing the structure of a JSON file', () => {
   it('does not crash on arbitrarily deep nesting', () => {
     expect(shapeOf('['.repeat(100_000)).size).toBe(0)
   })
-  it('reads JSONL with a truncated last line', () => {
+  it('still returns the “type” field of a JSONL file’s last line when that line is cut off', () => {
     expect(lineShapes('{"type":"a"}\nnoise\n{"type":"b","text":"cu').map((shape) => shape.get('type'))).toEqual(['a', 'b'])
   })
 })

@@ -18,7 +18,7 @@ describe('importing ChatGPT messages', () => {
     )
     expect(conversations[0]?.messages.map(({ model }) => model)).toEqual([undefined, 'usual', 'own'])
   })
-  it('reads a message that has no status or weight and a timestamp given as a string, and keeps its unknown fields', async () => {
+  it('imports a message whose status and weight fields are missing and whose timestamp is a string', async () => {
     const {
       status: _,
       weight: __,
@@ -209,13 +209,13 @@ describe('importing ChatGPT attachments', () => {
       size: 8,
     })
   })
-  it('detects the media type of opaque files from their bytes, and attaches each file once', async () => {
+  it('detects image/png from the bytes of a .dat file, and stores the file once when two messages refer to it', async () => {
     const twice = conversation([picture('sediment://file_1'), { ...picture('sediment://file_1'), id: 'n' }])
     const { conversations, attached } = await readAll(chatgpt, sourceOf({ 'conversations.json': [twice], 'file_1.dat': png }))
     expect(attached).toEqual(['file_1.dat'])
     expect(conversations[0]?.messages.map(({ parts }) => parts[0])).toMatchObject([{ mime: 'image/png' }, { mime: 'image/png' }])
   })
-  it('keeps an attachment’s pointer, without content, when its file is missing from the export', async () => {
+  it('imports an attachment as a name and a file reference only, when its file is missing from the export', async () => {
     const { conversations } = await read(conversation([picture('sediment://file_1')]))
     expect(conversations[0]?.messages[0]?.parts).toEqual([
       { type: 'attachment', kind: 'image', name: 'file_1', mime: 'application/octet-stream', pointer: 'sediment://file_1' },

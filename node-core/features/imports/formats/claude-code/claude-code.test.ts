@@ -167,7 +167,7 @@ describe('importing Claude Code sessions', () => {
     expect(all.extra?.['titles']).toHaveLength(4)
   })
 
-  it('treats the copy of a session with more lines as the newer one, even when the added lines have no timestamps', async () => {
+  it('treats a session file as newer after lines are appended to it, even when those lines have no timestamps', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const since = async (...all: Json[]) => (await readOne(...all)).conversation.asOf ?? 0
     const own = { type: 'custom-title', customTitle: 'My own', sessionId: id }
@@ -247,7 +247,7 @@ describe('importing Claude Code sessions', () => {
     ])
   })
 
-  it('imports a subagent’s file as its own conversation when its session is missing, and keeps inline subagent messages in their session', async () => {
+  it('imports a subagent’s file as a separate conversation when the parent session’s file is missing', async () => {
     const orphan = await readAll(
       claudeCode,
       sourceOf({
@@ -290,7 +290,7 @@ describe('importing Claude Code sessions', () => {
     expect(conversation.messages[1]?.parent).toBe('u1')
   })
 
-  it('records a changed Git branch on the message where it changed, and derives the project name from a Windows path', async () => {
+  it('records the new Git branch only on the message where the branch changed', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'a', { cwd: 'C:\\work\\app', gitBranch: 'main' }),
       user('u2', 'u1', 'b', { cwd: 'C:\\work\\app', gitBranch: 'fix' }),

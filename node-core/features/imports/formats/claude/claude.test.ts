@@ -102,7 +102,7 @@ describe('importing Claude messages', () => {
   it('reads the plain text field of old exports', async () => {
     expect((await one({ ...message('m', []), text: 'plain', sender: 'human' })).parts).toEqual([{ type: 'text', text: 'plain' }])
   })
-  it('reads attachments with their extracted text, and file references that have no content', async () => {
+  it('imports a PDF attachment with its extracted text, and an image that the export only names without content', async () => {
     const found = await one(
       message('m', [{ type: 'text', text: 'see' }], {
         sender: 'human',
@@ -221,7 +221,7 @@ describe('importing Claude conversations', () => {
       },
     ])
   })
-  it('continues importing after a malformed conversation', async () => {
+  it('lists malformed conversations as unreadable, and still imports the valid one that follows them', async () => {
     const { conversations, unreadable } = await read(
       1,
       { uuid: 'x', name: 'No messages' },

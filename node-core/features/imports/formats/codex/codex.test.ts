@@ -87,7 +87,7 @@ describe('importing Codex sessions', () => {
     for (const echo of ['user_message', 'agent_reasoning']) expect(kept).not.toContain(echo)
   })
 
-  it('keeps an inline image, a compaction summary, an unknown item and text that appears only in an event line', async () => {
+  it('does not discard inline images, context summaries, items of unknown type or text found only in event_msg lines', async () => {
     const { conversation, attached } = await readOne({
       [file]: jsonl(
         meta,
@@ -119,7 +119,7 @@ describe('importing Codex sessions', () => {
     expect(countConversation(conversation).unknownTypes).toBe(1)
   })
 
-  it('reads the two legacy formats, JSONL of bare items and a single JSON object, to the same messages', async () => {
+  it('imports the same messages from both legacy session formats, JSONL and a single JSON object', async () => {
     const items = [
       message('user', 'Hi'),
       { type: 'reasoning', summary: [], id: 'rs' },

@@ -13,7 +13,7 @@ const newest = [
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
 describe('importing a Copilot CSV export', () => {
-  it('puts the messages of a newest-first CSV in reverse row order, even when two have the same timestamp', async () => {
+  it('imports a newest-first CSV oldest message first, even when two rows have the same timestamp', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
     expect(trip).toMatchObject({

@@ -43,7 +43,7 @@ describe('Gemini conversations grouped from activity records', () => {
       ...(found.conversations[1]?.messages ?? []).slice(0, 3).map(({ id }) => id),
     ])
   })
-  it('keep their conversation key and earlier messages unchanged when a later export adds records', async () => {
+  it('keep their identifier and earlier messages when a later export adds records', async () => {
     const before = await read(record(0, 'one'), record(10, 'two'))
     const after = await read(record(0, 'one'), record(10, 'two'), record(20, 'three'), record(500, 'four'))
     const grown = after.conversations.find(({ key }) => key === before.conversations[0]?.key)
@@ -62,7 +62,7 @@ describe('Gemini conversations grouped from activity records', () => {
     const byKey = (found: typeof sorted) => [...found.conversations].sort((a, b) => a.key.localeCompare(b.key))
     expect(byKey(shuffled)).toEqual(byKey(sorted))
   })
-  it('are split exactly where the time gap exceeds the threshold, for random timestamps in any order', () => {
+  it('are split at every gap of over 30 minutes and nowhere else, for random timestamps in any order', () => {
     const seed = 20261105
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 40 * 60_000 * 6 }), { maxLength: 60 }), (times) => {
@@ -186,7 +186,7 @@ describe('a Gemini export in HTML', () => {
     expect(found.conversations).toHaveLength(1)
     expect(shown(found)[0]).toMatch(/^u:one.*u:two/s)
   })
-  it('gives a conversation the same key as the JSON export does', async () => {
+  it('gives a conversation the same identifier as a JSON export of that conversation does', async () => {
     const html = await readAll(gemini, page(cell('Prompted\u00a0one  two<br>Jan 2, 2026, 10:00:00\u202fAM UTC<br><p>x</p>')))
     const json = await read(record(0, 'one two'))
     expect(html.conversations[0]?.key).toBe(json.conversations[0]?.key)
@@ -210,7 +210,7 @@ describe('readTitle', () => {
     ['Neznámé sloveso: co?', 'Neznámé sloveso: co?'],
     ['Promptedness', 'Promptedness'],
   ])('extracts the user’s prompt from the activity title “%s”', (title, prompt) => expect(readTitle(title, true)).toBe(prompt))
-  it('returns undefined for a feedback or unrecognized title of a record that has no answer', () => {
+  it('finds no prompt in an activity title such as “Gave feedback: Good response” when the record has no answer', () => {
     expect(readTitle('Gave feedback: Good response', false)).toBeUndefined()
     expect(readTitle('Neco jineho', false)).toBeUndefined()
     expect(readTitle('Prompted alone', false)).toBe('alone')
