@@ -82,7 +82,7 @@ describe('a device’s keys', () => {
     expect(verifyFor('challenge', Uint8Array.of(1, 2, 3), signature, keys.did)).toBe(false)
   })
 
-  it('store the X25519 key encrypted with another key, since Safari cannot store it directly', async () => {
+  it('include an X25519 key that is stored encrypted (AES-KW), because Safari cannot store such a key directly', async () => {
     const { agreement, wrappedAgreement = new ArrayBuffer(0), encryption } = await made()
     const carrier = await crypto.subtle.unwrapKey('raw', wrappedAgreement, agreement, 'AES-KW', 'AES-GCM', true, ['encrypt'])
     expect(toBase64url(x25519Of(new Uint8Array(await crypto.subtle.exportKey('raw', carrier))).publicKey)).toBe(encryption)
@@ -105,7 +105,7 @@ describe('a device’s keys', () => {
 })
 
 describe('a paired device’s web page', () => {
-  it('signs in with its key, renews with refresh tokens, and signs in again when one is rejected', async () => {
+  it('renews its session with a refresh token, and signs in again with its device key when that token is rejected', async () => {
     const { state, page } = await setUp()
     await page.start()
     expect(page.currentState).toEqual({ state: 'signed-in' })

@@ -19,7 +19,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
   }
 
   it.each(Object.entries(sources))(
-    'opens that release’s %s with all content, and can search and write it',
+    'loads that release’s %s with all its content, then finds a conversation in it and saves a new snippet',
     async (name, load) => {
       await using machine = await newMachine({ bare: name === 'backup' })
       await load(machine)

@@ -57,7 +57,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
     const imageOf = async (node: SocialNode, post: string) =>
       buffer((await node.client().download('posts.file', { post, index: 0 })).bytes)
 
-    it.each(['ada', 'bo'] as const)('opens the store of %s with its follows, circle, shares, image and chat', async (name) => {
+    it.each(['ada', 'bo'] as const)('opens user %s’s old store with all of its social data intact', async (name) => {
       await using node = await upgradedNodes()(name)
       expect(await socialSnapshot(node)).toMatchObject(made[name].shows)
       expect(await imageOf(node, made.circlePost)).toEqual(image)
@@ -105,7 +105,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       expect([...ada.errors, ...bo.errors]).toEqual([])
     })
 
-    it('accepts a delivery envelope that the release wrote', async () => {
+    it('shows the post contained in a node-to-node message that the release wrote', async () => {
       await using bo = await upgradedNodes()('bo')
       expect(await feedIds(bo)).not.toContain(made.envelopePost)
       await bo.delivery.receive(unzipped('envelope.json.gz'))

@@ -58,7 +58,7 @@ it('opens the capture window with the global shortcut, and saves its text', asyn
   await page.keyboard.press('Escape')
 })
 
-it('gives the capture window a context menu, and disables the main window’s commands in it', async () => {
+it('offers Paste in the capture window’s context menu, and disables the Reload command while that window is open', async () => {
   const reload = async () =>
     (await app.drive.menu())?.flatMap(({ items }) => items ?? []).find(({ id }) => id === 'reload')?.enabled
   expect(await reload()).toBe(true)
@@ -97,7 +97,7 @@ it('opens the capture window when the app is launched again with --capture, and 
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('keeps a background app running when the capture window closes, but quits if the app was started only for that window', async () => {
+it('quits when the capture window closes if it was started with --capture, but keeps running if started with --hidden', async () => {
   const prepare = async ({ userData }: Place) => {
     await mkdir(userData, { recursive: true })
     await writeFile(join(userData, 'computer.json'), JSON.stringify({ whenClosed: 'quit' }))

@@ -78,7 +78,7 @@ describe('a D-Bus call', () => {
     }
   })
 
-  it('is decoded only when all of its bytes are present, and yields undefined when truncated', () => {
+  it('is decoded from its complete bytes, while decoding any truncated copy returns undefined', () => {
     const bytes = encodeCall(nameHasOwner('org.example'), 7)
     for (let cut = 0; cut < bytes.length; cut++) expect(decodeMessage(bytes.subarray(0, cut))).toBeUndefined()
     expect(decodeMessage(bytes)).toEqual({ size: bytes.length, replyTo: undefined, value: undefined })

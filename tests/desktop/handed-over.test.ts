@@ -18,7 +18,7 @@ const unlock = async (page: Page) => {
 }
 const imported = (page: Page, name: RegExp) => page.getByRole('link', { name }).first().waitFor()
 
-it('imports a file that was opened while the app was locked once the user enters the passphrase', async (test) => {
+it('waits until the user unlocks the app, and then imports a file that was opened while it was locked', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   await using first = await launchApp({ passphrase: null, storage: 'basic_text' })

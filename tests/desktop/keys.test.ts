@@ -64,7 +64,7 @@ describe('without a keychain', () => {
     expect(await readdir(app.data)).toEqual(expect.arrayContaining(['store.db', 'keychain.json']))
   })
 
-  it('shows the recovery phrase outside the web page after the passphrase is entered, and verifies it when typed back', async (test) => {
+  it('shows the recovery phrase in a native dialog, not in the web page, and only after the correct passphrase is entered', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const ask = (input: object) =>
@@ -111,7 +111,7 @@ describe('without a keychain', () => {
     await inLibrary(page)
   })
 
-  it('ends the session and clears the page when the windows are locked, while the node keeps running', async (test) => {
+  it('reloads the page and answers its API requests with 423 Locked when the user locks the app, without stopping the node', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const node = await app.nodePid()
@@ -212,7 +212,7 @@ describe('with a keychain', () => {
     await bus?.stop()
   })
 
-  it('keeps the keys only in the system keyring, explains a locked keyring, and recovers from an empty one by phrase', async (test) => {
+  it('stores the keys in the system keyring, and leaves no copy of them in the app’s files', async (test) => {
     await requires(test, 'desktop')
     await requires(test, 'secret-service')
     bus = await SessionBus.start()

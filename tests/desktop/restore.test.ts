@@ -237,7 +237,7 @@ it('recovers the account from the recovery phrase alone, and protects its keys w
   expect((await ask(next, 'account')).did).toBe(account.did)
 })
 
-it('can still open the library that a restore replaced, even when its passphrase was auto-generated', async (test) => {
+it('can still open a library with an auto-generated passphrase after a restore has replaced it and moved it aside', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
@@ -263,7 +263,7 @@ it('can still open the library that a restore replaced, even when its passphrase
   expect(await noteIn(next)).toEqual(['mine'])
 })
 
-it('shows the replaced library’s folder at each start after an interrupted restore, until the user dismisses it', async (test) => {
+it('shows where the old library was moved at each start after an interrupted restore, until the user dismisses the notice', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const

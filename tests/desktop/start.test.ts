@@ -71,7 +71,7 @@ it('warns in the settings when its windows are not fully sandboxed', async (test
   await notice(other).waitFor()
 })
 
-it('saves a file as a download, without using the file picker that would truncate an existing file', async (test) => {
+it('saves an export as a download instead of calling showSaveFilePicker, which would empty an existing file', async (test) => {
   await requires(test, 'desktop')
   await page.evaluate(async () => {
     await fetch('/api/v1/snippets', {

@@ -66,7 +66,7 @@ it('shows the node’s status and recent conversation titles in the tray menu', 
   expect(titles).toContain((await recent())[0]?.label.replaceAll('&&', '&'))
 })
 
-it('saves the user’s choice to keep the app running when its window is closed on a desktop without a tray', async (test) => {
+it('saves the answer “keep running” when the user closes the window on a Linux desktop that has no tray', async (test) => {
   await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
@@ -138,7 +138,7 @@ it('restarts the node after each crash until the fifth, and then shows “VIVIM 
   await expect.poll(statusLine).toBe('Running, on this computer only')
 })
 
-it('lets the user switch autostart, hide conversation titles in the tray and delete crash reports on the settings screen', async (test) => {
+it('lets the user turn autostart on and off, hide conversation titles in the tray and delete crash reports in the settings', async (test) => {
   await requires(test, 'desktop')
   await app.drive.clickTrayMenu(0, ['settings'])
   await expect.poll(() => app.urlOf(page)).toBe('app://vivim/settings/computer')

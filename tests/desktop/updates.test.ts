@@ -21,7 +21,7 @@ const version = ({ data }: Place, set?: number): unknown => {
   return found
 }
 
-it('refuses data from a newer version, explains why, and shows how to update', async () => {
+it('tells the user to update, and does not open the library, when a newer version of the app wrote the data', async () => {
   await using app = await launchApp({
     async prepare(place) {
       await importInto(place, writeExport(place.folder, 'openwebui', { seed: 31, conversations: 1 }).path)

@@ -32,7 +32,7 @@ beforeAll(async () => {
 })
 afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('lists every command in its menu, and runs the chosen one', async (test) => {
+it('has an application menu item for every app command, and runs a command when its item is clicked', async (test) => {
   await requires(test, 'desktop')
   await expect.poll(enabled).toContain('import')
   const found = await items()
@@ -117,7 +117,7 @@ it('imports a file that the app is launched with, and follows a vivim:// link on
   await expect.poll(address).toBe('/settings/privacy')
 })
 
-it('imports what is dropped on a window', async (test) => {
+it('imports a chat export file that is dropped on a window', async (test) => {
   await requires(test, 'desktop')
   if (!app.can('dropFiles')) leaveOut(test, 'DevTools cannot be reached from inside the stand-in')
   const dropped = writeExport(app.home, 'claude', { seed: 9, conversations: 2 })
@@ -192,7 +192,7 @@ it('saves a conversation as a PDF at the chosen location', async (test) => {
   expect((await readdir(app.home)).filter((name) => name.endsWith('.part'))).toEqual([])
 })
 
-it('saves no PDF when the page reloads, as on a lock, while the save dialog is open', async (test) => {
+it('writes no PDF file when the page is reloaded while the save dialog is still open', async (test) => {
   await requires(test, 'desktop')
   const [stale, fresh] = [join(app.home, 'stale.pdf'), join(app.home, 'fresh.pdf')]
   await page.getByRole('button', { name: 'Cancel' }).waitFor({ state: 'detached' })

@@ -29,7 +29,7 @@ afterAll(() => machine?.[Symbol.asyncDispose]())
 const files = async () => (await readdir(folder)).sort()
 
 describe('backups into a folder', () => {
-  it('are full, then incremental, and restore everything on an empty machine', async () => {
+  it('consist of a full backup and then a smaller incremental one, which together restore all content on an empty machine', async () => {
     await machine.done(['import', writeExport(machine.folder, 'claude', { seed: 31, conversations: 12 }).path])
     const whole = (await machine.done(['backup', folder, '--json'])).json()
     const a = await signIn(node.link)
@@ -95,7 +95,7 @@ describe('scheduled backups', () => {
     expect(await shown()).toMatchObject({ folder: null, next: null })
   })
 
-  it('answer 403 to a browser session once the node has several accounts, but stay available on the command line', async () => {
+  it('cannot be viewed or changed from a browser (403) once the node has several accounts, but the CLI still shows them', async () => {
     const http = await signIn((await machine.done(['link', '--json'])).json().link)
     expect((await http.ask('backups.schedule')).status).toBe(200)
     await machine.done(['account', 'new', '--name', 'Other'])

@@ -36,7 +36,7 @@ const breakScript = (page: Page, name: string) =>
   )
 
 describe('a rendering error', () => {
-  it('in a screen keeps the navigation, shows a message with a way back, and clears on reload', async () => {
+  it('in one screen shows an error message with a “Go back” button, while the other screens can still be opened', async () => {
     const page = await here.context.newPage()
     await breakScript(page, 'help')
     await page.goto(here.node.origin)

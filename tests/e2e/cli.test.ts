@@ -176,7 +176,7 @@ describe('commands on a data directory without a running node', () => {
     expect((await run('list')).out.split('\n').filter(Boolean)).toHaveLength(conversations)
   })
 
-  it('show another branch of a conversation on request', async () => {
+  it('show the branch of a conversation that “show --branch” names', async () => {
     const all = (await run('list', '--limit', '200', '--json')).json().items
     const forked = all.find((one: { branches: number }) => one.branches > 0)
     const { conversation, leaf } = (await run('show', forked.id, '--json')).json()
@@ -199,7 +199,7 @@ describe('commands on a data directory without a running node', () => {
     })
   })
 
-  it('verify and rebuild the data with “doctor”, and save a valid setting but reject an invalid one with “config”', async () => {
+  it('exit with 0 for “doctor --rebuild” and a valid “config set”, and with 2 for an invalid value such as port 70000', async () => {
     expect((await run('doctor', '--verify', '--json')).json()).toMatchObject({ problems: 0 })
     expect(await run('doctor', '--rebuild')).toMatchObject({ code: 0, out: expect.stringMatching(/^Rebuilt from /) })
     expect((await run('doctor', '--redate', '--json')).json()).toEqual({ events: 0 })
@@ -251,7 +251,7 @@ describe('a running node', () => {
     return { origin, status: answer.status, token: answer.ok ? (await answer.json()).accessToken : undefined }
   }
 
-  it('runs import and status commands without asking for the passphrase', async () => {
+  it('lets the “import” and “status” commands run without a passphrase prompt', async () => {
     const { path, truth } = makeExport('claude.zip', '--format', 'claude', '--conversations', '10', '--seed', '7')
     expect([0, 3]).toContain((await run('import', path)).code)
     const status = (await run('status', '--json')).json()
@@ -301,13 +301,13 @@ describe('a running node', () => {
     expect(second.err).toContain(`, at ${new URL(link).origin}`)
   })
 
-  it('exits with 2 from “account phrase” and “account passphrase” when they are not run in a terminal', async () => {
+  it('does not let “account phrase” or “account passphrase” run outside a terminal: both exit with 2 and empty stdout', async () => {
     expect(await run('account', 'phrase')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'phrase', '--json')).toMatchObject({ code: 2, out: '' })
     expect(await run('account', 'passphrase')).toMatchObject({ code: 2, out: '' })
   })
 
-  it('stops cleanly on SIGTERM, recovers a lost key file with the phrase, and restores elsewhere from a backup', async (test) => {
+  it('exits with 0 on SIGTERM, after which the recovery phrase can replace a deleted key file or restore a backup', async (test) => {
     await requires(test, 'posix')
     const address = localAddress({ dataDirectory: data(), shortDirectory: tmpdir(), platform: process.platform })
     const words = join(folder, 'words')

@@ -164,7 +164,7 @@ it('enlarges an image in a zoomable dialog, and returns focus to the image when 
 })
 
 describe('content that has not synced yet', () => {
-  it('shows a named placeholder for an image, and the image once it arrives', async () => {
+  it('shows the file name in place of a missing image, and loads the image on “Try again” once it is available', async () => {
     await page.route('**/api/v1/blobs/**', (route) =>
       route.fulfill({ status: 404, contentType: 'application/problem+json', json: toProblem(new VivimError('blob-awaited')) }),
     )

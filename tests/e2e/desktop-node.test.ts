@@ -96,7 +96,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('tells the app that it is not busy when asked while the windows are locked', async () => {
+  it('still answers the app’s “busy” query, with false, while the windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })
@@ -155,7 +155,7 @@ describe('the desktop app’s node', () => {
     expect(await app({ port: 0 }).next('failed')).toMatchObject({ code: 'keychain-wrong-passphrase' })
   })
 
-  it('falls back to another port when the configured port is taken, but not for an explicitly requested one', async () => {
+  it('listens on another port when the one in config.json is taken, but fails to start when a port passed at launch is taken', async () => {
     const other = createServer().listen(0, '127.0.0.1')
     await once(other, 'listening')
     const address = other.address()
@@ -179,7 +179,7 @@ describe('the desktop app’s node', () => {
     await tomorrow.ended
   })
 
-  it('refuses to enable network access with its own certificate authority when another certificate is configured', async () => {
+  it('refuses the app’s request to enable network access when config.json already names a custom TLS certificate', async () => {
     const node = app({ port: 0 })
     await node.next('ready')
     const kept = JSON.stringify({ tlsCert: 'cert.pem', tlsKey: 'key.pem' })

@@ -70,7 +70,7 @@ describe('a device', () => {
     expect(await title()).toBe(titled)
   })
 
-  it('that is revoked has the changes after its last trusted event undone, and its open event streams closed', async () => {
+  it('loses the edits it made after the event named in its revocation, and the node closes its open event streams', async () => {
     const desk = await authorize(http, remoteDevice(owner), 'Desk', ['read', 'write', 'grant'])
     const thief = remoteDevice(owner)
     desk.grant(thief, ['read', 'write'])

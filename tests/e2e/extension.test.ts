@@ -15,7 +15,7 @@ import { requires, requiresPrograms } from '../kit/requires.ts'
 const signInLink = async ({ machine }: Awaited<ReturnType<typeof processNode>>) =>
   /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
-it('the browser extension captures from five sites in Chromium, shares with a friend, and explains each failure', {
+it('the browser extension in Chromium saves chats from five sites, shares one with a friend, and shows why a capture failed', {
   timeout: 240_000,
 }, async (context) => {
   requiresPrograms(context, 'chromium', 'openssl')

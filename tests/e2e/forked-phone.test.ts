@@ -134,7 +134,7 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     await page.close()
   })
 
-  it('has its old key revoked permanently, and keeps what that key wrote', async () => {
+  it('can no longer sign in with its old key once the user revokes it, but the tags written with that key remain', async () => {
     const desktop = await (await browser.newContext({ locale: 'en' })).newPage()
     await desktop.goto((await machine.done(['link'])).stdout.trim())
     await desktop.getByRole('navigation', { name: 'Main navigation' }).waitFor()

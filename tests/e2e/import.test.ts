@@ -94,7 +94,7 @@ describe('the first run', () => {
     await expect.poll(() => page.evaluate(() => localStorage.getItem('preferences'))).toContain('"welcomed":true')
   })
 
-  it('imports the sample data on request, and leaves no conversation or note when it is removed', async () => {
+  it('offers sample data, and the library has no conversations or notes again after “Remove sample data”', async () => {
     await go('/welcome')
     await button(/Your chats/).click()
     await button('Try sample data').click()
@@ -144,7 +144,7 @@ describe('an import', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('shows no “imported” notification when it comes from a watched coding agent’s session file', async () => {
+  it('of a coding agent’s session file from a watched folder finishes without an “imported” notification', async () => {
     // Two imports end at one moment, in a page of its own that saw both under way.
     await using other = await page.context().newPage()
     let state = 'importing'

@@ -99,7 +99,7 @@ describe('a missing key file', () => {
     expect(await held(machine)).toEqual(content)
   })
 
-  it('is recovered with the phrase, and the node continues as a new device', async (test) => {
+  it('is replaced by “account recover” with the recovery phrase, which keeps all content and adds the node as a new device', async (test) => {
     await requires(test, 'terminal')
     const [first] = await devices(machine)
     await rm(keyFile())
@@ -183,7 +183,7 @@ describe('the passphrase', () => {
     expect(await held(machine)).toEqual(content)
   })
 
-  it('causes a warning when others can read its file', async (test) => {
+  it('triggers a warning from “status” when it is kept in a file that other system users can read', async (test) => {
     await requires(test, 'posix')
     await chmod(machine.passphraseFile, 0o644)
     expect((await machine.done(['status'])).stderr).toMatch(/Other users/)
@@ -255,7 +255,7 @@ describe('the doctor command', () => {
     expect(await readdir(machine.folder)).not.toContain('nowhere')
   })
 
-  it('finds and names modified payloads, modified files and missing files', async () => {
+  it('finds a stored file (blob) that was modified or deleted when it is run with --verify', async () => {
     const data = join(machine.folder, 'copy')
     await cp(machine.data, data, { recursive: true })
     const [blob] = await filesIn(join(data, 'blobs'))

@@ -139,7 +139,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('stars, archives with undo, and deletes after confirmation, by keyboard', async () => {
+  it('lets the user star, archive and delete a conversation by keyboard, with undo for archiving and a prompt before deleting', async () => {
     const page = await open()
     await row(page, 'Talk 2').focus()
     await page.keyboard.press('s')

@@ -72,7 +72,7 @@ describe('a node in the local network', () => {
     expect(await phone.trust(page)).toBe(fingerprint)
   })
 
-  it('is a secure context for a phone that trusts its certificate, and the phone can pair with it', async () => {
+  it('pairs over HTTPS with a phone that trusts its certificate, and window.isSecureContext is true on the phone', async () => {
     const { link } = (await machine.done(['pair', '--json'])).json()
     expect(link.startsWith(`${secure()}/#pair=`)).toBe(true)
     const page = await phone.open(link)

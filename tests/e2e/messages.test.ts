@@ -53,7 +53,7 @@ it('starts a chat from a profile, and the recipient sees it as a message request
   await expect.poll(() => ada.call('chats.unread', {})).toEqual({ messages: 0, requests: 0 })
 })
 
-it('replies, reacts, edits, finds and deletes a message', async () => {
+it('shows one user’s edits, reactions, replies and deletions of chat messages to the other user', async () => {
   const choose = async ({ page }: SocialUser, name: string) => {
     await page.getByRole('button', { name: 'Message options' }).last().press('Enter')
     await page.getByRole('menu').getByText(name, { exact: true }).click()

@@ -93,7 +93,7 @@ describe('a note edited in two browsers', () => {
     await desk.page.getByText('rye dark bread', { exact: true }).waitFor()
   })
 
-  it('closes for both when one deletes it', async () => {
+  it('is deleted in one browser, which closes its editor in the other', async () => {
     await phone.edit()
     await desk.page.getByRole('button', { name: 'Delete this note' }).click()
     await desk.page.getByRole('alertdialog').getByRole('button', { name: 'Delete this note' }).click()

@@ -27,7 +27,7 @@ const notes = (page: Page) => page.getByRole('list', { name: 'Your notes' }).get
 const field = (page: Page) => page.getByRole('textbox', { name: 'Your note' })
 
 describe('notes', () => {
-  it('can be written, edited and deleted, and link to their target', async () => {
+  it('can be written, edited and deleted, and a note about a message links to that message', async () => {
     const page = await here.context.newPage()
     await page.goto(here.node.origin)
     await page.getByRole('link', { name: 'Your notes' }).click()

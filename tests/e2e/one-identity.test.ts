@@ -88,7 +88,7 @@ const same = (one: PlainHttp, other: PlainHttp) =>
 const notes = async (http: PlainHttp) => (await http.all('notes.list')).map(({ text }) => text).sort()
 
 describe('one account on several devices', () => {
-  it('is shared by two nodes and two browsers once each is authorized', async () => {
+  it('lists both paired browsers as devices on both of its nodes', async () => {
     const local = socketClient(socketOf(desktop), undefined)
     const { pairing, link } = await local.call('pairings.create', {})
     const joining = server.done(['device', 'add-node', `${there.origin}${link}`])

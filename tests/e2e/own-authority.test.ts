@@ -60,7 +60,7 @@ describe('a node with its own certificate authority', () => {
     await expect.poll(async () => (await nodeOf()).behind, longPoll).toEqual({ here: 0, there: 0 })
   })
 
-  it('can be added through another node’s API, and “device sync-node” there fails while the added node is stopped', async () => {
+  it('is added by another node’s “nodes.add” API call only when the call includes its certificate fingerprint', async () => {
     await second.done(['device', 'remove-node', secure])
     const local = socketClient(socketOf(second), undefined)
     const events = async (authority: string | undefined) => {

@@ -51,7 +51,7 @@ describe('vivim serve', () => {
     expect(link.startsWith(`https://${name}/#pair=`)).toBe(true)
   })
 
-  it('serves TLS with the given certificate, and accepts its public address', async () => {
+  it('serves HTTPS with --tls-cert, accepts requests for the --public-url host, and answers 421 for an unknown host', async () => {
     await using machine = await newMachine()
     const [cert, key] = [join(machine.folder, 'cert.pem'), join(machine.folder, 'key.pem')]
     const alone = await machine.vivim(['serve', '--tls-cert', cert])

@@ -157,7 +157,7 @@ describe('importing, searching, annotating and exporting in the browser', () => 
   const inputs: [InputMethod, Ways][] = [[touch, byTouch]]
   // The tests of each screen already use the mouse and the keyboard.
   if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
-  it.each(inputs)('copies the whole library to a second node, using $name input', async (method, ways) => {
+  it.each(inputs)('ends with an export that a second node imports completely, using $name input', async (method, ways) => {
     const { chatgpt, claude, sessions, answers } = brought
     await using first = await newMachine()
     await using second = await newMachine()

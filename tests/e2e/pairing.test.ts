@@ -63,7 +63,7 @@ async function agree(): Promise<void> {
 }
 
 describe('pairing', () => {
-  it('pairs a phone by link after its number is compared on both screens, and revokes it immediately', async () => {
+  it('authorizes a phone that opens the pairing link once the user confirms that both screens show the same number', async () => {
     const context = await phoneContext()
     const phone = await context.newPage()
     const { link } = await begin()

@@ -31,7 +31,7 @@ async function importOnPhone(page: Page, origin: string, machine: Machine, title
   await expect.poll(async () => (await machine.done(['list', '--json'])).stdout).toContain(title)
 }
 
-it('hides pairing, sign-in, content, events and files from a proxy, which cannot replay a request', async () => {
+it('with “Encrypt requests” on, a proxy between phone and node sees no token or content, and cannot replay a request', async () => {
   await using stack = new AsyncDisposableStack()
   const machine = stack.use(await newMachine())
   const ids = await importSamples(machine)
@@ -112,7 +112,7 @@ const withLoopbackWebRtc = (line: readonly string[]): string[] => [
 ]
 
 it.for(['directly', 'through a relay'])(
-  'reaches a restarted node over libp2p %s while the tunnel is down',
+  'connects a phone to its restarted node over libp2p %s when the node’s web address is unreachable',
   async (path, test) => {
     if (process.platform !== 'linux' || process.arch !== 'x64') leaveOut(test, 'needs the packaged Chromium')
     await using stack = new AsyncDisposableStack()

@@ -175,7 +175,7 @@ describe('a phone', () => {
       (page: Page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))),
     ],
   ] as const)
-    it(`keeps offline edits to an open note and sends them later, when the editor is ${way}`, async () => {
+    it(`sends a note’s offline edits to the node after reconnecting, even though the note’s editor was ${way} while offline`, async () => {
       const page = await openHeld(context, node.origin, 2)
       const fetched = new Set<string>()
       page.on('response', (response) => fetched.add(new URL(response.url()).pathname))

@@ -44,7 +44,7 @@ beforeAll(async () => {
 }, 180_000)
 afterAll(() => cleanup.disposeAsync())
 
-it('delivers follows, posts and replies between three nodes, and serves a public post from an edge cache', async () => {
+it('delivers posts and replies between three nodes, and a caching proxy serves the web page of a public post', async () => {
   await bo.call('people.follow', { who: cy.address })
   await eventually(async () => expect((await bo.call('people.list', {})).items).toMatchObject([{ following: 'accepted' }]))
   const open = await cy.call('shares.create', { comment: `Public ${MARK}`, policy: { public: true } })
@@ -78,7 +78,7 @@ it('posts anonymously from the command line', async () => {
   expect((await ada.call('anonymous-posts.list', { circle })).items).toEqual([])
 })
 
-it('posts anonymously in the app, where the owner can delete the post and turn the setting off', async (test) => {
+it('shows a member’s anonymous post in a circle, and lets the circle’s owner delete it and disable anonymous posting', async (test) => {
   await requires(test, 'chromium')
   await using browser = await launchChromium()
   async function circleScreen({ node, call }: User) {

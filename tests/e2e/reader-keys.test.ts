@@ -127,7 +127,7 @@ describe('a tag', () => {
     await page.unroute(/\/tags/)
   })
 
-  it('field returns focus to the selection toolbar on Escape, and “Clear selection” then moves focus to the text', async () => {
+  it('can be cancelled with Escape while it is being entered, which returns focus to the toolbar’s “Tag” button', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })
@@ -141,7 +141,7 @@ describe('a tag', () => {
 })
 
 describe('a note', () => {
-  it('returns focus to the annotated item when it is saved or deleted', async () => {
+  it('on a conversation moves focus to the conversation’s title when the note is saved or deleted', async () => {
     await take('Add a note')
     const note = page.getByRole('textbox', { name: 'Your note' })
     await note.fill('On all of it')

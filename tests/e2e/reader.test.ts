@@ -141,7 +141,7 @@ describe('the reader', () => {
     await page.getByRole('heading', { level: 1, name: 'What makes a crust thin?' }).waitFor()
   })
 
-  it('still opens a conversation after the browser reports that it is offline', async () => {
+  it('still loads a conversation from a reachable node after the browser fires an “offline” event', async () => {
     await open('nothing')
     await page.evaluate(() => dispatchEvent(new Event('offline')))
     await page.getByRole('link', { name: /^About bread/ }).click()
@@ -173,7 +173,7 @@ describe('navigation', () => {
     await expect.poll(() => page.title()).toBe('VIVIM')
   })
 
-  it('switches branches in place, by mouse and by keyboard', async () => {
+  it('switches to another version of an answer by mouse or keyboard, and the question above it does not move', async () => {
     await open('bread')
     const question = withText('Why does my dough')
     await withText('Rye takes more').waitFor()
@@ -366,7 +366,7 @@ describe('find in conversation', () => {
     await page.keyboard.press('Escape')
   })
 
-  it('reaches matches that were never rendered', async () => {
+  it('scrolls to a match in a part of a long conversation that has not been rendered yet', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     await page.keyboard.press('Control+f')
@@ -377,7 +377,7 @@ describe('find in conversation', () => {
 })
 
 describe('selected content blocks', () => {
-  it('are selected, extended and copied by keyboard, exactly as written', async () => {
+  it('are copied as their original Markdown when the user selects them by keyboard and presses Ctrl+C', async () => {
     await open('bread')
     await withText('Why does').waitFor()
     await page.getByRole('group', { name: 'Messages' }).focus()

@@ -70,7 +70,7 @@ describe('an empty machine', () => {
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
-  it('that has recovered the account can replace the root key, which revokes a stolen machine until it is recovered too', async () => {
+  it('can replace the account’s root key after recovery, which revokes the account’s stolen machine', async () => {
     await using here = await empty.serve()
     await using there = await old.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]

@@ -5,7 +5,7 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, socialUser } from '../kit/browser/social-browser.ts'
 import { requires } from '../kit/requires.ts'
 
-it('redacts private words and confirmed possible secrets, warns about quoting a private post, and revokes shares before a deletion', async (test) => {
+it('replaces the user’s private words and a marked secret with “[redacted]” placeholders in a share made in the browser', async (test) => {
   await requires(test, 'chromium')
   await using cleanup = new AsyncDisposableStack()
   const browser = cleanup.adopt(await launchChromium(), (one) => one.close())

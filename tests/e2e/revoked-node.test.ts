@@ -35,7 +35,7 @@ describe('a machine whose device was revoked', () => {
     { answer: 'Keep changes', changes: 'bring' },
     { answer: 'Discard changes', changes: 'leave' },
   ])(
-    'asks whether to keep its unsynced changes when it pairs again, and accepts $answer by keyboard',
+    'asks whether to keep its unsynced changes when it pairs again, and sends the choice “$answer” made by keyboard',
     async ({ answer, changes }) => {
       const page = await here.context.newPage()
       const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })

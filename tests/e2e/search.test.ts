@@ -280,7 +280,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('keeps focus in the search field after Escape, even when an earlier move to a result completes later', async () => {
+  it('keeps focus in the search field after Escape, even when an earlier key press to focus a result is still pending', async () => {
     const page = await open('/search')
     const { release } = await toEndWithoutFrames(page)
     await page.keyboard.press('Escape')

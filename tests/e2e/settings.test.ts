@@ -61,7 +61,7 @@ describe('settings', () => {
     }
   })
 
-  it('save a theme, and apply it before the page’s code runs', async () => {
+  it('keep the dark theme after a reload, and apply it even before the app’s scripts have loaded', async () => {
     await open('appearance')
     await page.getByRole('radio', { name: 'Dark' }).check()
     await page.getByRole('radio', { name: 'Serif' }).check()

@@ -49,7 +49,7 @@ it('shares with a circle on another node from the command line', async () => {
   expect((await ada.machine.vivim(['message', 'send', 'bo', 'For Bo only'])).stderr).toContain('Several chats have that name')
 })
 
-it('redacts private words and confirmed secrets in a share, and offers to revoke it when its conversation is deleted', async (test) => {
+it('“vivim share” redacts private words and a secret named with --accept, and “vivim delete” offers to revoke the share', async (test) => {
   await requires(test, 'terminal')
   await using machine = await newMachine()
   await using _node = await machine.serve([])

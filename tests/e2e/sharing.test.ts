@@ -64,7 +64,7 @@ it('lets one user create a profile and a circle, and another user follow them an
   await accessible(ada.page)
 })
 
-it('shares part of an import with the circle only, redacted and encrypted, and gets a reply', async () => {
+it('delivers one selected message, encrypted, to a circle’s members only, and shows a member’s reply to the author', async () => {
   const path = join(ada.machine.folder, 'conversations.json')
   await writeFile(path, shortExport())
   await ada.machine.done(['import', path])
@@ -103,7 +103,7 @@ it('shares part of an import with the circle only, redacted and encrypted, and g
   expect(traffic).not.toMatch(/Lisbon|Questions to|Take the tram|Travellers/)
 })
 
-it('delivers a post only after the person it mentions consents, and removes it when they withdraw consent', async () => {
+it('holds back a post until the user mentioned in it consents, and removes it from feeds when that user withdraws consent', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = await compose(`Planned with @${cy.address}`, 'Travellers')
