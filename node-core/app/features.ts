@@ -278,6 +278,7 @@ export const features = featureList<Core>()
       (await import('../features/live/live.ts')).createLive(context, {
         changes: library.handlers['events.stream'],
         hints: notifications.handlers['notifications.stream'],
+        quietMs: notifications.quietMs,
         methods: () => dispatch().methods,
         callAs({ account, session, device, capabilities }, name, input, signal) {
           const rights = session && { kind: 'session' as const, account, session, capabilities, ...(device && { device }) }

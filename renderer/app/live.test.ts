@@ -1,4 +1,4 @@
-import { QueryClient } from '@tanstack/react-query'
+import { QueryClient, QueryObserver } from '@tanstack/react-query'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { chats } from '../../node-core/contract/api/social/chats.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -18,13 +18,13 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers())
 
 /** A node that is listened to: it says what the test says. */
-function fakeNode() {
+function fakeNode(quietMs?: number) {
   const open: { from: unknown; say(id: string, types: string[]): void; put(event: object): void; end(error?: Error): void }[] = []
   const calls: Record<string, string>[] = []
   const client = {
     call: async ({ http }: { http: string }, input: object) => calls.push({ verb: http.split(' ')[0] ?? '', ...input }),
     async *listen(_: unknown, from: unknown, signal: AbortSignal, opened?: () => void) {
-      const output: object[] = [{ event: 'ready', data: { stream: `s${open.length}` } }]
+      const output: object[] = [{ event: 'ready', data: { stream: `s${open.length}`, quietMs } }]
       let ended: { error?: Error | undefined } | undefined
       let wake = () => {}
       const stream = {
@@ -60,7 +60,9 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
   const queries = new QueryClient()
   queries.invalidateQueries = async (filters) => void stale.push(filters?.queryKey?.[0])
   const abort = new AbortController()
-  const live = connectLive(client, pages, createInvalidator(queries, abort.signal), abort.signal)
+  // The stream opens 300 ms after the page.
+  const now = vi.fn(() => 300).mockReturnValueOnce(0)
+  const live = connectLive(client, pages, createInvalidator(queries, abort.signal), now, abort.signal)
   return { live, stale, close: () => abort.abort() }
 }
 
@@ -132,5 +134,32 @@ describe('the tabs of one browser', () => {
     const pages = [1, 2].map(() => newPage(client, createTabGroup({ navigator: {} }, 'alone', 'tab')))
     await vi.waitFor(() => expect(open).toHaveLength(2))
     for (const page of pages) page.close()
+  })
+})
+
+describe('a page that is still loading', () => {
+  it.each([
+    ['reloads its data if the account changed between its start and the opening of the stream', 200, true],
+    ['reloads nothing if the account last changed before its start', 400, false],
+  ])('%s', async (_, quietMs, reloads) => {
+    const { open, client } = fakeNode(quietMs)
+    const page = newPage(client)
+    await vi.waitFor(() => expect(open).toHaveLength(1))
+    await vi.advanceTimersByTimeAsync(1000)
+    expect(page.stale.includes('conversations')).toBe(reloads)
+    page.close()
+  })
+
+  it('repeats a query whose first answer was still on its way when a change was announced', async () => {
+    const queries = new QueryClient()
+    const first = Promise.withResolvers<string>()
+    const queryFn = vi.fn(async () => 'new').mockReturnValueOnce(first.promise)
+    const list = new QueryObserver(queries, { queryKey: ['conversations'], queryFn })
+    const unsubscribe = list.subscribe(() => {})
+    createInvalidator(queries, new AbortController().signal)(['library.captured'])
+    await vi.advanceTimersByTimeAsync(1000)
+    first.resolve('old')
+    await vi.waitFor(() => expect(list.getCurrentResult().data).toBe('new'))
+    unsubscribe()
   })
 })

@@ -6,6 +6,7 @@ import { backoff } from '../../node-core/contract/backoff.ts'
 import { errorOf, isVivimError, VivimError } from '../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { type Client, parseResponse } from '../client.ts'
+import type { Now } from './clock.tsx'
 import type { TabGroup } from './tabs.ts'
 
 const retryDelays = { first: 500, most: 15_000 }
@@ -43,7 +44,14 @@ const tabMessage = z.discriminatedUnion('say', [
 type TabMessage = z.infer<typeof tabMessage>
 
 /** Connects until `signal` aborts. `changed` gets log event types and social topics; `*` means everything. */
-export function connectLive(client: Client, tabs: TabGroup, changed: (topics: string[]) => void, signal: AbortSignal): Live {
+export function connectLive(
+  client: Client,
+  tabs: TabGroup,
+  changed: (topics: string[]) => void,
+  now: Now,
+  signal: AbortSignal,
+): Live {
+  const started = now()
   let state: { stream?: string | undefined; reachable: boolean } = { reachable: true }
   let lastEventId: string | undefined
   let hasConnected = false
@@ -116,7 +124,10 @@ export function connectLive(client: Client, tabs: TabGroup, changed: (topics: st
             send({ say: 'event', event })
             continue
           }
-          if (!state.reachable) send({ say: 'event', event: { event: 'changed', data: { types: ['*'], topics: [] } } })
+          // Without an event id nothing is replayed, and the page's first reads did not wait for the stream.
+          const hasMissed = !lastEventId && (event.data.quietMs ?? Infinity) <= now() - started
+          if (hasMissed || !state.reachable)
+            send({ say: 'event', event: { event: 'changed', data: { types: ['*'], topics: [] } } })
           send({ say: 'state', stream: event.data.stream, reachable })
           open = true
           failures = 1

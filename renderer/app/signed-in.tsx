@@ -9,6 +9,7 @@ import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/overlays/toasts.tsx'
 import { createInvalidator } from '../queries/topics.ts'
 import { ClientProvider } from './client-context.tsx'
+import { useClock } from './clock.tsx'
 import { createRegistry, RegistryProvider } from './commands/command-registry.ts'
 import { bufferKeys, clearKeyBuffer } from './commands/key-buffer.ts'
 import { useHost } from './host-context.tsx'
@@ -57,6 +58,7 @@ export function SignedIn({ client }: { client: Client }) {
   const [queries] = useState(() => newQueries(() => held?.offline.currentState.figures?.away === true))
   const host = useHost()
   const random = useRandom()
+  const now = useClock()
   const [path] = useLocation()
   // The desktop app's standalone capture window.
   const alone = path === captureWindowPath && host.offers('capture.close')
@@ -81,9 +83,9 @@ export function SignedIn({ client }: { client: Client }) {
   useEffect(() => {
     const abort = new AbortController()
     const tabs = createTabGroup(window, `stream ${session ?? ''}`, toBase32(random(10)))
-    setLive(connectLive(client, tabs, createInvalidator(queries, abort.signal), abort.signal))
+    setLive(connectLive(client, tabs, createInvalidator(queries, abort.signal), now, abort.signal))
     return () => abort.abort()
-  }, [client, queries, session, random])
+  }, [client, queries, session, random, now])
   const shared = useMemo(() => live && overLive(client, live), [client, live])
 
   // Refetch when switching between the node and the offline cache.

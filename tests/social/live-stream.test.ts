@@ -15,9 +15,10 @@ afterAll(async () => {
 async function open() {
   const stop = new AbortController()
   const events = alice.client().events('live.stream', {}, stop.signal)[Symbol.asyncIterator]()
-  const stream: string = (await events.next()).value.data.stream
+  const { stream, quietMs } = (await events.next()).value.data
   return {
     stream,
+    quietMs,
     subscribe: (subscription: string, name: keyof typeof api, input = {}) =>
       alice.call('live.subscribe', { stream, subscription, route: api[name].http, input }),
     /** Skips events until the JSON of one contains every text. */
@@ -37,6 +38,13 @@ it('sends a “changed” event on the same stream for a new notification and fo
   expect(await live.until('"notifications"')).toMatchObject({ event: 'changed' })
   await alice.call('notes.create', { text: 'hello' })
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
+})
+
+it('tells a stream that opens after a new note how long ago the account changed', async () => {
+  const before = performance.now()
+  await alice.call('notes.create', { text: 'before the stream' })
+  using live = await open()
+  expect(live.quietMs).toBeLessThanOrEqual(performance.now() - before)
 })
 
 it('serves ten subscriptions “tab.0” to “tab.9” on one stream, and frees “tab.3” when the prefix “tab” is unsubscribed', async () => {

@@ -17,7 +17,16 @@ const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Da
   z.object({ id: z.string().optional(), event: z.literal(name), data })
 
 export const liveEvent = z.discriminatedUnion('event', [
-  event('ready', z.object({ stream })),
+  event(
+    'ready',
+    z.object({
+      stream,
+      quietMs: z
+        .number()
+        .optional()
+        .describe('Milliseconds since the account’s data last changed. Whatever the client read before that may be out of date.'),
+    }),
+  ),
   event(
     'changed',
     z.object({

@@ -18,6 +18,7 @@ it('refuses to add a subscription to an event stream when the caller is another 
         yield { event: 'changed', data: { unread: 0, topics: [] } }
         yield* silence()
       },
+      quietMs: () => undefined,
       methods: () => ({}),
       callAs: async () => ({}),
     },

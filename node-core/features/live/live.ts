@@ -3,7 +3,7 @@ import { type LiveEvent, type live, MAX_SUBSCRIPTIONS } from '../../contract/api
 import type { notifications, RefreshTopic } from '../../contract/api/social/notifications.ts'
 import type { store } from '../../contract/api/store.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
-import { toBase32 } from '../../contract/ids.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
 import { API_TOKEN_SESSION, type Call, Encoded, type Handler, type Method } from '../../contract/method.ts'
 import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
 import type { ContextWith, Feature } from '../feature.ts'
@@ -14,6 +14,7 @@ type LiveInput = { lastEventId?: string | undefined }
 interface LiveDeps {
   readonly changes: Handler<(typeof store)['events.stream']>
   readonly hints: Handler<(typeof notifications)['notifications.stream']>
+  quietMs(account: Did): number | undefined
   methods(): Readonly<Record<string, Method>>
   /** Calls a method with the rights of `caller`. */
   callAs(caller: LiveCall, name: string, input: object, signal: AbortSignal): Promise<unknown>
@@ -78,7 +79,7 @@ export function createLive(context: ContextWith<'random' | 'scheduler'>, deps: L
       void Promise.race([log, followHints().catch(fail)]).then(queue.end)
       streams.set(id, { owner, signal, queue, subscriptions: new Map(), watches: 0 })
       signal.addEventListener('abort', () => streams.delete(id), { once: true })
-      yield { event: 'ready', data: { stream: id } }
+      yield { event: 'ready', data: { stream: id, quietMs: deps.quietMs(owner.account) } }
       for await (const event of queue.read(signal)) {
         if (event !== 'changed') {
           yield event

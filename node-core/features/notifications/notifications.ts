@@ -39,10 +39,16 @@ export function createNotifications(
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
   const unread = async (account: Did): Promise<number> => await stored.count(account, { after: await readUntil(account) })
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
-  const refresh = (account: Did, topic: RefreshTopic): void => publishRefresh(pubsub, account, topic)
+  const changedAt = new Map<Did, number>()
+  function refresh(account: Did, topic: RefreshTopic): void {
+    changedAt.set(account, clock.monotonic())
+    publishRefresh(pubsub, account, topic)
+  }
   context.onCommit((id) => {
     const account = context.accounts().find((open) => open.id === id)
-    if (account) pubsub.publish(`refresh/${account.did}`, null)
+    if (!account) return
+    changedAt.set(account.did, clock.monotonic())
+    pubsub.publish(`refresh/${account.did}`, null)
   })
 
   async function* stream(account: Did, signal: AbortSignal) {
@@ -75,6 +81,11 @@ export function createNotifications(
 
   return {
     refresh,
+    quietMs(account) {
+      const at = changedAt.get(account)
+      return at === undefined ? undefined : Math.floor(clock.monotonic() - at)
+    },
+    closeAccount: ({ did }) => void changedAt.delete(did),
     onNotice: (listener) => void listeners.push(listener),
     notify: (account, notice) =>
       exclusive(account, async () => {

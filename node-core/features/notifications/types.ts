@@ -26,4 +26,6 @@ export interface Notifications {
   onNotice(listener: (account: Did, notice: Notice, isUnread: () => Promise<boolean>) => void): void
   /** Tells open screens to reload a topic. Changes to records do this automatically. */
   refresh(account: Did, topic: RefreshTopic): void
+  /** The time since the last commit or `refresh`. Undefined if there was none since the account opened. */
+  quietMs(account: Did): number | undefined
 }
