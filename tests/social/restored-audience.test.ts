@@ -136,3 +136,20 @@ it('resends a revocation to a recipient restored from a backup, even if the auth
   await wait(1000)
   expect((await bo.call('feed.list', {})).items).toEqual([])
 })
+
+it('returns a circle to a restored member within hours when the owner signed its member list with a clock two hours fast', async () => {
+  await using world = await startTrio()
+  const { ada, bo, wait } = world
+  const [backup, { phrase }] = [bo.image(), await bo.call('account.phrase', {})]
+  await wait(1000)
+  const circle = await circleOfThree(world)
+  await bo.stop()
+  ada.skew = 2 * 3_600_000
+  await ada.call('circles.rotate', { circle })
+  await wait(1000)
+  ada.skew = 0
+  await bo.restore(backup, phrase)
+  await wait(1000)
+  for (let hour = 0; hour < 3; hour++) await wait(3_600_000)
+  expect((await bo.call('circles.list', {})).items).toMatchObject([{ id: circle }])
+})

@@ -82,8 +82,10 @@ export function createReconcile(
     // A random choice, so that contacts who never answer cannot fill every round.
     const due = (await peersOf(account)).filter((peer) => isDue(account, peer))
     const offset = Buffer.from(context.random(4)).readUInt32BE() % Math.max(1, due.length)
-    const limit = restored.stateOf(account) ? PEERS_AFTER_RESTORE : PEERS_PER_ROUND
-    await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), false)
+    // A restored node asks again for what a contact could not give, such as a member list that was dated ahead.
+    const isRestored = restored.stateOf(account) !== undefined
+    const limit = isRestored ? PEERS_AFTER_RESTORE : PEERS_PER_ROUND
+    await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), isRestored)
   }
 
   async function askMembers(account: Did, attempt: number): Promise<void> {

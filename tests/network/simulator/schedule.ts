@@ -182,6 +182,8 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       } catch (error) {
         if (round === 3) throw error
       }
+      // What was signed under a fast clock is refused until its date has come.
+      if (round === 2 && steps.some((step) => step.includes(' skew'))) await wait(2 * HOUR)
     }
   }
 
