@@ -5,8 +5,8 @@ import { type Prepared, prepare } from './simulator/world.ts'
 
 const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(12, 10_000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
-/** These found faults: a lost removal, two lost ledger entries, and a restore under a wrong clock. */
-const REGRESSIONS = [48, 1063, 1444, 2054]
+/** These found faults: a lost removal, two lost ledger entries, a restore under a wrong clock, and a lost revocation. */
+const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
 let prepared: Prepared
 
 beforeAll(async () => {

@@ -57,8 +57,11 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
       const isMember = isCircle && (await circles.roster(account, scope))?.members.has(author)
       const isWelcome = isCircle ? isMember : isStored || (await deps.people.isTrusted(account, author))
       const item = itemOf(author, account, proof)
-      const isKnown = (): Promise<unknown> => reconcile.find(account, item.scope, item.id)
-      if (proof.claim.key === key && (isWelcome || (state !== 'live' && (await isKnown())))) items.push(item)
+      // A fellow member's revocation may overtake its post, and this node may be the only one that can return it.
+      const isExpected = async (): Promise<boolean> =>
+        (await reconcile.find(account, item.scope, item.id)) !== undefined ||
+        (scope === 'direct' && (await circles.rosters(account)).some(({ members }) => members.has(author)))
+      if (proof.claim.key === key && (isWelcome || (state !== 'live' && (await isExpected())))) items.push(item)
     }
     return items
   }
