@@ -5,7 +5,7 @@ export type Metrics = ReturnType<typeof createMetrics>
 /** Records a completed request and its duration. */
 export type Meter = (status: number, seconds: number) => void
 
-/** The process's metrics cannot be stopped, so they have their own registry. In a node's, they would keep it in memory for good. */
+/** Process metrics cannot be stopped, and would keep a closed node in memory if they were in its registry. */
 const processMetrics = new Registry()
 
 export function createMetrics() {

@@ -105,7 +105,7 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Sha
   return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
 }
 
-/** Who has not confirmed a revocation. That includes everyone who still counts as sent to, until the home node has acted. */
+/** Recipients yet to confirm a revocation. That includes everyone who still counts as sent to, until the home node has acted. */
 export async function notToldOf(deps: SharingDeps, access: Access): Promise<Share['notTold']> {
   const { account, share, progress } = access
   if (stateOf(access) !== 'revoked') return undefined

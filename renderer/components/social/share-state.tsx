@@ -41,7 +41,7 @@ export function NotTold({ share: { notTold } }: { share: Share }) {
   )
 }
 
-/** Who has not received the revocation. */
+/** Names the recipients that have not received the revocation. */
 function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
   const text = useText()
   return (
@@ -55,7 +55,7 @@ function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
   )
 }
 
-/** Who is still waiting for the share, then who has it. */
+/** Lists the pending recipients first, then those that have received the share. */
 export function Recipients({ share: { state, delivery, notTold } }: { share: Share }) {
   const text = useText()
   if (notTold) return <RecipientsNotTold {...notTold} />

@@ -182,7 +182,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       } catch (error) {
         if (round === 3) throw error
       }
-      // What was signed under a fast clock is refused until its date has come.
+      // Nodes reject a statement that is dated more than an hour ahead, so wait until its date.
       if (round === 2 && steps.some((step) => step.includes(' skew'))) await wait(2 * HOUR)
     }
   }
