@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { MessageKind, RequestKind } from '../../node-core/network/delivery/message.ts'
+import type { MessageKind, RequestKind } from '../../node-core/network/delivery/wire/message.ts'
 
 export type WireKind = MessageKind<unknown> & Partial<RequestKind<unknown, unknown>>
 /** DAG-CBOR in base64, by message type. Only requests have a reply. */

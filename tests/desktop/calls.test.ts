@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
-import { localAddress } from '../../node-core/http/local.ts'
+import { localAddress } from '../../node-core/http/listeners/local.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import {
   befriend,

@@ -1,7 +1,7 @@
 /** Discovery, domain rules, rate limits and diagnosis, on a node that is set up as on the internet. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { toText } from '../../node-core/network/delivery/encoding.ts'
 import type { Contact } from '../../node-core/network/delivery/index.ts'
+import { toText } from '../../node-core/network/delivery/wire/encoding.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'

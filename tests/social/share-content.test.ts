@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { previewLines } from '../../node-core/bin/cli/share-preview.ts'
+import { previewLines } from '../../node-core/bin/cli/sharing/preview.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { textOf } from '../../node-core/contract/social/post.ts'
 import { type ApiCall, createTools } from '../../node-core/features/assistant/tools.ts'

@@ -6,7 +6,7 @@ import type { NodeKey } from '../../features/sessions/index.ts'
 import { createTokens } from '../../features/sessions/tokens.ts'
 import { TOKEN_PREFIX } from '../../features/tokens/tokens.ts'
 import type { AnonymousRequest } from '../../http/cluster/router.ts'
-import { parseObject } from '../../network/delivery/encoding.ts'
+import { parseObject } from '../../network/delivery/wire/encoding.ts'
 import type { StoreWith } from '../storage/store.ts'
 import type { Aliases } from './aliases.ts'
 

@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { VivimError } from '../../contract/errors.ts'
 import type { Context } from './context.ts'
 import { type Globals, globals, type Options, type Values } from './options.ts'
-import { validateArgument } from './validators.ts'
+import { validateArgument } from './values/validators.ts'
 
 /** 0 success, 1 failure, 2 usage error, 3 partial success. */
 export type ExitCode = 0 | 1 | 2 | 3

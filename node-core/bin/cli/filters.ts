@@ -1,8 +1,8 @@
 /** Filter options shared by `list`, `search` and `export`. */
 import { VivimError } from '../../contract/errors.ts'
-import { dateOf, edgeOf } from './dates.ts'
 import type { Options, Values } from './options.ts'
-import { validators } from './validators.ts'
+import { dateOf, edgeOf } from './values/dates.ts'
+import { validators } from './values/validators.ts'
 
 export const filterOptions = {
   'source': {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { dateOf, edgeOf } from './dates.ts'
 import { bytes, day, duration, escapeControls, oneLine, truncate } from './format.ts'
-import { sizeOf } from './sizes.ts'
+import { dateOf, edgeOf } from './values/dates.ts'
+import { sizeOf } from './values/sizes.ts'
 
 describe('number formatting', () => {
   it('formats byte counts and durations with units (1.3 MB, 2 min 5 s), and parses sizes such as 500MB', () => {

@@ -1,5 +1,5 @@
 /** Option definitions and the global options. */
-import { type Validator, validators } from './validators.ts'
+import { type Validator, validators } from './values/validators.ts'
 
 interface Common {
   /** May be given several times. */

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { VivimError } from '../../contract/errors.ts'
 import type { Options } from './options.ts'
 import type { Terminal } from './terminal.ts'
-import { validators } from './validators.ts'
+import { validators } from './values/validators.ts'
 
 export const phraseOption = {
   'phrase-file': {

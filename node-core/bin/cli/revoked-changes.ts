@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { pluralize } from './format.ts'
 import type { Options } from './options.ts'
 import type { Terminal } from './terminal.ts'
-import { validators } from './validators.ts'
+import { validators } from './values/validators.ts'
 
 export const changesOption = {
   changes: {

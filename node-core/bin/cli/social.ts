@@ -11,7 +11,7 @@ import { amountOf } from './filters.ts'
 import { escapeControls, oneLine } from './format.ts'
 import type { Values } from './options.ts'
 import { collectPages } from './pagination.ts'
-import { type Validator, validators } from './validators.ts'
+import { type Validator, validators } from './values/validators.ts'
 
 export const textUpTo = (length: number): Validator => ({
   what: `text of up to ${length} characters`,

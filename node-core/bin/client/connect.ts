@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { checkLocal, localAddress } from '../../http/local.ts'
+import { checkLocal, localAddress } from '../../http/listeners/local.ts'
 import type { NodeClient } from './client.ts'
 import { type InProcessNode, inProcessClient } from './in-process.ts'
 import { isResponding, socketClient } from './socket.ts'

@@ -6,7 +6,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { VivimError } from '../../contract/errors.ts'
 import { memoryAccess } from '../imports/reading/access.ts'
-import { openZip } from '../imports/reading/zip.ts'
+import { openZip } from '../imports/reading/archives/zip.ts'
 import { type ArchiveEntry, archiveOf } from './archive.ts'
 
 const entry = (path: string, content: Uint8Array[], more: Partial<ArchiveEntry> = {}): ArchiveEntry => ({

@@ -3,8 +3,8 @@ import { isVivimError } from '../../contract/errors.ts'
 import { archiveOf } from '../export/archive.ts'
 import { folderEntries } from './folder-upload.ts'
 import { memoryAccess } from './reading/access.ts'
+import { openZip } from './reading/archives/zip.ts'
 import { defaultLimits } from './reading/limits.ts'
-import { openZip } from './reading/zip.ts'
 
 async function* filesOf(...given: (string | [string, string])[]) {
   for (const one of given) {

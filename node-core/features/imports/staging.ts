@@ -1,7 +1,7 @@
 /** Encrypted temporary storage for uploads and extracted nested archives. */
 import { mkdir, open, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Spool } from './reading/spool.ts'
+import type { Spool } from './reading/archives/spool.ts'
 
 /** Stores encrypted files under random names. */
 export interface Staging {

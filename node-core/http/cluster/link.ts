@@ -12,7 +12,7 @@ import { type ConnectionOptions, connect } from 'node:tls'
 import { errorOf, type Problem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpRequest, HttpResponse } from '../../ports/web.ts'
-import { listening } from '../listener.ts'
+import { listening } from '../listeners/listener.ts'
 import type { Logger } from '../problems.ts'
 
 /** A request's client, as the first process saw it. */

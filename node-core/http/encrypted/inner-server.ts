@@ -9,7 +9,7 @@ import { duplexPair } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { VivimError } from '../../contract/errors.ts'
 import type { Bytes, Message, RequestHead, ResponseHead } from '../../contract/http/framed-http.ts'
-import { newServer, refuseMalformed } from '../listener.ts'
+import { newServer, refuseMalformed } from '../listeners/listener.ts'
 
 const REQUEST_HEADERS = ['accept', 'authorization', 'content-type', 'if-none-match', 'if-range', 'last-event-id', 'range']
 const CONNECTION_HEADERS = ['connection', 'keep-alive', 'transfer-encoding']

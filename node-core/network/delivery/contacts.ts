@@ -12,11 +12,11 @@ import type { ContextWith } from '../../features/feature.ts'
 import { defineCollection } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
-import { type Card, compareCards, parseCard, revokes, rootCount } from './card.ts'
-import { anyBytes, fromCbor, toCbor, toText } from './encoding.ts'
 import type { Identities } from './identities.ts'
-import { type ActorId, isDid } from './message.ts'
 import type { Contact } from './types.ts'
+import { type Card, compareCards, parseCard, revokes, rootCount } from './wire/card.ts'
+import { anyBytes, fromCbor, toCbor, toText } from './wire/encoding.ts'
+import { type ActorId, isDid } from './wire/message.ts'
 
 const MAX_REVOCATIONS = 64
 const SAVE_DELAY_MS = 60_000

@@ -5,8 +5,8 @@ import { eventProof, grantChain, listDevices, rootsProof } from '../../features/
 import type { ContextWith } from '../../features/feature.ts'
 import { isEventValid } from '../../log/authority.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
-import { type CardFields, cardLimits } from './card.ts'
-import { sha256, toText } from './encoding.ts'
+import { type CardFields, cardLimits } from './wire/card.ts'
+import { sha256, toText } from './wire/encoding.ts'
 
 interface Credentials {
   readonly version: string

@@ -4,13 +4,13 @@ import { time } from '../../contract/api/fields.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { Clock } from '../../ports/clock.ts'
-import { parseCard, verifyCard } from './card.ts'
 import type { Contacts } from './contacts.ts'
-import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, toCbor } from './encoding.ts'
-import { openWith, sealTo } from './envelope.ts'
 import type { Identities } from './identities.ts'
-import { addProof } from './proof.ts'
 import type { Cryptography } from './types.ts'
+import { parseCard, verifyCard } from './wire/card.ts'
+import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, toCbor } from './wire/encoding.ts'
+import { openWith, sealTo } from './wire/envelope.ts'
+import { addProof } from './wire/proof.ts'
 
 const signedSchema = z.tuple([anyBytes, bytesOf(64)])
 const statementSchema = z.object({ card: anyBytes, type: z.string(), time, body: anyBytes })

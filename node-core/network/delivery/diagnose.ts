@@ -5,8 +5,8 @@ import type { Output } from '../../contract/method.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
 import { parseAddress, webFinger, webFingerUrl } from './discovery.ts'
-import { MINUTE, parseObject } from './encoding.ts'
 import type { Handshake } from './handshake.ts'
+import { MINUTE, parseObject } from './wire/encoding.ts'
 
 type Diagnosis = Output<(typeof delivery)['delivery.diagnose']>
 type Check = Diagnosis['checks'][number]

@@ -5,7 +5,7 @@ import type { Cursor } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import { csvOptions, headerCandidates } from '../../util/csv.ts'
-import { fromText, toText } from './encoding.ts'
+import { fromText, toText } from './wire/encoding.ts'
 
 interface DomainRule {
   domain: string

@@ -4,12 +4,12 @@ import { VivimError } from '../../contract/errors.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import type { Card } from './card.ts'
 import type { Discovery } from './discovery.ts'
 import type { Domains } from './domains.ts'
-import { MINUTE } from './encoding.ts'
-import type { ActorId } from './message.ts'
 import type { Filter } from './types.ts'
+import type { Card } from './wire/card.ts'
+import { MINUTE } from './wire/encoding.ts'
+import type { ActorId } from './wire/message.ts'
 
 export interface Gate {
   /** For peers on other nodes. Errors: `network-off`, `domain-blocked`, `not-home`. */

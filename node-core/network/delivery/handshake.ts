@@ -7,8 +7,8 @@ import type { Did } from '../../contract/ids.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import type { HttpClient, HttpRequest } from '../../ports/web.ts'
-import { CLOCK_SKEW_MS, fromText, MINUTE, parseObject, sha256, toCbor, toText } from './encoding.ts'
-import { statedError } from './failures.ts'
+import { statedError } from './outbound/failures.ts'
+import { CLOCK_SKEW_MS, fromText, MINUTE, parseObject, sha256, toCbor, toText } from './wire/encoding.ts'
 
 export const HANDSHAKE_PATH = '/.well-known/vivim/handshake'
 const text = z.string().max(512)

@@ -6,11 +6,11 @@ import type { Did } from '../../contract/ids.ts'
 import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
-import { type CardFields, inviteLink, parseCard, signCard } from './card.ts'
 import { createCredentials } from './credentials.ts'
-import { bytesOf, CLOCK_SKEW_MS, toText } from './encoding.ts'
-import type { Signer } from './proof.ts'
 import type { Addresses, Prekey } from './types.ts'
+import { type CardFields, inviteLink, parseCard, signCard } from './wire/card.ts'
+import { bytesOf, CLOCK_SKEW_MS, toText } from './wire/encoding.ts'
+import type { Signer } from './wire/proof.ts'
 
 const homeSchema = z.object({
   device: did,

@@ -9,16 +9,24 @@ import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Contacts } from './contacts.ts'
-import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './encoding.ts'
-import { dateOf, MAX_ENVELOPE_BYTES, MAX_REQUEST_BYTES, type Payload, type Reply, sealReply, verifyEnvelope } from './envelope.ts'
-import { isFinal } from './failures.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
-import { type Incoming, isDid, type MessageKind } from './message.ts'
 import type { DeliveryMetrics } from './metrics.ts'
+import { isFinal } from './outbound/failures.ts'
 import { createParking, NO_ROOM, Parked } from './parking.ts'
 import type { PeerClocks } from './peer-clocks.ts'
 import type { Delivery } from './types.ts'
+import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './wire/encoding.ts'
+import {
+  dateOf,
+  MAX_ENVELOPE_BYTES,
+  MAX_REQUEST_BYTES,
+  type Payload,
+  type Reply,
+  sealReply,
+  verifyEnvelope,
+} from './wire/envelope.ts'
+import { type Incoming, isDid, type MessageKind } from './wire/message.ts'
 
 const MAX_IN_FLIGHT = 512
 

@@ -6,13 +6,13 @@ import type { ContextWith } from '../../features/feature.ts'
 import { changes } from '../../features/records/index.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import type { Contacts } from './contacts.ts'
-import { HOUR } from './encoding.ts'
 import { type Identities, identityCollections } from './identities.ts'
-import { defineMessage } from './message.ts'
-import type { Outbox } from './outbox.ts'
-import { outboxMessages } from './outbox-records.ts'
+import type { Outbox } from './outbound/outbox.ts'
+import { outboxMessages } from './outbound/outbox-records.ts'
 import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
+import { HOUR } from './wire/encoding.ts'
+import { defineMessage } from './wire/message.ts'
 
 /** Has no content: the news is the card that every envelope carries. */
 export const cardChanged = defineMessage('delivery.card', z.object({}))

@@ -5,9 +5,9 @@ import { createCache } from '../../features/cache/index.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
-import { DAY } from './encoding.ts'
-import type { Payload } from './envelope.ts'
-import { isFinal } from './failures.ts'
+import { isFinal } from './outbound/failures.ts'
+import { DAY } from './wire/encoding.ts'
+import type { Payload } from './wire/envelope.ts'
 
 export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as const
 

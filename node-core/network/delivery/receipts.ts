@@ -7,9 +7,9 @@ import { isVivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
-import { toCbor } from './encoding.ts'
-import { defineMessage } from './message.ts'
-import type { Sender } from './sender.ts'
+import type { Sender } from './outbound/sender.ts'
+import { toCbor } from './wire/encoding.ts'
+import { defineMessage } from './wire/message.ts'
 
 const BATCH_MS = 50
 const RESULTS_PER_RECEIPT = 1000

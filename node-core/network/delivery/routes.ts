@@ -3,12 +3,12 @@ import type { FastifyPluginAsync, RouteHandlerMethod } from 'fastify'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { CONTACTS_PATH } from './discovery.ts'
-import { parseObject, toText } from './encoding.ts'
-import { isEnvelope, MAX_ENVELOPE_BYTES } from './envelope.ts'
 import { HANDSHAKE_PATH, type Handshake } from './handshake.ts'
 import type { Inbox } from './inbox.ts'
-import { isDid } from './message.ts'
 import type { Bridge } from './types.ts'
+import { parseObject, toText } from './wire/encoding.ts'
+import { isEnvelope, MAX_ENVELOPE_BYTES } from './wire/envelope.ts'
+import { isDid } from './wire/message.ts'
 
 interface RouteDeps {
   inbox: Inbox

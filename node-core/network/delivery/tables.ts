@@ -1,7 +1,7 @@
 /** Operational tables of delivery, and their limits. */
 import type { Statement } from '../../ports/storage.ts'
-import { DAY } from './encoding.ts'
-import { MAX_ENVELOPE_AGE_MS } from './envelope.ts'
+import { DAY } from './wire/encoding.ts'
+import { MAX_ENVELOPE_AGE_MS } from './wire/envelope.ts'
 
 export const deliveryMigration = `
 -- One row per recipient of an outbox record. recipient and host are keyed hashes.

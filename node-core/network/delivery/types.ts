@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { Did } from '../../contract/ids.ts'
 import type { RecordBatch } from '../../features/records/index.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import type { ActorId, Incoming, MessageKind, RequestKind } from './message.ts'
+import type { ActorId, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
 export interface Addresses {
   /** HTTPS origins. At most 4. */

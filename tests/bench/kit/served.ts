@@ -6,7 +6,7 @@ import { Agent, request as httpRequest } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { localAddress } from '../../../node-core/http/local.ts'
+import { localAddress } from '../../../node-core/http/listeners/local.ts'
 
 const root = join(import.meta.dirname, '../../..')
 

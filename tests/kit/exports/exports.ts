@@ -9,8 +9,8 @@ import type { Conversation } from '../../../node-core/contract/content.ts'
 import { wordsOf } from '../../../node-core/contract/library/import-reasons.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from '../../../node-core/features/imports/formats/format.ts'
 import { memoryAccess } from '../../../node-core/features/imports/reading/access.ts'
+import { looksZipped, openZip } from '../../../node-core/features/imports/reading/archives/zip.ts'
 import { memoryFile } from '../../../node-core/features/imports/reading/export-file.ts'
-import { looksZipped, openZip } from '../../../node-core/features/imports/reading/zip.ts'
 import { countConversation } from '../../../node-core/features/imports/rules.ts'
 
 /** The counts that the generator expects from a lossless import. */

@@ -4,8 +4,8 @@ import type { Capability } from '../../../node-core/contract/events.ts'
 import { didOf, privateKeyOf } from '../../../node-core/crypto/ed25519.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
 import { x25519Of } from '../../../node-core/crypto/x25519.ts'
-import { type CardFields, signCard } from '../../../node-core/network/delivery/card.ts'
-import type { Signer } from '../../../node-core/network/delivery/proof.ts'
+import { type CardFields, signCard } from '../../../node-core/network/delivery/wire/card.ts'
+import type { Signer } from '../../../node-core/network/delivery/wire/proof.ts'
 
 export const newKey = (): KeyObject => privateKeyOf(randomBytes(32))
 

@@ -6,7 +6,7 @@ import type { Call } from '../../../node-core/contract/method.ts'
 import { exportHandlers } from '../../../node-core/features/export/export.ts'
 import type { ExportFile } from '../../../node-core/features/imports/formats/format.ts'
 import { memoryAccess } from '../../../node-core/features/imports/reading/access.ts'
-import { openZip } from '../../../node-core/features/imports/reading/zip.ts'
+import { openZip } from '../../../node-core/features/imports/reading/archives/zip.ts'
 import type { TestStore } from './store.ts'
 
 export type ExportInput = Parameters<ReturnType<typeof exportHandlers>['export.get']>[0]

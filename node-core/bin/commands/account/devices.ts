@@ -5,7 +5,7 @@ import type { Output } from '../../../contract/method.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]
 

@@ -6,7 +6,7 @@ import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { runningNode } from '../../client/connect.ts'
 

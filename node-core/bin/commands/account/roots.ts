@@ -7,7 +7,7 @@ import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 import { findDevice } from './devices.ts'
 
 type Device = Output<(typeof devices)['devices.list']>['items'][number]

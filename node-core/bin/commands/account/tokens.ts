@@ -3,9 +3,9 @@
 import { tokenScopes } from '../../../contract/api/tokens.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
-import { duration, durationOf } from '../../cli/durations.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
-import { type Validator, validators } from '../../cli/validators.ts'
+import { duration, durationOf } from '../../cli/values/durations.ts'
+import { type Validator, validators } from '../../cli/values/validators.ts'
 
 const scope: Validator = {
   what: 'read, write, share or add',

@@ -6,7 +6,7 @@ import { continuationBudgets } from '../../../contract/library/continuation.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { number } from '../../cli/format.ts'
 import { oneOf } from '../../cli/social.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const setup = command({
   name: 'setup',

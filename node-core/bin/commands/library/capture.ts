@@ -3,7 +3,7 @@ import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../contract/api/libr
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { pipedText } from '../../cli/piped.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const badText = `“vivim capture” takes a text of 1 to ${MAX_SNIPPET_LENGTH.toLocaleString('en')} characters.`
 

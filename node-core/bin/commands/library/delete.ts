@@ -2,7 +2,7 @@
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine, pluralize, truncate } from '../../cli/format.ts'
-import { parseConversation } from '../../cli/ids.ts'
+import { parseConversation } from '../../cli/values/ids.ts'
 
 export const deleteCommand = command({
   name: 'delete',

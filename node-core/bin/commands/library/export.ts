@@ -13,7 +13,7 @@ import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { bytes } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
 import type { Progress } from '../../cli/progress.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 export const exportCommand = command({
   name: 'export',

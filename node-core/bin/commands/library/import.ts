@@ -6,9 +6,9 @@ import { Readable } from 'node:stream'
 import { VivimError } from '../../../contract/errors.ts'
 import { linkIn } from '../../../features/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
-import { readInput } from '../../cli/import-input.ts'
-import { trackImport } from '../../cli/import-progress.ts'
-import { validators } from '../../cli/validators.ts'
+import { readInput } from '../../cli/imports/input.ts'
+import { trackImport } from '../../cli/imports/progress.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 export const importCommand = command({
   name: 'import',

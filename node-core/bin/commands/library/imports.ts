@@ -3,10 +3,10 @@ import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { amountOf } from '../../cli/filters.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
-import { parseImport } from '../../cli/ids.ts'
-import { showReport, trackImport } from '../../cli/import-progress.ts'
+import { showReport, trackImport } from '../../cli/imports/progress.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { validators } from '../../cli/validators.ts'
+import { parseImport } from '../../cli/values/ids.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const list = command({
   name: 'imports',

@@ -5,7 +5,7 @@ import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf } from '../../cli/filters.ts'
 import { day, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 export const listCommand = command({
   name: 'list',

@@ -3,10 +3,10 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf } from '../../cli/filters.ts'
 import { escapeControls, formatDateTime } from '../../cli/format.ts'
-import { parseNote, parseTarget } from '../../cli/ids.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { pipedText } from '../../cli/piped.ts'
-import { validateArgument, validators } from '../../cli/validators.ts'
+import { parseNote, parseTarget } from '../../cli/values/ids.ts'
+import { validateArgument, validators } from '../../cli/values/validators.ts'
 
 /** In UTF-16 code units. */
 const longestNote = 100_000

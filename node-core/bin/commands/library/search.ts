@@ -7,7 +7,7 @@ import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/fil
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { type Validator, validateArgument, validators } from '../../cli/validators.ts'
+import { type Validator, validateArgument, validators } from '../../cli/values/validators.ts'
 import type { OutputOf } from '../../client/client.ts'
 
 type Hit = OutputOf<'search.find'>['items'][number]

@@ -8,7 +8,7 @@ import type { Context } from '../../cli/context.ts'
 import { bytes, duration, formatDateTime } from '../../cli/format.ts'
 import { isFolder, refuseExisting } from '../../cli/new-file.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const backup = command({
   name: 'backup',

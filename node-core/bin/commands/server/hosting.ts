@@ -5,11 +5,11 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Command, command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { duration, durationOf } from '../../cli/durations.ts'
 import { bytes, day, formatDateTime, oneLine } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { sizeOf } from '../../cli/sizes.ts'
-import { validators } from '../../cli/validators.ts'
+import { duration, durationOf } from '../../cli/values/durations.ts'
+import { sizeOf } from '../../cli/values/sizes.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const quotaOf = (text: string): number | null => (text === 'none' ? null : sizeOf(text))
 const limitText = (quota: number | null): string => (quota === null ? 'no limit' : bytes(quota))

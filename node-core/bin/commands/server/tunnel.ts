@@ -7,7 +7,7 @@ import { traitsOf, tunnelChoice, tunnelFault, tunnelProviders } from '../../../c
 import { command } from '../../cli/arguments.ts'
 import { oneLine } from '../../cli/format.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { validateArgument } from '../../cli/validators.ts'
+import { validateArgument } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const WAIT_MS = 180_000

@@ -6,7 +6,7 @@ import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import type { Values } from '../../cli/options.ts'
 import { findCircle, nameOf, oneOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { anonymousPostCommands } from './anonymous-posts.ts'
 

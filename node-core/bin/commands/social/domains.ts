@@ -4,7 +4,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { number, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const ALLOW_LIST_NOTE = 'While any domain is allowed, all others are refused, and so are people without a domain.'
 

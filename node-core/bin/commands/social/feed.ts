@@ -6,7 +6,7 @@ import { textOf } from '../../../contract/social/post.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { findCircle, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const counts = ({ replies, likes, reshares }: FeedItem): string =>
   [pluralize(replies, 'reply', 'replies'), pluralize(likes, 'like'), pluralize(reshares, 'reshare')].join(', ')

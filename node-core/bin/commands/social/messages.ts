@@ -10,7 +10,7 @@ import { type Command, command } from '../../cli/arguments.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 const events = {

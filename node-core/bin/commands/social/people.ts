@@ -14,7 +14,7 @@ import { handle } from '../../../contract/social/person.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import { nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
-import { validators } from '../../cli/validators.ts'
+import { validators } from '../../cli/values/validators.ts'
 
 const onOff = (summary: string) =>
   ({

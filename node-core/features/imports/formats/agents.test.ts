@@ -7,9 +7,9 @@ import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { createIntake } from '../intake/intake.ts'
 import { memoryAccess } from '../reading/access.ts'
-import { craftZip } from '../reading/crafted-zip.ts'
+import { craftZip } from '../reading/archives/crafted-zip.ts'
+import { memorySpool } from '../reading/archives/spool.ts'
 import { openSource } from '../reading/source.ts'
-import { memorySpool } from '../reading/spool.ts'
 
 const folder = join(import.meta.dirname, '../../../../tests/fixtures/agents')
 let store: TestStore

@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { type ImportFault, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportSource } from '../formats/format.ts'
 import { memoryAccess } from './access.ts'
+import { craftZip } from './archives/crafted-zip.ts'
+import { memorySpool } from './archives/spool.ts'
 import { validateSource } from './check.ts'
 import { collect } from './collect.ts'
-import { craftZip } from './crafted-zip.ts'
 import { exportFile } from './export-file.ts'
 import { jsonElements } from './json.ts'
 import { defaultLimits } from './limits.ts'
 import { openSource } from './source.ts'
-import { memorySpool } from './spool.ts'
 
 const given = (name: string, bytes: Uint8Array | string): Promise<ExportSource> =>
   openSource([{ kind: 'file', name, access: memoryAccess(Buffer.from(bytes)) }], memorySpool(1e8), defaultLimits)

@@ -4,13 +4,13 @@ import fc from 'fast-check'
 import { pack } from 'tar-stream'
 import { expect, it } from 'vitest'
 import { memoryAccess } from './access.ts'
-import { decompressed } from './compressed.ts'
+import { decompressed } from './archives/compressed.ts'
+import { memorySpool } from './archives/spool.ts'
 import { parseWrittenTime } from './dates.ts'
 import { decodeSource } from './encoding.ts'
 import { exportFile } from './export-file.ts'
 import { Budget, defaultLimits } from './limits.ts'
 import { openSource } from './source.ts'
-import { memorySpool } from './spool.ts'
 
 function tar(...headers: { name: string; type?: 'symlink'; linkname?: string }[]): Promise<Buffer> {
   const archive = pack()

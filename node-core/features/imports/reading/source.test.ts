@@ -6,14 +6,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
-import { craftZip } from './crafted-zip.ts'
+import { craftZip } from './archives/crafted-zip.ts'
+import type { Spool } from './archives/spool.ts'
+import { memorySpool } from './archives/spool.ts'
 import type { SourceLimits } from './limits.ts'
 import { defaultLimits } from './limits.ts'
 import { fileAccess } from './local.ts'
 import type { Input } from './source.ts'
 import { openSource } from './source.ts'
-import type { Spool } from './spool.ts'
-import { memorySpool } from './spool.ts'
 
 const spool = memorySpool(64 * 1024 * 1024)
 const open = (

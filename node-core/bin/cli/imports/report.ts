@@ -1,0 +1,58 @@
+/** An import's report as text. */
+import type { ImportReport } from '../../../contract/api/library/imports.ts'
+import { duration, escapeControls, number, oneLine, pluralize } from '../format.ts'
+import type { Terminal } from '../terminal.ts'
+
+/** Maximum number of unreadable conversations listed. The JSON report lists more. */
+const shownUnreadable = 20
+
+export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>): string[] {
+  const { conversations, messages, attachments, documents, warnings, complete } = report
+  const { unreadable, unreadableTotal } = conversations
+  const more = unreadableTotal - Math.min(unreadable.length, shownUnreadable)
+  return [
+    `${look.bold(oneLine(report.name))}: ${report.format ? `${report.format}, ` : ''}${stateOf(report)}, ${duration(report.seconds)}`,
+    `  Conversations  ${listed([
+      `${number(conversations.imported)} new`,
+      some(conversations.updated, 'updated'),
+      some(conversations.unchanged, 'already here'),
+      some(unreadableTotal, 'unreadable'),
+    ])}`,
+    `  Messages       ${listed([
+      `${number(messages.total)} in the export`,
+      `${number(messages.added)} new`,
+      some(messages.alreadyHad, 'already here'),
+      some(messages.branches, 'on other branches'),
+      some(messages.hidden, 'hidden by the provider'),
+      some(messages.unknownTypes, 'parts of unknown type (kept unchanged)'),
+    ])}`,
+    // Attachments are not counted for an incomplete import.
+    ...(complete
+      ? [`  Attachments    ${listed([`${number(attachments.stored)} stored`, some(attachments.missing, 'not in the export')])}`]
+      : []),
+    ...(documents > 0
+      ? [`  Documents      ${pluralize(documents, 'project, memory or similar item', 'projects, memories and similar items')}`]
+      : []),
+    ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
+    ...(unreadableTotal > 0 ? ['  Could not be read:'] : []),
+    ...unreadable.slice(0, shownUnreadable).map(({ ref, reason }) => `    ${escapeControls(ref)}: ${oneLine(reason)}`),
+    ...(more > 0 ? [`    … and ${number(more)} more; --json lists the first 1,000.`] : []),
+    ...(report.error
+      ? [
+          `  ${[report.error.title, report.error.detail]
+            .filter(Boolean)
+            .map((text) => oneLine(text ?? ''))
+            .join(' ')}`,
+        ]
+      : []),
+  ]
+}
+
+const some = (value: number, what: string): string | undefined => (value > 0 ? `${number(value)} ${what}` : undefined)
+const listed = (parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(', ')
+const stateOf = ({ state, conversations }: ImportReport): string =>
+  state === 'undone'
+    ? 'undone: hidden, erased after 30 days'
+    : state === 'done' && conversations.unreadableTotal > 0
+      ? 'partly done'
+      : state

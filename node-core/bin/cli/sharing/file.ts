@@ -1,0 +1,64 @@
+/** `vivim share --file`. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import { MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../contract/social/share-file.ts'
+import type { NodeClient } from '../../client/client.ts'
+import type { Context } from '../context.ts'
+import { refuseExisting } from '../new-file.ts'
+import { printResult } from '../social.ts'
+import { namesAudience, type ShareValues } from './options.ts'
+
+/** Rejects options that would silently have no effect. */
+export function checkFileOptions(values: ShareValues, editing: boolean): void {
+  const forFile = values.encrypt || values['encrypt-with'] !== undefined || values['with-name'] || values['with-invite']
+  if (values.file === undefined) {
+    if (forFile) throw new VivimError('bad-request', '--encrypt, --encrypt-with, --with-name and --with-invite need --file.')
+    return
+  }
+  const lists = [values.except, values.allow, values.deny, values.ask]
+  const limited =
+    values.starts ?? values.expires ?? values['max-views'] ?? values.consent ?? lists.some(({ length }) => length > 0)
+  if (editing || namesAudience(values) || limited)
+    throw new VivimError(
+      'bad-request',
+      'A file has no audience, expiry or permissions. Use “vivim share ID --file FILE” without them.',
+    )
+}
+
+async function passphraseIn(path: string): Promise<string> {
+  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
+    throw new VivimError('bad-request', `${path} cannot be read.`, { cause })
+  })
+  const passphrase = text.trim()
+  if (passphrase.length < MIN_FILE_PASSPHRASE || passphrase.includes('\n'))
+    throw new VivimError('bad-request', `The passphrase must be one line of at least ${MIN_FILE_PASSPHRASE} characters.`)
+  return passphrase
+}
+
+/** `confirm` shows the preview, and returns the digest of what the user accepted. */
+export async function saveAsFile(
+  context: Context,
+  values: ShareValues,
+  source: ShareSource,
+  confirm: (node: NodeClient) => Promise<string | undefined>,
+): Promise<0> {
+  const file = resolve(values.file ?? '')
+  await refuseExisting(file)
+  const own = values['encrypt-with'] === undefined ? undefined : await passphraseIn(values['encrypt-with'])
+  const generated = values.encrypt && !own ? await suggestPassphrase() : undefined
+  return printResult(
+    context,
+    async (node, signal) => {
+      const options = { passphrase: own ?? generated, withName: values['with-name'], withInvite: values['with-invite'] }
+      const { html } = await node.call('shares.file', { ...source, ...options, digest: await confirm(node) }, signal)
+      await writeFile(file, html, { flag: 'wx' })
+      return { file, bytes: Buffer.byteLength(html), passphrase: generated ?? null }
+    },
+    ({ passphrase }) => [
+      `Saved ${file}. A file cannot be revoked once you have sent it.`,
+      ...(passphrase ? [`Passphrase: ${passphrase}`, 'Send the passphrase by another way than the file.'] : []),
+    ],
+  )
+}

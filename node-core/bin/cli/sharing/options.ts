@@ -1,0 +1,83 @@
+/** The content and policy options of `vivim share`. */
+import { type PolicyInput, type ShareSource, shareSource } from '../../../contract/api/social/shares.ts'
+import { actions, consentRule } from '../../../contract/social/policy.ts'
+import type { NodeClient } from '../../client/client.ts'
+import type { Values } from '../options.ts'
+import { findCircle, oneOf, textUpTo } from '../social.ts'
+import { duration, durationOf } from '../values/durations.ts'
+import { validators } from '../values/validators.ts'
+
+const people = { type: 'string', multiple: true, value: 'WHO', takes: textUpTo(8192) } as const
+const permission = { type: 'string', multiple: true, value: 'ACTION', takes: oneOf(actions) } as const
+
+export const shareOptions = {
+  'public': { type: 'boolean', summary: 'shares with everyone, including the Fediverse' },
+  'circle': { type: 'string', multiple: true, value: 'CIRCLE', takes: validators.name, summary: 'shares with a circle' },
+  'to': { ...people, summary: 'shares with a person' },
+  'link': { type: 'boolean', summary: 'creates a secret link that needs no account' },
+  'file': { type: 'string', value: 'FILE', takes: textUpTo(4096), summary: 'saves one HTML file that opens without VIVIM' },
+  'encrypt': { type: 'boolean', summary: 'protects the file with a generated passphrase' },
+  'encrypt-with': { type: 'string', value: 'FILE', takes: textUpTo(4096), summary: 'protects it with the passphrase in FILE' },
+  'with-name': { type: 'boolean', summary: 'adds your name to the file and signs it' },
+  'with-invite': { type: 'boolean', summary: 'adds your name and your invite link to the file' },
+  'except': { ...people, summary: 'hides it from a person' },
+  'starts': { type: 'string', value: 'DURATION', takes: duration, summary: 'publishes after this time' },
+  'expires': { type: 'string', value: 'DURATION', takes: duration, summary: 'ends access after this time, like 7d' },
+  'max-views': { type: 'string', value: 'N', takes: validators.amount, summary: 'ends access after this many views' },
+  'allow': { ...permission, summary: `permits ${actions.join(', ')}` },
+  'deny': { ...permission, summary: 'forbids one of those actions' },
+  'ask': { ...people, summary: 'asks a person for consent' },
+  'consent': { type: 'string', value: 'RULE', takes: oneOf(consentRule.options), summary: 'author, majority or unanimous' },
+  'comment': { type: 'string', value: 'TEXT', takes: textUpTo(5000), summary: 'adds your own text' },
+  'title': { type: 'string', value: 'TEXT', takes: textUpTo(1000), summary: 'replaces the title' },
+  'warning': { type: 'string', value: 'TEXT', takes: textUpTo(500), summary: 'adds a content warning' },
+  'quote': { type: 'string', value: 'POST', takes: textUpTo(26), summary: 'quotes a post' },
+  'include': {
+    type: 'string',
+    multiple: true,
+    value: 'KIND',
+    takes: oneOf(shareSource.shape.include.unwrap().element.options),
+    summary: 'includes hidden, system, reasoning or tools',
+  },
+  'no-attachments': { type: 'boolean', summary: 'leaves out files' },
+  'redact': { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(2000), summary: 'redacts more text' },
+  'keep': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'undoes a redaction from the preview' },
+  'accept': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'redacts a possible secret' },
+  'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
+  'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
+} as const
+export type ShareValues = Values<typeof shareOptions>
+
+export const ifAny = <T>(items: readonly T[]): T[] | undefined => (items.length > 0 ? [...items] : undefined)
+export const namesAudience = (values: ShareValues): boolean =>
+  values.public || values.link || values.circle.length + values.to.length > 0
+
+export function sourceOf(values: ShareValues): ShareSource {
+  const { comment, title, warning, quote } = values
+  return {
+    comment,
+    title,
+    warning,
+    quote,
+    include: shareSource.shape.include.parse(ifAny(values.include)),
+    attachments: values['no-attachments'] ? false : undefined,
+    redact: ifAny(values.redact),
+    keep: ifAny(values.keep),
+    accept: ifAny(values.accept),
+    stakeholders: ifAny(values.ask),
+  }
+}
+
+/** Any audience option replaces the whole audience. */
+export async function policyOf(node: NodeClient, values: ShareValues, signal: AbortSignal): Promise<PolicyInput> {
+  const after = (text: string | undefined): number | undefined => (text === undefined ? undefined : Date.now() + durationOf(text))
+  const circles = await Promise.all(values.circle.map((name) => findCircle(node, name, signal)))
+  return {
+    ...(namesAudience(values) && { public: values.public, link: values.link, circles, people: [...values.to] }),
+    except: ifAny(values.except),
+    starts: after(values.starts),
+    expires: after(values.expires),
+    maxViews: Number(values['max-views']) || undefined,
+    permissions: Object.fromEntries([...values.allow, ...values.deny].map((action) => [action, !values.deny.includes(action)])),
+  }
+}

@@ -1,0 +1,113 @@
+/** Creates HTTP and HTTPS servers, and a port that serves both. */
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
+import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { createSecureContext } from 'node:tls'
+import { toProblem, VivimError } from '../../contract/errors.ts'
+import type { Tls, TlsPair } from '../../ports/tls.ts'
+import { errorLogFields, type Logger, toVivimError } from '../problems.ts'
+
+type Handler = (request: IncomingMessage, response: ServerResponse) => void
+
+/** Requests have no timeout because uploads can be slow. Headers and idle sockets do. */
+export function newServer(handler: Handler, stopping: AbortSignal): Server {
+  return createServer({ requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 }, (request, response) => {
+    if (stopping.aborted) response.setHeader('connection', 'close')
+    handler(request, response)
+  })
+}
+
+const tlsLimits = { minVersion: 'TLSv1.2' } as const
+
+/** Like {@link newServer}, over TLS. Follows certificate renewals. */
+export function newSecureServer(handler: Handler, stopping: AbortSignal, tls: Tls): SecureServer {
+  const contextOf = ({ byName }: TlsPair) => byName && createSecureContext({ ...byName, ...tlsLimits })
+  let named = contextOf(tls.pair)
+  const options = { ...tls.pair, ...tlsLimits, requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 } as const
+  const server = createSecureServer({ ...options, SNICallback: (_name, done) => done(null, named) }, (request, response) => {
+    if (stopping.aborted) response.setHeader('connection', 'close')
+    handler(request, response)
+  })
+  tls.onChange((pair) => {
+    server.setSecureContext({ ...pair, ...tlsLimits })
+    named = contextOf(pair)
+  })
+  return server
+}
+
+/** Timeout for a connection's first byte, in milliseconds. */
+const FIRST_BYTE_TIMEOUT_MS = 30_000
+const handshake = 0x16
+
+export interface SharedPort extends NetServer {
+  /** Includes connections that no HTTP server tracks yet: those before their first byte or in a TLS handshake. */
+  closeAllConnections(): void
+}
+
+/**
+ * Shares one port between servers. `choose` picks a server for each connection, given whether it starts with a TLS
+ * handshake. That server then owns the connection.
+ */
+export function newSharedPort(choose: (socket: Socket, encrypted: boolean) => Server | SecureServer): SharedPort {
+  const sockets = new Set<Socket>()
+  const port = createNetServer((socket) => {
+    sockets.add(socket)
+    socket.once('close', () => sockets.delete(socket))
+    const gone = () => socket.destroy()
+    socket.on('error', gone)
+    socket.setTimeout(FIRST_BYTE_TIMEOUT_MS, gone)
+    socket.once('data', (first: Buffer) => {
+      socket.off('error', gone)
+      socket.setTimeout(0)
+      socket.removeAllListeners('timeout')
+      socket.pause()
+      socket.unshift(first)
+      choose(socket, first[0] === handshake).emit('connection', socket)
+      // The TLS handshake does not start until the socket resumes.
+      process.nextTick(() => socket.resume())
+    })
+  })
+  return Object.assign(port, {
+    closeAllConnections() {
+      for (const socket of sockets) socket.destroy()
+    },
+  })
+}
+
+/** Resolves once `server` is listening, or throws `cannot-listen` naming `place`. Later accept errors are logged. */
+export function listening(server: Server | NetServer, logger: Logger, place: string, start: () => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const failed = (cause: Error) =>
+      reject(
+        new VivimError('cannot-listen', `${place}: ${reasons[codeOf(cause)] ?? 'rejected by the operating system'}.`, { cause }),
+      )
+    server.once('error', failed)
+    server.once('listening', () => {
+      server.off('error', failed)
+      server.on('error', (error) =>
+        logger.error(errorLogFields('listener', '', toVivimError(error)), 'failed to accept a connection'),
+      )
+      resolve()
+    })
+    start()
+  })
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'address already in use',
+  EADDRNOTAVAIL: 'address not available on this machine',
+  ENOTFOUND: 'address not available on this machine',
+  EAI_AGAIN: 'address not available on this machine',
+  EACCES: 'permission denied',
+}
+const codeOf = (cause: Error): string => ('code' in cause && typeof cause.code === 'string' ? cause.code : '')
+
+/** Responds with 400 to malformed HTTP, which never reaches a route. */
+export function refuseMalformed(_error: Error, socket: Duplex): void {
+  if (!socket.writable) return void socket.destroy()
+  const body = JSON.stringify(toProblem(new VivimError('bad-request')))
+  socket.end(
+    `HTTP/1.1 400 Bad Request\r\ncontent-type: application/problem+json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,
+  )
+}

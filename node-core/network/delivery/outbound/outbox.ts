@@ -1,0 +1,330 @@
+/**
+ * The outbox. A message is a record in the account's log, written in the same batch as the state it announces. The home
+ * node expands it into queue rows and strikes finished recipients from it, so any other node can carry on from the log.
+ */
+import { LRUCache } from 'lru-cache'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { type Did, toBase32 } from '../../../contract/ids.ts'
+import { withAllowance } from '../../../features/allowance.ts'
+import type { ContextWith } from '../../../features/feature.ts'
+import type { RecordBatch } from '../../../features/records/index.ts'
+import type { Scheduler } from '../../../features/scheduler.ts'
+import type { Contacts } from '../contacts.ts'
+import type { Identities } from '../identities.ts'
+import type { Delivery } from '../types.ts'
+import { CLOCK_SKEW_MS, encodeBody, toCbor } from '../wire/encoding.ts'
+import { type ActorId, isDid } from '../wire/message.ts'
+import { isFinal } from './failures.ts'
+import { type Message, outboxMessages, outcomes, outstanding } from './outbox-records.ts'
+import { type Attempt, createQueue, type Queue, type QueuedMessage, type QueueRow, type Target } from './queue.ts'
+import type { Sender } from './sender.ts'
+
+const MAX_MESSAGE_BYTES = 200 * 1024
+const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
+/** Progress is written to the log at most this often. */
+const CHECKPOINT_MS = 100
+const MESSAGES_PER_STEP = 64
+/** Up to this many queue rows are written in their messages' commit. */
+const ROWS_WITH_MESSAGES = 128
+
+/** Record keys of one account. */
+interface Progress {
+  known: Set<string>
+  /** Not yet expanded, oldest first. */
+  fresh: Set<string>
+  /** Due for a checkpoint. */
+  dirty: Set<string>
+}
+interface OutboxDeps {
+  identities: Identities
+  contacts: Contacts
+  sender: Sender
+  tasks: Scheduler
+  grew(account: Did, rows: number): void
+}
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'outstanding'> {
+  readonly queue: Queue
+  /** Applies a recipient's receipt. */
+  settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
+  /** Drops cached records. Call it after every commit. */
+  invalidate(): void
+  /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
+  review(account: Did, isHome: boolean): Promise<void>
+  /** Stops delivering for an account that is closing, and keeps its queue. */
+  forget(account: Did): void
+  progressed(account: Did, key: string): void
+  /** Writes the account's progress to its log now. */
+  checkpoint(account: Did): Promise<void>
+}
+
+function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
+  const groups: ActorId[][] = []
+  let free = 0
+  for (const one of new Set(recipients)) {
+    if (!isDid(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
+      throw new VivimError('bad-request', 'A recipient must be a DID or an actor URL.')
+    if (free <= 0) {
+      groups.push([])
+      free = RECIPIENT_BYTES_PER_RECORD
+    }
+    groups.at(-1)?.push(one)
+    free -= Buffer.byteLength(one) + 3
+  }
+  return groups
+}
+
+export function createOutbox(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
+  { identities, contacts, sender, tasks, grew }: OutboxDeps,
+): Outbox {
+  const { reader, writer, clock, accountOf } = context
+  /** Has the accounts that this node is delivering for. */
+  const progress = new Map<Did, Progress>()
+  const cache = new LRUCache<string, Promise<Message | undefined>>({ max: 32, ttl: 1000 })
+  const queue = createQueue(context, { tasks, attempt, progressed })
+  const keysInBatch = new WeakMap<RecordBatch, string[]>()
+  let lastTime = 0
+
+  async function attempt(account: Did, key: string, to: ActorId, mailbox: boolean): Promise<Attempt> {
+    const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
+    cache.set(account + key, reading)
+    const message = await reading
+    if (!message || !(await identities.isHome(account))) {
+      // If the record is only hidden by an index rebuild, the next scan finds it again.
+      progress.get(account)?.known.delete(key)
+      return 'gone'
+    }
+    if (!message.to.includes(to)) return 'delivered'
+    const { id, type, time, body, answers } = message
+    try {
+      const route = { mailbox, answers }
+      const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
+      return mailed && !message.optional ? 'on-its-way' : 'delivered'
+    } catch (error) {
+      if (isVivimError(error, 'message-parked')) return 'on-its-way'
+      if (message.optional && isFinal(error)) return 'delivered'
+      throw error
+    }
+  }
+
+  function progressed(account: Did, key: string): void {
+    progress.get(account)?.dirty.add(key)
+    tasks.soon(`checkpoint ${account}`, CHECKPOINT_MS, () => checkpoint(account))
+  }
+
+  function found(account: Did, key: string): void {
+    const state = progress.get(account)
+    if (!state || state.known.has(key)) return
+    state.known.add(key)
+    state.fresh.add(key)
+    tasks.run(`expand ${account}`, () => expand(account, state))
+  }
+
+  async function toQueue(account: Did, key: string, message: Message | undefined): Promise<QueuedMessage> {
+    const { to: recipients = [], type = '', time = 0, stream = type.replace(/\..*/, ''), urgent = false } = message ?? {}
+    const targets: Target[] = []
+    for (const to of recipients) {
+      const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
+      targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
+    }
+    return { key, time, stream, urgent, targets }
+  }
+
+  function expanded(account: Did, messages: readonly QueuedMessage[]): void {
+    queue.added()
+    for (const { key, targets } of messages) {
+      grew(account, targets.length)
+      progressed(account, key)
+    }
+  }
+
+  async function expand(account: Did, { fresh }: Progress): Promise<void> {
+    while (fresh.size > 0 && progress.get(account)?.fresh === fresh && !tasks.signal.aborted) {
+      const messages: QueuedMessage[] = []
+      let rows = 0
+      for (const key of fresh) {
+        const message = await toQueue(account, key, await context.records(account).get(outboxMessages, key))
+        messages.push(message)
+        rows += message.targets.length
+        if (rows >= MESSAGES_PER_STEP) break
+      }
+      await writer.execute(queue.insertions(account, messages))
+      for (const { key } of messages) fresh.delete(key)
+      expanded(account, messages)
+    }
+  }
+
+  /** Adds the queue's rows to the messages' own commit, unless they are many, or would overtake messages that have none yet. */
+  async function expandIn(batch: RecordBatch, account: Did, keys: readonly string[]): Promise<void> {
+    const state = progress.get(account)
+    const written = await Promise.all(keys.map((key) => batch.get(outboxMessages, key)))
+    if (state?.fresh.size !== 0 || written.flatMap((message) => message?.to ?? []).length > ROWS_WITH_MESSAGES)
+      return batch.afterCommit(() => {
+        for (const key of keys) found(account, key)
+      })
+    const messages = await Promise.all(keys.map((key, index) => toQueue(account, key, written[index])))
+    for (const statement of queue.insertions(account, messages)) batch.execute(statement)
+    batch.afterCommit(() => {
+      for (const key of keys) state.known.add(key)
+      expanded(account, messages)
+    })
+  }
+
+  function noteWritten(batch: RecordBatch, account: Did, key: string): void {
+    const keys = keysInBatch.get(batch) ?? []
+    if (keys.push(key) > 1) return
+    keysInBatch.set(batch, keys)
+    batch.beforeCommit(() => expandIn(batch, account, keys))
+  }
+
+  /** Strikes finished recipients from a message once none of its rows is in progress. Returns true if none is left. */
+  async function strike(batch: RecordBatch, account: Did, key: string): Promise<boolean> {
+    const parameters = [accountOf(account).id, key]
+    const rows = 'FROM delivery_queue WHERE account = ? AND message = ?'
+    // Adding zero keeps the query on the primary key.
+    if (await reader.get(`SELECT 1 ${rows} AND due + 0 = 0 AND error IS NULL LIMIT 1`, parameters)) return false
+    const message = await batch.get(outboxMessages, key)
+    if (!message) return true
+    const changed = await reader.all<QueueRow>(`SELECT * ${rows} AND (due IS NULL OR resend IS NOT NULL)`, parameters)
+    const byRecipient = new Map(changed.map((row) => [queue.targetOf(account, row).to, row]))
+    const to = message.to.filter((one) => byRecipient.get(one)?.due !== null)
+    if (message.tracked) await saveOutcome(batch, key, message, byRecipient)
+    if (to.length === 0) batch.delete(outboxMessages, key)
+    else if (to.length < message.to.length) batch.put(outboxMessages, key, { ...message, to })
+    return to.length === 0
+  }
+
+  async function saveOutcome(batch: RecordBatch, key: string, { id, to }: Message, rows: Map<ActorId, QueueRow>): Promise<void> {
+    const before = await batch.get(outcomes, key)
+    const onItsWay = to.filter((one) => typeof rows.get(one)?.due === 'number')
+    const failed = [...(before?.failed ?? [])]
+    for (const one of to) {
+      const row = rows.get(one)
+      if (row?.due === null && row.error) failed.push([one, row.error])
+    }
+    if (onItsWay.length + failed.length === 0) return before && batch.delete(outcomes, key)
+    if (onItsWay.join() !== before?.onItsWay.join() || failed.length !== before.failed.length)
+      batch.put(outcomes, key, { id, onItsWay, failed })
+  }
+
+  /** Forgets the failures of a message for some recipients, or for all. */
+  async function forgetFailures(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void> {
+    for (const { key, value } of await batch.all(outcomes, id)) {
+      const failed = recipients ? value.failed.filter(([who]) => !recipients.includes(who)) : []
+      if (!recipients || failed.length + value.onItsWay.length === 0) batch.delete(outcomes, key)
+      else if (failed.length < value.failed.length) batch.put(outcomes, key, { ...value, failed })
+    }
+  }
+
+  const settle: Outbox['settle'] = async (account, from, results) => {
+    const records = context.records(account)
+    const rows: { key: string; error: string | null }[] = []
+    const corrected: string[] = []
+    for (const { id, error = null } of results) {
+      for (const { key } of await records.all(outboxMessages, id)) rows.push({ key, error })
+      for (const { key, value } of error ? [] : await records.all(outcomes, id)) {
+        if (!value.failed.some(([who]) => who === from)) continue
+        rows.push({ key, error })
+        corrected.push(id)
+      }
+    }
+    if (rows.length > 0) await queue.settle(account, from, rows)
+    if (corrected.length > 0)
+      await records.update(async (batch) => {
+        for (const id of corrected) await forgetFailures(batch, id, [from])
+      })
+  }
+
+  async function checkpoint(account: Did): Promise<void> {
+    const state = progress.get(account)
+    if (!state) return
+    for (const keys = [...state.dirty]; keys.length > 0; ) {
+      const step = keys.splice(0, MESSAGES_PER_STEP)
+      const done: string[] = []
+      try {
+        for (const key of step) state.dirty.delete(key)
+        const store = async (batch: RecordBatch): Promise<void> => {
+          for (const key of step) if (await strike(batch, account, key)) done.push(key)
+          batch.afterCommit(() => {
+            for (const key of done) state.known.delete(key)
+          })
+        }
+        // Delivered messages must be able to leave a full account.
+        await withAllowance('protective', () => context.records(account).update(store))
+      } catch (error) {
+        for (const key of step) state.dirty.add(key)
+        throw error
+      }
+      // Failed rows stay for the status page.
+      const sql = 'DELETE FROM delivery_queue WHERE account = ? AND message = ? AND (due IS NOT NULL OR error IS NULL)'
+      if (done.length > 0) await writer.execute(done.map((key) => ({ sql, parameters: [accountOf(account).id, key] })))
+    }
+  }
+
+  /** Runs as an update, so that no local message is committed but not yet known. */
+  async function scan(account: Did, { known }: Progress): Promise<void> {
+    if (progress.get(account)?.known !== known) return
+    await context.records(account).update(async (batch) => {
+      if ((await batch.count(outboxMessages)) === known.size) return
+      const gone = new Set(known)
+      let cursor: string | undefined
+      do {
+        const page = await batch.list(outboxMessages, { cursor, ascending: true })
+        for (const { key } of page.items) if (!gone.delete(key)) found(account, key)
+        cursor = page.next ?? undefined
+      } while (cursor)
+      for (const key of gone) progressed(account, key)
+    })
+  }
+
+  return {
+    queue,
+    progressed,
+    checkpoint,
+    settle,
+    forget: (account) => void progress.delete(account),
+    invalidate: () => cache.clear(),
+    async review(account, isHome) {
+      const state = progress.get(account)
+      if (isHome && state) return tasks.soon(`scan ${account}`, CHECKPOINT_MS, () => scan(account, state))
+      if (isHome) {
+        const started: Progress = { known: new Set(), fresh: new Set(), dirty: new Set() }
+        progress.set(account, started)
+        await scan(account, started)
+        await queue.retry(account)
+      } else if (progress.delete(account)) {
+        const sql = 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL'
+        await writer.execute([{ sql, parameters: [accountOf(account).id] }])
+      }
+    },
+    send(batch, account, kind, value, recipients, options) {
+      const { type, schema, urgent, optional, tracked } = kind
+      const stream = options?.stream ?? kind.stream?.(value, account)
+      const answers = options?.answers?.map((answer) => ({ type: answer.kind.type, body: toCbor(answer.body) }))
+      const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
+      const id = toBase32(context.random(16))
+      const now = clock.now()
+      lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
+      for (const [part, to] of splitRecipients(recipients).entries()) {
+        const key = `${id}.${part}`
+        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
+        noteWritten(batch, account, key)
+        batch.afterCommit(() => contacts.save(account, to))
+      }
+      return id
+    },
+    outstanding: (account, ids) => outstanding(context.records(account), ids),
+    async cancel(batch, id, recipients) {
+      await forgetFailures(batch, id, recipients)
+      // Emptied instead of deleted, because a concurrent checkpoint on the home node would outlive a deletion.
+      for (const { key, value } of await batch.all(outboxMessages, id)) {
+        const to = recipients ? value.to.filter((one) => !recipients.includes(one)) : []
+        if (to.length === value.to.length) continue
+        batch.put(outboxMessages, key, { ...value, body: to.length > 0 ? value.body : new Uint8Array(), to })
+        batch.afterCommit(() => {
+          for (const [account, { known }] of progress) if (known.has(key)) progressed(account, key)
+        })
+      }
+    },
+  }
+}

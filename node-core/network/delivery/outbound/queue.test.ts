@@ -1,0 +1,94 @@
+import { expect, it } from 'vitest'
+import { fakeClock } from '../../../../tests/kit/clock.ts'
+import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { FeatureContext } from '../../../features/feature.ts'
+import { sweepStatements } from '../tables.ts'
+import { DAY, HOUR } from '../wire/encoding.ts'
+import { createQueue } from './queue.ts'
+
+/** A queue whose time and background work the test controls. Recipients are `name@host`; those starting with "dead" fail. */
+function manualQueue({ reader, writer, keys, account, random }: TestStore) {
+  let now = fakeClock().now()
+  const waiting: (() => Promise<unknown>)[] = []
+  const timers = new Map<string, () => Promise<unknown>>()
+  const tried: string[] = []
+  const tasks: Parameters<typeof createQueue>[1]['tasks'] = {
+    signal: new AbortController().signal,
+    run: (key, work) => void (key === 'queue' ? timers.set(key, work) : waiting.push(work)),
+    later: (key, _delay, work) => void timers.set(key, work),
+    soon: (key, _delay, work) => void timers.set(key, work),
+  }
+  const context = {
+    reader,
+    writer,
+    random,
+    keysOf: () => keys,
+    accountOf: () => account,
+    accounts: () => [account],
+    clock: { now: () => now },
+    config: {},
+  }
+  const queue = createQueue(context as unknown as FeatureContext, {
+    tasks,
+    progressed() {},
+    async attempt(_account, _message, to) {
+      tried.push(to)
+      if (to.startsWith('dead')) throw new VivimError('peer-unreachable')
+      return 'delivered'
+    },
+  })
+  queue.start()
+  return {
+    async add(...recipients: string[]) {
+      const messages = recipients.map((to) => ({
+        key: to,
+        time: now++,
+        stream: '',
+        urgent: false,
+        targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }],
+      }))
+      await writer.execute(queue.insertions(account.did, messages))
+      queue.added()
+    },
+    /** Returns the recipients that were tried. */
+    async pass(milliseconds: number): Promise<string[]> {
+      now += milliseconds
+      for (const work of timers.values()) await work()
+      for (const work of waiting.splice(0)) await work()
+      return tried.splice(0).sort()
+    },
+  }
+}
+const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
+
+it('retries a failing host once per back-off period, without delaying deliveries to other hosts', async () => {
+  await using store = await testStore()
+  const { add, pass } = manualQueue(store)
+  await add('dead@a', 'one@a', 'one@b')
+  expect(await pass(0)).toEqual(['dead@a', 'one@b'])
+  await add('two@a')
+  expect(await pass(500)).toEqual([])
+  expect(await pass(1000)).toEqual(['dead@a', 'one@a', 'two@a'])
+})
+
+it('abandons an undeliverable message only after a day of failed attempts, even if it was queued 15 days ago', async () => {
+  await using store = await testStore()
+  const { add, pass } = manualQueue(store)
+  await add('dead1@a', 'dead2@a')
+  await pass(15 * DAY)
+  expect(await counts(store)).toEqual({ total: 2, pending: 2 })
+  for (let n = 0; n < 12; n++) await pass(2 * HOUR)
+  expect(await counts(store)).toEqual({ total: 2, pending: 0 })
+})
+
+it('trims a delivery queue of 105,000 rows to 100,000, and has deleted the abandoned deliveries three weeks later', async () => {
+  await using store = await testStore()
+  const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
+    INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)
+    SELECT 1, 'm', CAST(i AS BLOB), CAST(i AS BLOB), x'00', i, 1, 1, 'peer-unreachable' FROM n`
+  await store.writer.execute([{ sql, parameters: [] }, ...sweepStatements(1, DAY)])
+  expect(await counts(store)).toEqual({ total: 100_000, pending: 50_000 })
+  await store.writer.execute(sweepStatements(1, 22 * DAY))
+  expect(await counts(store)).toEqual({ total: 50_000, pending: 50_000 })
+})

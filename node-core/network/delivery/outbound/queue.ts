@@ -1,0 +1,333 @@
+/**
+ * The home node's delivery queue. Each host has a lane, so a slow or dead host delays nobody else.
+ * Invariant: a recipient's waiting rows of one stream share their host and due time, which keeps their order. A row that
+ * awaits its receipt is outside that order.
+ */
+import { LRUCache } from 'lru-cache'
+import { z } from 'zod'
+import { isVivimError, toProblem } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { ContextWith } from '../../../features/feature.ts'
+import type { Scheduler } from '../../../features/scheduler.ts'
+import type { Statement, Value } from '../../../ports/storage.ts'
+import { atMost } from '../../../util/lru-limit.ts'
+import { GIVE_UP_MS } from '../tables.ts'
+import { DAY, fromCbor, MINUTE, toCbor, toText } from '../wire/encoding.ts'
+import { type ActorId, isDid } from '../wire/message.ts'
+import { isFinal, retryDelay } from './failures.ts'
+
+const MAX_LANES = 128
+const RECIPIENTS_PER_LANE = 4
+const ROWS_PER_TURN = 32
+/** About an hour of retries. A laptop that wakes up offline after weeks must not drop its messages at once. */
+const FAILURES_BEFORE_GIVING_UP = 12
+
+/** After this many refusals in a row for too many requests, all of a recipient's content waits, not just one stream. */
+const REFUSALS_BEFORE_PAUSE = 16
+/** These say nothing about the message, so they delay everything for the recipient. */
+const connectionErrors = [
+  'peer-unreachable',
+  'peer-stalled',
+  'network-off',
+  'not-home',
+  'mailbox-full',
+  'envelope-expired',
+  'record-expired',
+] as const
+
+const targetSchema = z.object({ to: z.string(), type: z.string(), host: z.string().nullable() })
+export type Target = z.infer<typeof targetSchema>
+export interface QueueRow {
+  account: number
+  message: string
+  recipient: Uint8Array
+  host: Uint8Array
+  sealed: Uint8Array
+  created: number
+  due: number | null
+  attempts: number
+  error: string | null
+  stream: string
+  urgent: number
+  resend: number | null
+}
+export interface QueuedMessage {
+  key: string
+  time: number
+  stream: string
+  urgent: boolean
+  targets: readonly Target[]
+}
+/** `gone`: the message is no longer this node's to send. */
+export type Attempt = 'delivered' | 'on-its-way' | 'gone'
+interface QueueDeps {
+  tasks: Pick<Scheduler, 'signal' | 'run' | 'later' | 'soon'>
+  /** Without `mailbox`, only the recipient's own node is tried. */
+  attempt(account: Did, message: string, to: ActorId, mailbox: boolean): Promise<Attempt>
+  /** Called when rows of a message have finished or were deferred. */
+  progressed(account: Did, message: string): void
+}
+export type Queue = ReturnType<typeof createQueue>
+
+const ofRow = 'account = ? AND message = ? AND recipient = ?'
+type Scope = 'host' | 'recipient' | 'stream'
+/** Without the range, SQLite prefers to scan all of the account's rows. */
+const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due >= 0`
+const waitingOf = (column: Scope): string => `${pendingOf(column)} AND resend IS NULL`
+
+export function createQueue(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'storage'>,
+  { tasks, attempt, progressed }: QueueDeps,
+) {
+  const { reader, writer, clock, keysOf, accountOf } = context
+  const lanes = new Set<string>()
+  /** Hosts that were tried. `failures` is 0 for one that answers. */
+  const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>(atMost(10_000))
+  /** Recipients that could not be reached, so that a new stream waits with the others. */
+  const offline = new LRUCache<string, { until: number; error: string }>(atMost(50_000))
+  const refusals = new LRUCache<string, number>(atMost(10_000))
+  /** Recipients who were recently offered the messages that await their receipt. */
+  const reminded = new LRUCache<string, true>({ ...atMost(10_000), ttl: MINUTE })
+  /** In a cluster, the queue also has the rows of accounts that other processes hold. */
+  const isCluster = context.config.databaseUrl !== undefined
+  const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
+  let started = false
+
+  const recipientName = (account: Did, to: ActorId): Uint8Array => keysOf(accountOf(account).id).keyed('delivery-recipient', to)
+  const associatedData = (account: Did, message: string, recipient: Uint8Array): string =>
+    `delivery_queue/${account}/${message}/${toText(recipient)}`
+  const targetOf = (account: Did, row: QueueRow): Target =>
+    fromCbor(
+      targetSchema,
+      keysOf(row.account).sealer.open(associatedData(account, row.message, row.recipient), row.sealed),
+      'storage-corrupt',
+    )
+  const wake = (delay = 0): void => {
+    if (started) tasks.soon('queue', delay, startLanes)
+  }
+
+  async function startLanes(): Promise<void> {
+    const now = clock.now()
+    const due = await reader.all<Pick<QueueRow, 'account' | 'host'>>(
+      `SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? ${heldHere} LIMIT ?`,
+      [now, ...(isCluster ? [JSON.stringify(context.accounts().map(({ id }) => id))] : []), 2 * MAX_LANES],
+    )
+    for (const { account, host } of due) {
+      const lane = toText(host)
+      if (lanes.has(lane) || lanes.size >= MAX_LANES) continue
+      lanes.add(lane)
+      tasks.run(`lane ${lane}`, async () => {
+        while (!tasks.signal.aborted && (await turn(account, host)));
+        lanes.delete(lane)
+        wake(lanes.size > 8 ? 20 : 0)
+      })
+    }
+    const next = await reader.get<{ due: number | null }>(
+      'SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ?',
+      [now],
+    )
+    // Timers stand still while the machine sleeps, so long waits are taken in steps.
+    if (next?.due) tasks.later('queue', Math.min(next.due - now, MINUTE), startLanes)
+  }
+
+  /** Sends a host's next rows. Returns false if none was due. */
+  async function turn(id: number, host: Uint8Array): Promise<boolean> {
+    const account = context.accounts().find((open) => open.id === id)?.did
+    if (!account) {
+      if (isCluster) return false
+      // The rows are rebuilt from the log once the account's keys are back.
+      await writer.execute([{ sql: 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL', parameters: [id] }])
+      return false
+    }
+    const isUp = (): boolean => hosts.get(toText(host))?.failures === 0
+    // A host that is not known to be up gets a single probe.
+    const probing = !isUp()
+    const next = (where: string): Promise<QueueRow[]> =>
+      reader.all<QueueRow>(
+        `SELECT * FROM delivery_queue WHERE ${pendingOf('host')} ${where} AND due <= ? ORDER BY due, created LIMIT ?`,
+        [id, host, clock.now(), probing ? 1 : ROWS_PER_TURN],
+      )
+    const urgent = await next('AND urgent = 1')
+    const rows = urgent.length > 0 ? urgent : await next('')
+    const recipients = Map.groupBy(rows, ({ recipient }) => toText(recipient)).values()
+    const work = async (): Promise<void> => {
+      for (const ordered of recipients)
+        for (const row of ordered) if (tasks.signal.aborted || !(probing || isUp()) || !(await deliver(account, row))) break
+    }
+    for (const result of await Promise.allSettled(Array.from({ length: RECIPIENTS_PER_LANE }, work)))
+      if (result.status === 'rejected') throw result.reason
+    return rows.length > 0
+  }
+
+  /** Returns false if other rows were deferred, so that the recipient's remaining rows must be read again. */
+  async function deliver(account: Did, row: QueueRow): Promise<boolean> {
+    const key = [row.account, row.message, row.recipient]
+    // A receipt may finish the row during the attempt.
+    const update = (changes: string, ...values: Value[]): Statement => ({
+      sql: `UPDATE delivery_queue SET attempts = attempts + 1, ${changes} WHERE ${ofRow} AND due IS NOT NULL`,
+      parameters: [...values, ...key],
+    })
+    const finish = (error: string | null): Statement => update('due = NULL, error = ?', error)
+    const now = clock.now()
+    // A time that is too far ahead was set by a wrong clock.
+    const inMailbox = row.resend !== null && row.resend > now && row.resend <= now + GIVE_UP_MS
+    /** The mailbox may lose the message, so it is stored again after about 1, 2, 4 and 8 days. */
+    function awaitReceipt(): Statement {
+      if (row.resend !== null && row.created < now - GIVE_UP_MS) return finish('no-receipt')
+      const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), GIVE_UP_MS / 2)
+      return update('due = ?, resend = ?, error = NULL', resend, resend)
+    }
+    const target = targetOf(account, row)
+    let statement: Statement
+    try {
+      const result = await attempt(account, row.message, target.to, !inMailbox)
+      if (result === 'gone') statement = { sql: `DELETE FROM delivery_queue WHERE ${ofRow}`, parameters: key }
+      else statement = result === 'delivered' ? finish(null) : awaitReceipt()
+    } catch (error) {
+      if (tasks.signal.aborted) return false
+      if (isFinal(error)) statement = finish(error.code === 'envelope-replayed' ? null : error.code)
+      else return await (inMailbox ? keepAwaiting(account, row, now) : defer(account, row, target.to, error)).then(() => false)
+    }
+    hosts.set(toText(row.host), { failures: 0, until: 0, error: null })
+    offline.delete(toText(row.recipient))
+    refusals.delete(toText(row.recipient))
+    await writer.execute([statement])
+    progressed(account, row.message)
+    return true
+  }
+
+  async function postponed(account: Did, statements: Statement[]): Promise<void> {
+    for (const { rows } of await writer.execute(statements)) for (const { message } of rows) progressed(account, String(message))
+  }
+
+  /** The recipient's node did not take a message that is in its mailbox too. That delays no new message. */
+  const keepAwaiting = (account: Did, row: QueueRow, now: number): Promise<void> =>
+    postponed(account, [
+      {
+        sql: `UPDATE delivery_queue SET due = resend WHERE ${pendingOf('recipient')} AND resend > ? AND due < resend RETURNING message`,
+        parameters: [row.account, row.recipient, now],
+      },
+    ])
+
+  async function defer(account: Did, row: QueueRow, to: ActorId, cause: unknown): Promise<void> {
+    if (!isVivimError(cause)) context.failed('delivering a message')(cause)
+    const error = toProblem(cause).code
+    const now = clock.now()
+    const name = toText(row.recipient)
+    const after = (failures: number): number => now + retryDelay(failures, context.random(1)[0] ?? 0, cause)
+    const postpone = (column: Scope, until: number, failures: number, only = ''): Statement => ({
+      sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) END, error = ?
+        WHERE ${waitingOf(column)} ${only} AND due < ? RETURNING message`,
+      parameters: [failures < FAILURES_BEFORE_GIVING_UP ? 0 : now - GIVE_UP_MS, until, error, row.account, row[column], until],
+    })
+    const statements: Statement[] = [
+      {
+        sql: `UPDATE delivery_queue SET attempts = attempts + 1, resend = NULL WHERE ${ofRow}`,
+        parameters: [row.account, row.message, row.recipient],
+      },
+    ]
+    let until = 0
+    const isThrottled = error === 'too-many-requests'
+    // A Fediverse server limits whole hosts. A VIVIM node limits one sender, or refuses one kind of message.
+    if (isVivimError(cause, 'peer-unreachable', 'network-off') || (isThrottled && !isDid(to))) {
+      const before = hosts.get(toText(row.host))
+      // Parallel attempts that fail together count once.
+      const failures = before && before.until > now ? before.failures : (before?.failures ?? 0) + 1
+      until = after(failures)
+      hosts.set(toText(row.host), { failures, until, error })
+      statements.push(postpone('host', until, failures))
+    }
+    // This recipient goes last, so that one broken address cannot starve the others on its host.
+    until = Math.max(until + 1, after(row.attempts + 1))
+    if (!isDid(to) || isVivimError(cause, ...connectionErrors)) {
+      offline.set(name, { until, error })
+      statements.push(postpone('recipient', until, row.attempts + 1))
+    } else {
+      statements.push(postpone('stream', until, row.attempts + 1))
+      refusals.set(name, isThrottled ? (refusals.get(name) ?? 0) + 1 : 0)
+      if ((refusals.get(name) ?? 0) >= REFUSALS_BEFORE_PAUSE) statements.push(postpone('recipient', until, 0, 'AND urgent = 0'))
+    }
+    await postponed(account, statements)
+  }
+
+  async function makeDue(where: string, parameters: Value[]): Promise<void> {
+    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${where} AND due > 0 LIMIT 1`, parameters))
+      await writer.execute([{ sql: `UPDATE delivery_queue SET due = 0 WHERE ${where} AND due > 0`, parameters }])
+    wake()
+  }
+
+  /** Statements that add the rows which do not exist yet. */
+  function insertions(account: Did, messages: readonly QueuedMessage[]): Statement[] {
+    const { id } = accountOf(account)
+    const { keyed, sealer } = keysOf(id)
+    const inherited = (column: string, where: string): string =>
+      `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
+    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, host, due)
+        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', `${waitingOf('recipient')} AND stream = ?`)})
+        ON CONFLICT DO NOTHING`
+    return messages.flatMap((message) =>
+      message.targets.map((target): Statement => {
+        const { key, time } = message
+        const recipient = recipientName(account, target.to)
+        const host = keyed('delivery-host', target.host ?? target.to)
+        // Other servers expect one order, for example a deletion after its post.
+        const urgent = message.urgent && isDid(target.to)
+        const stream = toText(keyed('delivery-stream', JSON.stringify([target.to, isDid(target.to) && message.stream, urgent])))
+        const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
+        const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
+        const values = [id, key, recipient, sealed, time, error, stream, Number(urgent)]
+        return { sql, parameters: [...values, id, recipient, host, id, recipient, stream, until] }
+      }),
+    )
+  }
+
+  return {
+    recipientName,
+    targetOf,
+    start(): void {
+      started = true
+    },
+    insertions,
+    /** Call it once `insertions` are committed. */
+    added(): void {
+      if (started) tasks.run('queue', startLanes)
+    },
+    /** Finishes a recipient's rows as its receipt says. A confirmation also corrects an earlier failure. */
+    settle: (account: Did, to: ActorId, results: readonly { key: string; error: string | null }[]): Promise<void> =>
+      postponed(
+        account,
+        results.map(({ key, error }) => ({
+          sql: `UPDATE delivery_queue SET due = NULL, error = ? WHERE ${ofRow} ${error ? 'AND due IS NOT NULL' : ''} RETURNING message`,
+          parameters: [error, accountOf(account).id, key, recipientName(account, to)],
+        })),
+      ),
+    async retry(account: Did): Promise<void> {
+      for (const host of hosts.values()) host.until = 0
+      offline.clear()
+      await makeDue('account = ? AND due IS NOT NULL', [accountOf(account).id])
+    },
+    /** The recipients of the latest messages that are waiting for a connection or a receipt. */
+    async unreachable(account: Did): Promise<Set<ActorId>> {
+      const rows = await reader.all<QueueRow>(
+        `SELECT * FROM delivery_queue WHERE account = ? AND due > 0 AND (error = 'peer-unreachable' OR resend IS NOT NULL)
+          ORDER BY created DESC LIMIT 500`,
+        [accountOf(account).id],
+      )
+      return new Set(rows.map((row) => targetOf(account, row).to))
+    },
+    /** Ends the back-off of a recipient who could not be reached but is evidently online. */
+    async retryRecipient(account: Did, to: ActorId, isConnected = true): Promise<void> {
+      const name = recipientName(account, to)
+      const parameters = [accountOf(account).id, name]
+      const any = (where: string) => reader.get(`SELECT 1 FROM delivery_queue WHERE ${where} AND due > 0 LIMIT 1`, parameters)
+      if (!(await any(pendingOf('recipient')))) return
+      if (await any(`${waitingOf('recipient')} AND error IN ('peer-unreachable', 'not-home', 'envelope-expired')`)) {
+        offline.delete(toText(name))
+        await makeDue(waitingOf('recipient'), parameters)
+      }
+      if (!isConnected || reminded.has(toText(name))) return
+      reminded.set(toText(name), true)
+      await makeDue(`${pendingOf('recipient')} AND resend IS NOT NULL`, parameters)
+    },
+  }
+}
