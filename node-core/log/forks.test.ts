@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../tests/kit/nodes/second-node.ts'
 import { dumpRows } from '../../tests/kit/store/library-dump.ts'
+import { eventsOf } from '../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
 import { rootOf } from '../../tests/kit/sync/synced-stores.ts'
@@ -15,7 +15,7 @@ let store: TestStore
 let second: TestStore
 beforeEach(async () => {
   store = await testStore()
-  second = await secondNode(store, 'second')
+  second = await testStore({ replicaOf: store })
 })
 afterEach(async () => {
   await second[Symbol.asyncDispose]()

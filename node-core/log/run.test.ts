@@ -1,7 +1,7 @@
 /** Runs of one device's events, of which one signature is looked at and kept. */
 import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../tests/kit/sync/other-device.ts'
 import type { IncomingEvent } from './accept/check.ts'
@@ -39,12 +39,12 @@ const signed = async (other: Other, of = store) =>
 describe('a sequence of events covered by one signature', () => {
   it('is stored with only the last event’s signature, and still verifies after it is copied to a second and third node', async () => {
     const other = await otherDevice(store, 1)
-    const third = await secondNode(store, 'third')
+    const third = await testStore({ replicaOf: store, seed: 'third' })
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
     // A grant's signature is always verified.
     expect(await signed(other)).toEqual([true, false, false, false, false, true])
     expect(await problems()).toEqual([])
-    const second = await secondNode(store, 'second')
+    const second = await testStore({ replicaOf: store })
     expect(await signed(other, second)).toEqual([true, false, false, false, false, true])
     expect(await problems(second)).toEqual([])
     expect(new Set(await codes(await eventsOf(second), third))).toEqual(new Set(['known', 'stored']))
@@ -109,7 +109,7 @@ describe('a sequence of events covered by one signature', () => {
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent
     expect(new Set(await codes([other.grant, ...run.map(bare), last, ...rest]))).toEqual(new Set(['stored']))
-    const second = await secondNode(store, 'second')
+    const second = await testStore({ replicaOf: store })
     expect((await signed(other, second)).length).toBe(711)
     expect(await problems(second)).toEqual([])
   })

@@ -9,7 +9,6 @@ import { signFor } from '../../node-core/crypto/signing.ts'
 import { createDispatch } from '../../node-core/dispatch.ts'
 import { compactNotes, eraseLateNoteWrites } from '../../node-core/features/notes/compaction.ts'
 import { initialNoteUpdates } from '../../node-core/text/initial-update.ts'
-import { secondNode } from '../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { otherDevice } from '../../tests/kit/sync/other-device.ts'
 import { handlersOf } from '../../tests/kit/sync/synced-stores.ts'
@@ -149,7 +148,7 @@ describe('the content of a change kept in the browser’s sync outbox', () => {
   })
 
   it('is resent to a node that lost it, except for the text of deleted notes', async () => {
-    const old = await secondNode(store, 'old', store.clock)
+    const old = await testStore({ replicaOf: store, seed: 'old' })
     const [gone, stays] = [await writeNote(null), await writeNote(null, 'still here')]
     await meet()
     await store.call('notes.delete', { note: gone })

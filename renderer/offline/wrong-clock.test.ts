@@ -6,7 +6,6 @@ import { sync } from '../../node-core/contract/api/sync.ts'
 import { syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { phoneIn } from '../../tests/kit/browser/phone-page.ts'
 import { fakeClock } from '../../tests/kit/clock.ts'
-import { secondNode } from '../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../tests/kit/sync/synced-stores.ts'
 import type { Call } from '../client.ts'
@@ -25,7 +24,7 @@ let second: TestStore
 beforeEach(async () => {
   globalThis.indexedDB = new IDBFactory()
   first = await testStore()
-  second = await secondNode(first, 'second', fakeClock())
+  second = await testStore({ replicaOf: first, clock: fakeClock() })
 })
 afterEach(async () => {
   await first[Symbol.asyncDispose]()

@@ -3,7 +3,6 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { serveRole } from '../kit/nodes/roles.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { publish } from '../kit/social/feed.ts'
 import { compareRates } from './kit/compare.ts'
@@ -17,7 +16,7 @@ const CONNECTIONS = 16
 
 await using cleanup = new AsyncDisposableStack()
 const origin = cleanup.use(await socialNode({ handle: 'author' }))
-const edge = await serveRole(cleanup.use(await newMachine()), 'edge', ['--origin', origin.url])
+const edge = await cleanup.use(await newMachine()).serveRole('edge', ['--origin', origin.url])
 const bare = fork(join(import.meta.dirname, 'kit/baselines/bare-fastify.child.ts'), { serialization: 'advanced', execArgv: [] })
 cleanup.defer(() => bare.disconnect())
 

@@ -10,7 +10,8 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { createHandshake } from '../../node-core/network/delivery/handshake.ts'
-import { type MessagingNode, messagingNode } from '../kit/social/messaging.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { type MessagingNode, withMessaging } from '../kit/social/messaging.ts'
 import { newKey, stranger } from '../kit/social/strangers.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
@@ -45,7 +46,7 @@ async function host({ context, delivery, did }: MessagingNode, state: 'up' | 're
 }
 
 async function measure(dead: number, messages: number) {
-  await using node = await messagingNode({ handle: 'sender' })
+  await using node = await socialNode({ handle: 'sender' }).then(withMessaging)
   const expected = messages * (HOSTS - dead)
   const done = Promise.withResolvers<void>()
   const memory: number[] = []

@@ -9,7 +9,7 @@ import { newInternet } from '../kit/network/internet.ts'
 import { relayOn } from '../kit/network/peers.ts'
 import { publicNetwork } from '../kit/network/public-network.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { processNode } from '../kit/nodes/process-node.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 import { memoryOf } from './kit/served.ts'
@@ -32,7 +32,7 @@ async function person(handle: string, route: keyof typeof routes) {
   const machine = await newMachine({ place: internet.home().host().place })
   machine.environment['MALLOC_ARENA_MAX'] = '2'
   await changeSettings(machine.data, network.settings)
-  const node = await processNode(machine, handle, [])
+  const node = await userOn(machine, handle, [])
   await node.call('network.configure', routes[route])
   await until(async () => (await node.call('network.status', {})).reach === 'internet')
   return node

@@ -23,11 +23,8 @@ async function pairWith(history: number) {
     },
   }
   const author = await socialNode({ handle: 'author', outbound })
-  const reader = await socialNode({
-    handle: 'reader',
-    outbound,
-    setup: ({ delivery }) => delivery.addFilter(({ type }) => type !== postGroup.type),
-  })
+  const reader = await socialNode({ handle: 'reader', outbound })
+  reader.onStart(({ delivery }) => delivery.addFilter(({ type }) => type !== postGroup.type))
   const circle = await circleOf(author, 'Friends', [reader], true)
   // The shared history is written to both ledgers only. Reconciliation never reads a post that both sides have.
   for (const node of [author, reader]) {

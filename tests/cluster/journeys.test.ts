@@ -16,7 +16,7 @@ import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/fe
 vi.setConfig({ testTimeout: 180_000 })
 const postgres = postgresForTests()
 const databases = ['SQLite', 'PostgreSQL'] as const
-const nodeOn = async (database: (typeof databases)[number], options: SocialOptions = {}) =>
+const nodeWith = async (database: (typeof databases)[number], options: SocialOptions = {}) =>
   await socialNode({ ...options, settings: database === 'PostgreSQL' ? await postgres.clusterSettings() : {} })
 
 async function exportZip(revise = false): Promise<Buffer> {
@@ -44,7 +44,7 @@ async function run(node: SocialNode, step: 'doctor.verify' | 'doctor.rebuild'): 
 it('returns the same lists and search results on SQLite and PostgreSQL after imports, edits and a rebuild', async () => {
   const [first, revised] = [await exportZip(), await exportZip(true)]
   async function journey(database: (typeof databases)[number]) {
-    await using node = await nodeOn(database)
+    await using node = await nodeWith(database)
     const seen: Record<string, unknown> = {}
     await importZip(node, first)
     const [kept, deleted] = await conversations(node)
@@ -84,7 +84,7 @@ it('returns the same lists and search results on SQLite and PostgreSQL after imp
 
 describe.for(databases)('a node that stores its data in %s', (database) => {
   it('syncs both ways with a paired laptop', async () => {
-    await using server = await nodeOn(database)
+    await using server = await nodeWith(database)
     await importZip(server, await exportZip())
     const { pairing, link } = await server.call('pairings.create', {})
     const user = {
@@ -114,7 +114,7 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
   })
 
   it('lists cached feed entries from several years newest first, across pages', async () => {
-    await using node = await nodeOn(database)
+    await using node = await nodeWith(database)
     const limits = () => ({ items: 100, bytes: Infinity })
     const cache = createCache<number>(node.context, {
       name: 'years',
@@ -135,8 +135,8 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
   })
 
   it('delivers public and circle posts to another node, receives a reply, and removes a revoked post from the feed', async () => {
-    await using ada = await nodeOn(database, { handle: 'ada' })
-    await using bo = await nodeOn(database, { handle: 'bo' })
+    await using ada = await nodeWith(database, { handle: 'ada' })
+    await using bo = await nodeWith(database, { handle: 'bo' })
     await follow(bo, ada)
     const open = await publish(ada, 'For everyone')
     const closed = await publish(ada, 'For the club', { circles: [await circleOf(ada, 'Club', [bo])] })

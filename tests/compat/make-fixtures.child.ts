@@ -12,7 +12,7 @@ import { cardInInvite } from '../../node-core/network/delivery/wire/card.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { constructedSamples, delivered, fillStores, image, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
 import { type WireSamples, wireKinds } from './wire-kinds.ts'
@@ -29,7 +29,7 @@ async function recordingNode(handle: string): Promise<ProcessNode> {
   const recorder = join(import.meta.dirname, 'record-wire.child.ts')
   const machine = await newMachine({ program, place: ([node = '', ...rest]) => [node, '--import', recorder, ...rest] })
   await machine.done(['config', 'set', 'deviceName', 'Fixture'])
-  return processNode(machine, handle)
+  return userOn(machine, handle)
 }
 async function recorded({ machine }: ProcessNode): Promise<{ part: string; type: string; bytes: string }[]> {
   const lines = await readFile(join(machine.folder, 'wire.jsonl'), 'utf8')

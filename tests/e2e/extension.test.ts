@@ -8,19 +8,18 @@ import { extensionBrowser } from '../kit/browser/extension.ts'
 import { firefoxSession } from '../kit/browser/other-browsers.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { processNode } from '../kit/nodes/process-node.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
 
-const signInLink = async ({ machine }: Awaited<ReturnType<typeof processNode>>) =>
-  /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
+const signInLink = async ({ machine }: ProcessNode) => /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
 it('the browser extension in Chromium saves chats from five sites, shares one with a friend, and shows why a capture failed', {
   timeout: 240_000,
 }, async (context) => {
   requiresPrograms(context, 'chromium', 'openssl')
   await using sites = await chatSites()
-  await using ada = await processNode(await newMachine(), 'ada')
+  await using ada = await userOn(await newMachine(), 'ada')
   await using bo = await socialNode({ handle: 'bo' })
   await using browser = await extensionBrowser(ada.machine.folder, ada.origin, sites.proxyPort)
   const manifest = JSON.parse(await readFile(join(ada.machine.folder, 'extension/manifest.json'), 'utf8'))
@@ -95,7 +94,7 @@ it('pairs the browser extension and captures a conversation in Firefox', { timeo
   await requires(context, 'firefox')
   await using cleanup = new AsyncDisposableStack()
   const sites = cleanup.use(await chatSites())
-  const ada = cleanup.use(await processNode(await newMachine(), 'ada'))
+  const ada = cleanup.use(await userOn(await newMachine(), 'ada'))
   const home = join(ada.machine.folder, 'firefox')
   await mkdir(home)
   const { send, tabAt } = await firefoxSession(home, cleanup, sites.proxyPort)

@@ -5,8 +5,7 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
-import { newMachine } from '../kit/nodes/machine.ts'
-import { type ServedRole, serveRole } from '../kit/nodes/roles.ts'
+import { newMachine, type ServedRole } from '../kit/nodes/machine.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 import { eventually } from '../kit/social/federated.ts'
@@ -37,10 +36,10 @@ const canPost = (user: User) =>
   eventually(async () => expect((await user.call('anonymous-posts.status', { circle })).state).toBe('ready'))
 
 beforeAll(async () => {
-  relay = await serveRole(cleanup.use(await newMachine()), 'relay', ['--p2p-listen', LOOPBACK])
+  relay = await cleanup.use(await newMachine()).serveRole('relay', ['--p2p-listen', LOOPBACK])
   // The request log is off by default, and must be as clean.
   ;[ada, bo, cy] = await Promise.all([startUser('ada', { VIVIM_LOG_REQUESTS: 'true' }), startUser('bo'), startUser('cy')])
-  edge = await serveRole(cleanup.use(await newMachine()), 'edge', ['--origin', cy.node.origin])
+  edge = await cleanup.use(await newMachine()).serveRole('edge', ['--origin', cy.node.origin])
 }, 180_000)
 afterAll(() => cleanup.disposeAsync())
 

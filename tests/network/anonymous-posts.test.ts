@@ -16,8 +16,8 @@ import { openMail } from '../../node-core/network/relay/mail-cipher.ts'
 import type { Peer } from '../../node-core/ports/p2p.ts'
 import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
 import { socksProxy } from '../kit/network/socks.ts'
-import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
-import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { eventually } from '../kit/social/federated.ts'
 
 const MESSAGE_BYTES = 16_384 + 48
@@ -66,11 +66,16 @@ async function submit(submission: Submission, otherKey?: string): Promise<void> 
 beforeAll(async () => {
   ownersRelay = cleanup.use(await loopbackRelay())
   membersRelay = cleanup.use(await loopbackRelay())
-  owner = cleanup.use(await peerNode('owner', { relays: [ownersRelay.address], publicUrl: `http://${'a'.repeat(56)}.onion` }))
+  owner = cleanup.use(
+    await socialNode({
+      handle: 'owner',
+      settings: { ...peerSettings, relays: [ownersRelay.address], publicUrl: `http://${'a'.repeat(56)}.onion` },
+    }),
+  )
   tor = cleanup.use(await socksProxy(Number(new URL(owner.url).port)))
-  bob = cleanup.use(await peerNode('bob', { relays: [membersRelay.address] }))
-  carol = cleanup.use(await peerNode('carol', { torSocks: tor.address }))
-  dan = cleanup.use(await peerNode('dan'))
+  bob = cleanup.use(await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [membersRelay.address] } }))
+  carol = cleanup.use(await socialNode({ handle: 'carol', settings: { ...peerSettings, torSocks: tor.address } }))
+  dan = cleanup.use(await socialNode({ handle: 'dan', settings: peerSettings }))
   circle = (await owner.call('circles.create', { name: 'Team' })).id
   await join(bob)
 

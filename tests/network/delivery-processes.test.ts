@@ -2,33 +2,15 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { socketOf } from '../kit/nodes/socket-path.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 
-async function nodeProcess(handle: string) {
-  const machine = await newMachine()
-  let serving = await machine.serve(['--allow-loopback-peers'])
-  const { port, host } = new URL(serving.origin)
-  const { call } = socketClient(socketOf(machine), undefined)
-  await call('profile.set', { handle })
-  return {
-    machine,
-    host,
-    call,
-    output: () => serving.output(),
-    pending: async () => (await call('delivery.status', {})).pending,
-    kill: () => serving.kill(),
-    async start() {
-      serving = await machine.serve(['--allow-loopback-peers', '--port', port])
-    },
-  }
-}
-let alice: Awaited<ReturnType<typeof nodeProcess>>
-let bob: typeof alice
+const pendingOf = async ({ call }: ProcessNode) => (await call('delivery.status', {})).pending
+let alice: ProcessNode
+let bob: ProcessNode
 beforeAll(async () => {
-  ;[alice, bob] = await Promise.all([nodeProcess('alice'), nodeProcess('bob')])
+  ;[alice, bob] = await Promise.all([userOn(await newMachine(), 'alice'), userOn(await newMachine(), 'bob')])
 })
 afterAll(() => Promise.all([alice, bob].map(({ machine }) => machine[Symbol.asyncDispose]())))
 
@@ -38,7 +20,7 @@ it('loses no share and shows none twice when either node is killed', async () =>
     await bob.call('delivery.invite', {}),
   ]
   await bob.call('people.follow', { who: link })
-  await expect.poll(async () => (await bob.pending()) + (await alice.pending()), longPoll).toBe(0)
+  await expect.poll(async () => (await pendingOf(bob)) + (await pendingOf(alice)), longPoll).toBe(0)
   const { id: conversation } = await alice.call('library.capture', { text: 'How do tides work?' })
   const feed = async () => (await bob.call('feed.list', { limit: 100 })).items.map(({ id }) => id).sort()
   const shared: string[] = []
@@ -55,7 +37,7 @@ it('loses no share and shows none twice when either node is killed', async () =>
     await victim.kill()
     await victim.start()
     await alice.call('delivery.retry', {})
-    await expect.poll(alice.pending, longPoll).toBe(0)
+    await expect.poll(() => pendingOf(alice), longPoll).toBe(0)
     expect(await feed()).toEqual(shared.toSorted())
   }
   expect((await alice.machine.done(['delivery'])).stdout).toBe('0 pending, 0 failed\n')

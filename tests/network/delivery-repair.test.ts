@@ -8,8 +8,8 @@ import { systemClock } from '../../node-core/adapters/clock.ts'
 import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { backUp, recoverFromPhrase } from '../kit/nodes/restores.ts'
-import { type SocialOptions, settled } from '../kit/nodes/social-node.ts'
-import { type ChatNode, chatNode } from '../kit/social/chats.ts'
+import { type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { type ChatNode, withChats } from '../kit/social/chats.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 
 const HOUR = 3_600_000
@@ -67,7 +67,9 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     const relay = hasMailbox ? await loopbackRelay({ relayDirectory: true }) : undefined
     const settings = relay ? { ...peerSettings, relays: [relay.address], listed: true } : {}
     const nodes = await Promise.all(
-      handles.map((handle) => chatNode({ handle, settings, startWriter: inlineWriter(systemClock), ...options[handle] })),
+      handles.map((handle) =>
+        socialNode({ handle, settings, startWriter: inlineWriter(systemClock), ...options[handle] }).then(withChats),
+      ),
     )
     onTestFinished(async () => {
       await Promise.all(nodes.map((node) => node.close()))

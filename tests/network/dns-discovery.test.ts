@@ -4,12 +4,13 @@ import { type AddressInfo, createServer } from 'node:net'
 import { expect, it } from 'vitest'
 import { txtLookup } from '../../node-core/adapters/web/dns.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
-import { echo, messagingNode } from '../kit/social/messaging.ts'
+import { echo, withMessaging } from '../kit/social/messaging.ts'
 
 it('finds an account by its domain’s TXT record in dnsmasq', async (context) => {
   await requires(context, 'dnsmasq')
-  await using bob = await messagingNode({ handle: 'bob' })
+  await using bob = await socialNode({ handle: 'bob' }).then(withMessaging)
   const probe = createServer().listen(0, '127.0.0.1')
   await once(probe, 'listening')
   const { port } = probe.address() as AddressInfo
@@ -28,7 +29,7 @@ it('finds an account by its domain’s TXT record in dnsmasq', async (context) =
   const txt = txtLookup([`127.0.0.1:${port}`])
   await expect.poll(() => txt('_vivim_pds.bob.example'), longPoll).toHaveLength(2)
 
-  await using alice = await messagingNode({ handle: 'alice', outbound: { txt } })
+  await using alice = await socialNode({ handle: 'alice', outbound: { txt } }).then(withMessaging)
   expect(await alice.resolve('bob.example')).toEqual({ id: bob.did })
   expect(await alice.delivery.request(alice.did, bob.did, echo, 'found')).toBe('found')
   await expect(alice.resolve('nobody.example')).rejects.toMatchObject({ code: 'not-found' })

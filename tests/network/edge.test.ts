@@ -13,7 +13,6 @@ import { verifyDocument } from '../../node-core/network/delivery/index.ts'
 import { fakeClock } from '../kit/clock.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { serveRole } from '../kit/nodes/roles.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { eventually } from '../kit/social/federated.ts'
 import { publish } from '../kit/social/feed.ts'
@@ -48,7 +47,7 @@ async function read(url: string, init: RequestInit = {}) {
 
 it('an edge cache serves public posts and media while the origin is offline, but not a revoked post', async () => {
   await using machine = await newMachine()
-  const edge = await serveRole(machine, 'edge', ['--origin', alice.url])
+  const edge = await machine.serveRole('edge', ['--origin', alice.url])
   const revoked = await publish(alice, 'Withdrawn', { public: true }, { items })
   const kept = await publish(alice, 'Lasting <script>alert(1)</script>', { public: true }, { items })
   const linked = await publish(alice, 'Linked', { public: true }, { items })
@@ -87,7 +86,7 @@ it('an edge cache serves public posts and media while the origin is offline, but
 
 it('runs the edge and relay roles in one process, but refuses edge without --origin or combined with pds', async () => {
   await using machine = await newMachine()
-  const both = await serveRole(machine, 'relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
+  const both = await machine.serveRole('relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
   expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])
   expect((await machine.vivim(['serve', '--role', 'edge'])).stderr).toContain('--origin URL')
   expect((await machine.vivim(['serve', '--role', 'pds,edge', '--origin', alice.url])).stderr).toContain('no accounts')

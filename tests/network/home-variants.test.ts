@@ -4,8 +4,10 @@ import { beforeEach, expect, it, vi } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { newInternet } from '../kit/network/internet.ts'
-import { eventually, type NodeOnHost, nodeOn } from '../kit/network/peers.ts'
+import { eventually } from '../kit/network/peers.ts'
 import { publicNetwork } from '../kit/network/public-network.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
@@ -17,7 +19,7 @@ beforeEach(async (test) => {
 })
 const patiently = <T>(read: () => T) => expect.poll(read, { timeout: 150_000, interval: 300 })
 
-async function befriend(inviter: NodeOnHost, friend: NodeOnHost): Promise<string> {
+async function befriend(inviter: ProcessNode, friend: ProcessNode): Promise<string> {
   const { id: circle } = await inviter.call('circles.create', { name: `With ${friend.did.slice(-6)}` })
   const { link } = await inviter.call('invites.create', { circle })
   expect(link.length).toBeLessThanOrEqual(250)
@@ -26,7 +28,7 @@ async function befriend(inviter: NodeOnHost, friend: NodeOnHost): Promise<string
   return circle
 }
 /** Shares `count` items of 50 KB. */
-async function expectShare(author: NodeOnHost, reader: NodeOnHost, circle: string, count: number): Promise<void> {
+async function expectShare(author: ProcessNode, reader: ProcessNode, circle: string, count: number): Promise<void> {
   const words = () =>
     randomBytes(40_000)
       .toString('base64')
@@ -78,9 +80,9 @@ it('lets a public node act as relay and mailbox for its friends, but refuses som
   await using internet = newInternet()
   const flags = ['--network', 'internet']
   const host = internet.publicHost()
-  await using hal = await nodeOn(host, 'hal', flags)
-  await using ada = await nodeOn(internet.home('symmetric').host(), 'ada', flags)
-  await using bo = await nodeOn(internet.home('symmetric').host(), 'bo', flags)
+  await using hal = await userOn(await newMachine(host), 'hal', flags)
+  await using ada = await userOn(await newMachine(internet.home('symmetric').host()), 'ada', flags)
+  await using bo = await userOn(await newMachine(internet.home('symmetric').host()), 'bo', flags)
   for (const node of [ada, bo]) await befriend(hal, node)
   expect((await ada.call('help-offers.list', {})).items).toEqual([])
   await hal.machine.done(['connect', 'help', '--friends', 'on'])
@@ -104,7 +106,7 @@ it('lets a public node act as relay and mailbox for its friends, but refuses som
 
   // Following the helper is not enough: the helper must have chosen the person.
   const relays = (await ada.call('network.status', {})).relays.map(({ address }) => address)
-  await using eve = await nodeOn(internet.home().host(), 'eve', flags)
+  await using eve = await userOn(await newMachine(internet.home().host()), 'eve', flags)
   await eve.call('people.follow', { who: await hal.invite() })
   await eventually(() => eve.call('people.get', { person: hal.did })).toMatchObject({ following: 'accepted' })
   await eve.call('network.configure', { relays })
@@ -114,9 +116,14 @@ it('lets a public node act as relay and mailbox for its friends, but refuses som
 it('marks a node with a public IPv6 address as reachable only after another node has connected to that address', async () => {
   await using internet = newInternet()
   const host = internet.publicHost()
-  await using ada = await nodeOn(host, 'ada', ['--network', 'internet', '--p2p-listen', `/ip6/${host.address6}/tcp/4001`])
+  await using ada = await userOn(await newMachine(host), 'ada', [
+    '--network',
+    'internet',
+    '--p2p-listen',
+    `/ip6/${host.address6}/tcp/4001`,
+  ])
   expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: false })
-  await using bo = await nodeOn(internet.publicHost(), 'bo', ['--network', 'internet'])
+  await using bo = await userOn(await newMachine(internet.publicHost()), 'bo', ['--network', 'internet'])
   await befriend(ada, bo)
   expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: true })
 })
@@ -126,9 +133,9 @@ it('stops dialing LAN addresses from invites once the node hosts other users’ 
   const home = internet.home()
   // Without a mode there is no mDNS, so only the invite names the address.
   const flags = ['--p2p-listen', '/ip4/0.0.0.0/tcp/4001']
-  await using neighbour = await nodeOn(home.host(), 'neighbour', flags)
-  await using personal = await nodeOn(home.host(), 'personal', flags)
-  await using hosting = await nodeOn(home.host(), 'hosting', flags)
+  await using neighbour = await userOn(await newMachine(home.host()), 'neighbour', flags)
+  await using personal = await userOn(await newMachine(home.host()), 'personal', flags)
+  await using hosting = await userOn(await newMachine(home.host()), 'hosting', flags)
   const { code } = await hosting.call('hosting.create-invite', {})
   const { did } = await hosting.call('hosting.sign-up', { code, phrase: newPhrase(randomBytes) })
   const user = socketClient(socketOf(hosting.machine), did)

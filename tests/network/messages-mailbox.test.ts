@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 
 it('delivers chat messages through a relay’s mailboxes between nodes that are never online at the same time', async () => {
   await using relay = await loopbackRelay()
   const settings = { ...peerSettings, relays: [relay.address] }
-  await using ada = await chatNode({ handle: 'ada', settings })
-  await using bo = await chatNode({ handle: 'bo', settings })
+  await using ada = await socialNode({ handle: 'ada', settings }).then(withChats)
+  await using bo = await socialNode({ handle: 'bo', settings }).then(withChats)
   for (const node of [ada, bo])
     await expect.poll(async () => (await node.call('network.status', {})).relays, soon).toMatchObject([{ mailbox: true }])
   const who = await bo.invite()

@@ -10,8 +10,8 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
@@ -21,7 +21,7 @@ let bo: ChatNode
 /** A direct chat, a group that the account owns, and one that Bo owns. */
 let chats: string[]
 beforeAll(async () => {
-  ;[laptop, bo] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' })])
+  ;[laptop, bo] = await Promise.all([socialNode({ handle: 'ada' }).then(withChats), socialNode({ handle: 'bo' }).then(withChats)])
   const { pairing, link } = await laptop.call('pairings.create', {})
   const user = {
     wait: () => setTimeout(20),
@@ -29,7 +29,7 @@ beforeAll(async () => {
     onProgress() {},
     onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
   }
-  server = await chatNode({
+  server = await socialNode({
     prepare: (data, keychain) =>
       joinStore(
         data,
@@ -37,7 +37,7 @@ beforeAll(async () => {
         { ...machine, ...user, keychain },
         new AbortController().signal,
       ),
-  })
+  }).then(withChats)
   await befriend(laptop, bo)
   chats = [
     (await bo.call('chats.open', { who: laptop.did })).id,
@@ -80,7 +80,7 @@ it('backs up chat history without its encryption keys, and after a restore rejoi
   const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await server.stop()
-  await using cy = await chatNode({ handle: 'cy' })
+  await using cy = await socialNode({ handle: 'cy' }).then(withChats)
   await befriend(laptop, cy)
   const { id: shrinking } = await laptop.call('chats.create', { name: 'Shrinking', members: [cy.did] })
   await laptop.say(shrinking, 'before')
@@ -99,7 +99,7 @@ it('backs up chat history without its encryption keys, and after a restore rejoi
   await laptop.stop()
   for (const chat of chats) await bo.say(chat, 'in flight')
 
-  await using restored = await chatNode({
+  await using restored = await socialNode({
     async prepare(dataDirectory, keychain) {
       await restoreBackup(path, { ...machine, dataDirectory, keychain, phrase })
       const store = new Database(join(dataDirectory, 'store.db'))
@@ -107,7 +107,7 @@ it('backs up chat history without its encryption keys, and after a restore rejoi
       store.close()
       expect(rows).toEqual([])
     },
-  })
+  }).then(withChats)
   for (const chat of chats) await expect.poll(() => restored.texts(chat), soon).toEqual(await bo.texts(chat))
   await exchange(restored, bo, 'back again')
   // The backup still lists Cy, whose node knows better.

@@ -4,7 +4,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { newInternet } from '../kit/network/internet.ts'
-import { eventually, kuboOn, type NodeOnHost, nodeOn, relayOn, stunOn } from '../kit/network/peers.ts'
+import { eventually, kuboOn, relayOn, stunOn } from '../kit/network/peers.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
 vi.setConfig({ testTimeout: 240_000 })
@@ -13,10 +15,10 @@ beforeEach(async (test) => {
   await requires(test, 'nat')
 })
 
-const status = (node: NodeOnHost) => node.call('network.status', {})
-const feedText = async (node: NodeOnHost): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
+const status = (node: ProcessNode) => node.call('network.status', {})
+const feedText = async (node: ProcessNode): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
 
-async function formCircle(owner: NodeOnHost, member: NodeOnHost, who: string): Promise<string> {
+async function formCircle(owner: ProcessNode, member: ProcessNode, who: string): Promise<string> {
   const { id: circle } = await owner.call('circles.create', { name: 'Friends' })
   await owner.call('circles.invite', { circle, who })
   await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'invited' })
@@ -24,12 +26,12 @@ async function formCircle(owner: NodeOnHost, member: NodeOnHost, who: string): P
   await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'active' })
   return circle
 }
-async function share(author: NodeOnHost, circle: string, text: string): Promise<void> {
+async function share(author: ProcessNode, circle: string, text: string): Promise<void> {
   const { id } = await author.call('library.capture', { text })
   await author.call('shares.create', { items: [id], policy: { circles: [circle] } })
 }
 /** Large enough to need a blob stream and to fill the transport's window. */
-async function expectLargeShare(author: NodeOnHost, reader: NodeOnHost, circle: string): Promise<void> {
+async function expectLargeShare(author: ProcessNode, reader: ProcessNode, circle: string): Promise<void> {
   const words = (): string =>
     randomBytes(40_000)
       .toString('base64')
@@ -39,7 +41,7 @@ async function expectLargeShare(author: NodeOnHost, reader: NodeOnHost, circle: 
   const { id: post } = await author.call('shares.create', { items, policy: { circles: [circle] } })
   await eventually(async () => JSON.stringify(await reader.call('posts.open', { post })).length).toBeGreaterThan(1 << 20)
 }
-async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string): Promise<void> {
+async function expectSharing(author: ProcessNode, reader: ProcessNode, who: string): Promise<void> {
   const circle = await formCircle(author, reader, who)
   await share(author, circle, 'Sourdough needs patience')
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
@@ -52,8 +54,13 @@ it('connects two nodes behind NATs by relay and then directly, and stores messag
   await using relay = await relayOn(server, ['--stun-port', '3478'])
   expect(existsSync(join(relay.machine.data, 'store.db'))).toBe(false)
   // Alice has no relay. She learns Bob's from his invite link.
-  await using alice = await nodeOn(internet.home().host(), 'alice', ['--network', 'internet'])
-  await using bob = await nodeOn(internet.home().host(), 'bob', ['--network', 'internet', '--relay', relay.address])
+  await using alice = await userOn(await newMachine(internet.home().host()), 'alice', ['--network', 'internet'])
+  await using bob = await userOn(await newMachine(internet.home().host()), 'bob', [
+    '--network',
+    'internet',
+    '--relay',
+    relay.address,
+  ])
   await eventually(() => status(bob)).toMatchObject({ reachability: 'relay', relays: [{ mailbox: true }], diagnosis: [] })
   expect((await status(alice)).diagnosis[0]).toMatchObject({ code: 'not-reachable' })
 
@@ -75,8 +82,8 @@ it('keeps using the relay when both nodes are behind symmetric NATs', async () =
   stunOn(server)
   await using relay = await relayOn(server, ['--stun-port', '3478'])
   const args = ['--network', 'internet', '--relay', relay.address]
-  await using alice = await nodeOn(internet.home('symmetric').host(), 'alice', args)
-  await using bob = await nodeOn(internet.home('symmetric').host(), 'bob', args)
+  await using alice = await userOn(await newMachine(internet.home('symmetric').host()), 'alice', args)
+  await using bob = await userOn(await newMachine(internet.home('symmetric').host()), 'bob', args)
   await expectLargeShare(alice, bob, await formCircle(alice, bob, await bob.invite()))
   expect(await alice.peer(bob.peerId)).toMatchObject({ path: 'relay' })
   expect(await alice.stop()).toBe(0)
@@ -86,8 +93,8 @@ it('discovers another node on the LAN, but only after networking is turned on', 
   await using internet = newInternet()
   const home = internet.home()
   const laptop = home.host()
-  await using alice = await nodeOn(home.host(), 'alice', ['--network', 'lan'])
-  await using bob = await nodeOn(laptop, 'bob', [])
+  await using alice = await userOn(await newMachine(home.host()), 'alice', ['--network', 'lan'])
+  await using bob = await userOn(await newMachine(laptop), 'bob', [])
   expect(await status(bob)).toMatchObject({ mode: 'off', chosen: false })
   expect(laptop.sockets()).toEqual([])
 
@@ -112,7 +119,7 @@ it('connects a node to a relay through each of the relay’s seven IPv4 and IPv6
   const host = internet.publicHost()
   // The relay would otherwise dial back with a transport of its own choice.
   host.blockIncoming()
-  await using node = await nodeOn(host, 'alice', [])
+  await using node = await userOn(await newMachine(host), 'alice', [])
   expect(relay.addresses).toHaveLength(7)
   for (const address of relay.addresses) {
     await node.call('network.configure', { mode: 'internet', relays: [address] })
@@ -132,8 +139,8 @@ it('finds an account by its DID alone in a DHT of 20 nodes, and exchanges a shar
   const root = others.use(await relayOn(host, listen))
   const start = async (): Promise<string> => others.use(await relayOn(host, via(root.address))).address
   const [left, right] = await Promise.all([start(), start(), ...Array.from({ length: 15 }, start)])
-  await using alice = await nodeOn(host, 'alice', via(left))
-  await using bob = await nodeOn(host, 'bob', via(right))
+  await using alice = await userOn(await newMachine(host), 'alice', via(left))
+  await using bob = await userOn(await newMachine(host), 'bob', via(right))
   // The look-up fails until Alice's record has been published.
   await eventually(() => bob.call('people.follow', { who: alice.did })).toBeDefined()
   await expectSharing(bob, alice, alice.did)
@@ -144,8 +151,11 @@ it('uses an IPFS node (kubo) as a relay, and uses its DHT to find a contact whos
   await using internet = newInternet()
   await using kubo = await kuboOn(internet.publicHost())
   const ipfsBootstrap = [kubo.address]
-  await using alice = await nodeOn(internet.home().host(), 'alice', ['--network', 'internet'], { ipfsBootstrap, ipfs: true })
-  await using bob = await nodeOn(internet.home().host(), 'bob', ['--network', 'internet'], { ipfsBootstrap })
+  await using alice = await userOn(await newMachine(internet.home().host()), 'alice', ['--network', 'internet'], {
+    ipfsBootstrap,
+    ipfs: true,
+  })
+  await using bob = await userOn(await newMachine(internet.home().host()), 'bob', ['--network', 'internet'], { ipfsBootstrap })
   // The link holds only Bob's private address.
   const link = await bob.invite()
   expect(await status(bob)).toMatchObject({ peers: 0, reachability: 'lan' })

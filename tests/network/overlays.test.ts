@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { type Host, newInternet } from '../kit/network/internet.ts'
 import { i2pNetwork, torNetwork } from '../kit/network/overlays.ts'
-import { type NodeOnHost, nodeOn } from '../kit/network/peers.ts'
 import { run } from '../kit/network/public-web.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
 
@@ -16,13 +17,13 @@ beforeEach(async (test) => {
 })
 
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 180_000, interval: 1000 })
-const feedText = async (node: NodeOnHost): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
+const feedText = async (node: ProcessNode): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
 
-async function addressOf(node: NodeOnHost): Promise<string> {
+async function addressOf(node: ProcessNode): Promise<string> {
   await eventually(() => node.call('tunnel.status', {})).toMatchObject({ state: 'up', reachability: 'reachable' })
   return (await node.call('tunnel.status', {})).url ?? ''
 }
-async function expectSharing(author: NodeOnHost, reader: NodeOnHost, who: string): Promise<string> {
+async function expectSharing(author: ProcessNode, reader: ProcessNode, who: string): Promise<string> {
   await eventually(() => author.call('people.follow', { who })).toMatchObject({ id: reader.did })
   await reader.call('people.follow', { who: await author.invite() })
   const { id } = await author.call('library.capture', { text: 'Meet at the library' })
@@ -51,8 +52,8 @@ it('delivers a share between onion services, and in Tor-only mode sends no packe
   const leaked = await watchForLeaks(laptop, relays.address)
   // Without Tor-only mode, these settings would start mDNS, UPnP, WebRTC and a connection to a relay.
   const relay = `/ip4/${outsider.address}/tcp/4748/p2p/12D3KooW${'A'.repeat(44)}`
-  await using alice = await nodeOn(laptop, 'alice', ['--tor-only', '--network', 'internet', '--relay', relay])
-  await using bob = await nodeOn(internet.home().host(), 'bob', [])
+  await using alice = await userOn(await newMachine(laptop), 'alice', ['--tor-only', '--network', 'internet', '--relay', relay])
+  await using bob = await userOn(await newMachine(internet.home().host()), 'bob', [])
   for (const node of [alice, bob]) {
     await mkdir(join(node.machine.data, 'tunnel/tor'), { recursive: true, mode: 0o700 })
     await writeFile(join(node.machine.data, 'tunnel/tor/torrc'), `${tor.torrc}PidFile ${node.machine.folder}/tor.pid\n`)
@@ -88,7 +89,7 @@ it('delivers a share between onion services, and in Tor-only mode sends no packe
 it('keeps the same I2P address when its tunnel restarts, and routes requests for .i2p hosts through I2P', async (test) => {
   requiresPrograms(test, 'i2pd')
   await using internet = newInternet()
-  await using node = await nodeOn(internet.publicHost(), 'alice', [])
+  await using node = await userOn(await newMachine(internet.publicHost()), 'alice', [])
   const directory = join(node.machine.data, 'tunnel/i2p')
   await mkdir(directory, { recursive: true })
   await writeFile(join(directory, 'i2pd.conf'), 'netid = 77\n[reseed]\nthreshold = 0\nurls =\n')
@@ -111,9 +112,9 @@ if (soak)
     requiresPrograms(test, 'i2pd')
     await using internet = newInternet()
     await using i2p = await i2pNetwork(internet)
-    async function start(handle: string): Promise<NodeOnHost> {
+    async function start(handle: string): Promise<ProcessNode> {
       const host = internet.publicHost()
-      const node = await nodeOn(host, handle, [])
+      const node = await userOn(await newMachine(host), handle, [])
       await i2p.join(host, join(node.machine.data, 'tunnel/i2p'))
       await node.call('tunnel.up', { provider: 'i2p' })
       return node

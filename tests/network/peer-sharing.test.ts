@@ -8,16 +8,16 @@ import { shares } from '../../node-core/features/sharing/store.ts'
 import { fetchBlob } from '../../node-core/network/p2p/blob-stream.ts'
 import { barePeer } from '../kit/network/bare-peer.ts'
 import { eventually } from '../kit/network/peers.ts'
-import { peerNode } from '../kit/nodes/peer-nodes.ts'
-import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
+import { peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 let alice: SocialNode
 let bob: SocialNode
 let circle: string
 
 beforeAll(async () => {
-  alice = await peerNode('alice')
-  bob = await peerNode('bob')
+  alice = await socialNode({ handle: 'alice', settings: peerSettings })
+  bob = await socialNode({ handle: 'bob', settings: peerSettings })
   circle = (await alice.call('circles.create', { name: 'Friends' })).id
   await alice.call('circles.invite', { circle, who: await bob.invite() })
   await settled(alice, bob)

@@ -5,13 +5,15 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { targetOf } from '../../node-core/contract/multiaddr.ts'
 import { barePeer, LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newInternet } from '../kit/network/internet.ts'
-import { eventually, type NodeOnHost, nodeOn } from '../kit/network/peers.ts'
+import { eventually } from '../kit/network/peers.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { peerNode } from '../kit/nodes/peer-nodes.ts'
+import { peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
-async function join(machine: Machine, first: NodeOnHost, by: 'link' | 'peerLink'): Promise<void> {
+async function join(machine: Machine, first: ProcessNode, by: 'link' | 'peerLink'): Promise<void> {
   const offer = (await first.machine.done(['pair', '--json'])).json()
   const joining = machine.done(['device', 'add-node', offer[by]])
   const claimed = async (): Promise<string> => (await first.call('pairings.list', {})).items[0]?.device?.fingerprint ?? ''
@@ -27,7 +29,7 @@ it.for([
   await requires(test, 'network')
   await using internet = newInternet()
   const host = internet.publicHost()
-  await using first = await nodeOn(host, 'alice', ['--p2p-listen', '/ip4/127.0.0.1/tcp/4748'])
+  await using first = await userOn(await newMachine(host), 'alice', ['--p2p-listen', '/ip4/127.0.0.1/tcp/4748'])
   await using machine = await newMachine({ place: host.place })
   await join(machine, first, by)
   // The HTTP port changes at each start.
@@ -43,7 +45,7 @@ it.for([
 })
 
 it('answers 404 to non-sync routes such as /metrics over a libp2p sync stream, and 401 to an unauthenticated account request', async () => {
-  await using node = await peerNode('alice')
+  await using node = await socialNode({ handle: 'alice', settings: peerSettings })
   await using stranger = await barePeer()
   const [address = ''] = (await node.call('network.status', {})).addresses
   async function statusOf(path: string): Promise<string | undefined> {

@@ -2,7 +2,9 @@
 import { expect, it } from 'vitest'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
 import { newInternet } from '../kit/network/internet.ts'
-import { eventually, kuboOn, nodeOn } from '../kit/network/peers.ts'
+import { eventually, kuboOn } from '../kit/network/peers.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
 it('a paired browser reaches the node’s API through a WebTransport relay after the node’s HTTP port changes', async (test) => {
@@ -12,7 +14,9 @@ it('a paired browser reaches the node’s API through a WebTransport relay after
   const kubo = stack.use(await kuboOn(internet.publicHost(), ['udp/4001/quic-v1/webtransport']))
   // The node listens on TCP only, so the relay is the one address that a browser can dial.
   const host = internet.home().host()
-  const node = stack.use(await nodeOn(host, 'ada', ['--p2p-listen', `/ip4/${host.address}/tcp/0`, '--relay', kubo.address]))
+  const node = stack.use(
+    await userOn(await newMachine(host), 'ada', ['--p2p-listen', `/ip4/${host.address}/tcp/0`, '--relay', kubo.address]),
+  )
   const reserved = () =>
     eventually(async () => `${(await node.call('network.status', {})).addresses}`).toContain('/webtransport/')
   await reserved()

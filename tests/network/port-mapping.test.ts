@@ -3,7 +3,9 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { newInternet } from '../kit/network/internet.ts'
-import { eventually, nodeOn, upnpOn } from '../kit/network/peers.ts'
+import { eventually, upnpOn } from '../kit/network/peers.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
 import { sized, soak } from '../kit/soak.ts'
 
@@ -45,8 +47,8 @@ it.for([1, 2] as const)(
     const home = internet.home()
     const laptop = home.host()
     await using router = await upnpOn(home, version)
-    await using ada = await nodeOn(laptop, 'ada', ['--network', 'internet'])
-    await using bo = await nodeOn(internet.home().host(), 'bo', ['--network', 'internet'])
+    await using ada = await userOn(await newMachine(laptop), 'ada', ['--network', 'internet'])
+    await using bo = await userOn(await newMachine(internet.home().host()), 'bo', ['--network', 'internet'])
     const status = () => ada.call('network.status', {})
     await eventually(status).toMatchObject({ reachability: 'public', reach: 'internet' })
     expect(await bo.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })

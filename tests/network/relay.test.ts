@@ -13,8 +13,8 @@ import { sealMail } from '../../node-core/network/relay/mail-cipher.ts'
 import { collect, deposit, lookUp, register } from '../../node-core/network/relay/protocol.ts'
 import { type BarePeer, barePeer } from '../kit/network/bare-peer.ts'
 import { eventually } from '../kit/network/peers.ts'
-import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
-import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 const fromStart = { after: 0, done: [] }
 const relayOf = async (node: SocialNode) => (await node.call('network.status', {})).relays[0]
@@ -49,8 +49,8 @@ it('limits the bytes that a relay stores per sender, per mailbox and in total, a
 
 it('delivers every invitation to an offline node even when its relay mailbox fills up and the relay restarts', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
-  await using alice = await peerNode('alice')
-  await using bob = await peerNode('bob', { relays: [relay.address] })
+  await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
+  await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
   await using stranger = await barePeer()
   await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
   const who = await bob.invite()
@@ -82,7 +82,7 @@ it('delivers every invitation to an offline node even when its relay mailbox fil
 
 it('does not download a rejected message from the relay’s mailbox again each time a new one arrives', async () => {
   await using relay = await loopbackRelay()
-  await using bob = await peerNode('bob', { relays: [relay.address] })
+  await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
   await using stranger = await barePeer()
   await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
   const received: string[] = []
@@ -120,7 +120,7 @@ it('relays only for the peers on the access list, but lets anyone connect to tho
 
 it('lists an account in a relay’s directory only when the account’s own node asks to be listed', async () => {
   await using relay = await loopbackRelay({ relayDirectory: true })
-  await using alice = await peerNode('alice')
+  await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
   await using stranger = await barePeer()
   const listing = () => callRpc(stranger, relay.target, lookUp, alice.did)
   await expect(alice.call('network.configure', { relays: ['relay.example.org'] })).rejects.toMatchObject({ code: 'bad-request' })
@@ -142,8 +142,8 @@ it('lists an account in a relay’s directory only when the account’s own node
 
 it('keeps an account’s current DHT record when a peer writes an older one, an altered one or another account’s', async () => {
   await using relay = await loopbackRelay()
-  await using alice = await peerNode('alice')
-  await using mallory = await peerNode('mallory')
+  await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
+  await using mallory = await socialNode({ handle: 'mallory', settings: peerSettings })
   const cardOf = async (node: SocialNode): Promise<Buffer> => Buffer.from((await node.delivery.card(node.did)).bytes)
   const stale = await cardOf(alice)
   await alice.call('network.configure', { listed: true })
@@ -168,8 +168,14 @@ it('keeps an account’s current DHT record when a peer writes an older one, an 
 
 it('opens no connection when networking is off, and has the status “failed” when its listen address is in use', async () => {
   await using relay = await loopbackRelay()
-  await using off = await peerNode('alice', { network: 'off', relays: [relay.address], bootstrap: [relay.address] })
+  await using off = await socialNode({
+    handle: 'alice',
+    settings: { ...peerSettings, network: 'off', relays: [relay.address], bootstrap: [relay.address] },
+  })
   expect(await off.call('network.status', {})).toMatchObject({ state: 'off', chosen: true, peers: 0, addresses: [] })
-  await using blocked = await peerNode('bob', { p2pListen: [relay.address.replace(/\/p2p\/.*/, '')] })
+  await using blocked = await socialNode({
+    handle: 'bob',
+    settings: { ...peerSettings, p2pListen: [relay.address.replace(/\/p2p\/.*/, '')] },
+  })
   expect(await blocked.call('network.status', {})).toMatchObject({ state: 'failed', diagnosis: [{ code: 'start-failed' }] })
 })

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { releasedMachine } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -83,8 +83,8 @@ it.for(Object.entries(transports))(
   'follows, shares, replies, revokes and chats with a node of the last release over %s',
   async ([, flags], context) => {
     await requires(context, 'release')
-    await using old = await processNode(await releasedMachine(), 'old', flags)
-    await using current = await processNode(await newMachine(), 'current', flags)
+    await using old = await userOn(await releasedMachine(), 'old', flags)
+    await using current = await userOn(await newMachine(), 'current', flags)
 
     // The release must be able to read the invite that it is given.
     await old.call('people.follow', { who: await current.invite() })

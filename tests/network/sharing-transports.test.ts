@@ -1,7 +1,7 @@
 /** One journey through circles, consent, replies and withdrawal, on each transport. */
 import { expect, it } from 'vitest'
 import type { NodeClient } from '../../node-core/bin/client/client.ts'
-import { peerNode } from '../kit/nodes/peer-nodes.ts'
+import { peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 
 type Start = (handle: string, first: SocialNode | undefined) => Promise<[SocialNode, NodeClient]>
@@ -14,7 +14,7 @@ const transports: Record<string, Start> = {
     return [first, client]
   },
   https: async (handle) => alone(await socialNode({ handle })),
-  libp2p: async (handle) => alone(await peerNode(handle)),
+  libp2p: async (handle) => alone(await socialNode({ handle, settings: peerSettings })),
 }
 
 it.each(Object.entries(transports))(

@@ -16,7 +16,7 @@ import { callRpc, readFrame } from '../../node-core/network/p2p/index.ts'
 import { claimIngress, INGRESS_PROTOCOL, ingressHeader } from '../../node-core/network/relay/index.ts'
 import { barePeer } from '../kit/network/bare-peer.ts'
 import { eventually } from '../kit/network/peers.ts'
-import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -121,7 +121,10 @@ it('shows the reason in the tunnel status when the relay refuses the node or doe
   const ingress = { ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0 }
   await using closed = await loopbackRelay({ ...ingress, relayAllow: [`12D3KooW${'A'.repeat(44)}`] })
   await using plain = await loopbackRelay()
-  await using node = await peerNode('alice', { relays: [closed.address], acmeDirectory: 'https://127.0.0.1:1/unused' })
+  await using node = await socialNode({
+    handle: 'alice',
+    settings: { ...peerSettings, relays: [closed.address], acmeDirectory: 'https://127.0.0.1:1/unused' },
+  })
   const problem = async () => (await status(node)).problem?.text
   await node.call('tunnel.up', { provider: 'relay' })
   await eventually(problem).toContain('Send its operator your peer id')

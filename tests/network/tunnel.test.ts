@@ -3,8 +3,10 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { type Host, newInternet } from '../kit/network/internet.ts'
-import { eventually, type NodeOnHost, nodeOn, relayOn } from '../kit/network/peers.ts'
+import { eventually, relayOn } from '../kit/network/peers.ts'
 import { curl, publicWeb } from '../kit/network/public-web.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
 
 vi.setConfig({ testTimeout: 300_000 })
@@ -14,7 +16,7 @@ beforeEach(async (test) => {
   requiresPrograms(test, 'pebble', 'dnsmasq', 'caddy', 'curl', 'openssl')
 })
 
-const status = (node: NodeOnHost) => node.call('tunnel.status', {})
+const status = (node: ProcessNode) => node.call('tunnel.status', {})
 const httpStatus = (host: Host, ...args: string[]) => curl(host, '-o', '/dev/null', '-w', '%{http_code}', ...args)
 const serialAt = async (host: Host, url: string) =>
   /Serial Number:(\S+)/.exec(await curl(host, '-w', '%{certs}', `${url}/healthz`))?.[1] ?? expect.unreachable('no certificate')
@@ -27,7 +29,9 @@ it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs
   await using web = await publicWeb(internet, { 'relay.test': server, 'social.test': social })
   const visitor = web.connected(internet.publicHost())
   await using relay = await relayOn(server, ['--ingress-domain', 'relay.test'])
-  await using alice = await nodeOn(web.connected(internet.home().host()), 'alice', [], { acmeDirectory: web.acmeDirectory })
+  await using alice = await userOn(await newMachine(web.connected(internet.home().host())), 'alice', [], {
+    acmeDirectory: web.acmeDirectory,
+  })
 
   const up = await alice.machine.vivim(['tunnel', 'up', 'relay', '--relay', relay.address, '--json'])
   expect(up.json()).toMatchObject({ state: 'up', reachability: 'reachable', federating: true, traits: { readers: 'nobody' } })
@@ -92,7 +96,7 @@ it('tunnels through OpenSSH, with TLS terminated at the server’s proxy or at t
   const bin = await web.sshdOn(server)
   const laptop = web.connected(internet.home().host())
   const place = (line: readonly string[]) => laptop.place(['sh', '-c', 'PATH="$0:$PATH" exec "$@"', bin, ...line])
-  await using alice = await nodeOn({ ...laptop, place }, 'alice', [], { acmeDirectory: web.acmeDirectory })
+  await using alice = await userOn(await newMachine({ ...laptop, place }), 'alice', [], { acmeDirectory: web.acmeDirectory })
   const up = (...args: string[]) => alice.machine.vivim(['tunnel', 'up', 'ssh', ...args])
 
   const refused = await up('nobody@proxy.test', '--url', 'https://proxy.test')

@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto'
 import { expect, it } from 'vitest'
 import type { IceServer } from '../../node-core/contract/api/social/calls.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
-import { loopbackRelay, peerNode } from '../kit/nodes/peer-nodes.ts'
+import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 const turnSecret = 'a secret that only coturn and its relay know'
@@ -24,9 +24,9 @@ it('derives time-limited TURN credentials from the configuration, without naming
 })
 
 it('gets TURN credentials from a relay only when the node is one of the relay’s members', async () => {
-  await using member = await peerNode('member')
+  await using member = await socialNode({ handle: 'member', settings: peerSettings })
   await using relay = await loopbackRelay({ stunPort: 3478, turnSecret, relayAllow: [peerIdOf(member.context.instance.did)] })
-  await using stranger = await peerNode('stranger', { relays: [relay.address] })
+  await using stranger = await socialNode({ handle: 'stranger', settings: { ...peerSettings, relays: [relay.address] } })
   await member.call('network.configure', { relays: [relay.address] })
   const serversOf = async (node = member) => (await node.call('calls.ice-servers', {})).iceServers
   await expect

@@ -7,8 +7,9 @@ import { DAY, fromText, toCbor, toText } from '../../node-core/network/delivery/
 import { openReply, type Payload, sealEnvelope } from '../../node-core/network/delivery/wire/envelope.ts'
 import { addProof, type Signer } from '../../node-core/network/delivery/wire/proof.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { sized, testSeed } from '../kit/soak.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { echo, type MessagingNode, text, withMessaging } from '../kit/social/messaging.ts'
 import { newKey, stranger } from '../kit/social/strangers.ts'
 
 let node: MessagingNode
@@ -16,7 +17,7 @@ let web: StubHost
 const sender = stranger()
 beforeAll(async () => {
   web = await stubHost()
-  node = await messagingNode({ handle: 'bob', outbound: web.outbound })
+  node = await socialNode({ handle: 'bob', outbound: web.outbound }).then(withMessaging)
 })
 beforeEach(() => void node.received.splice(0))
 afterAll(async () => {

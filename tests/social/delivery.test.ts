@@ -2,13 +2,16 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { defineMessage, Parked } from '../../node-core/network/delivery/index.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { echo, type MessagingNode, text, withMessaging } from '../kit/social/messaging.ts'
 
 let alice: MessagingNode
 let bob: MessagingNode
 beforeAll(async () => {
-  ;[alice, bob] = await Promise.all([messagingNode({ handle: 'alice' }), messagingNode({ handle: 'bob' })])
+  ;[alice, bob] = await Promise.all([
+    socialNode({ handle: 'alice' }).then(withMessaging),
+    socialNode({ handle: 'bob' }).then(withMessaging),
+  ])
   await alice.resolve(await bob.invite())
 })
 beforeEach(() => {

@@ -4,7 +4,8 @@ import type { Contact } from '../../node-core/network/delivery/index.ts'
 import { toText } from '../../node-core/network/delivery/wire/encoding.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { echo, type MessagingNode, text, withMessaging } from '../kit/social/messaging.ts'
 import { stranger } from '../kit/social/strangers.ts'
 
 let node: MessagingNode
@@ -17,7 +18,7 @@ beforeAll(async () => {
     rateLimit: 3,
     trustedProxies: ['127.0.0.1'],
   }
-  node = await messagingNode({ handle: 'alice', outbound: web.outbound, settings })
+  node = await socialNode({ handle: 'alice', outbound: web.outbound, settings }).then(withMessaging)
 })
 beforeEach(() => {
   web.responses.clear()

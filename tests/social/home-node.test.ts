@@ -8,15 +8,15 @@ import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { echo, type MessagingNode, messagingNode, text } from '../kit/social/messaging.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { echo, type MessagingNode, text, withMessaging } from '../kit/social/messaging.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'server', kind: 'server' } } as const
 let laptop: MessagingNode
 let server: MessagingNode
 let bob: MessagingNode
 beforeAll(async () => {
-  ;[laptop, bob] = await Promise.all([messagingNode({}), messagingNode({ handle: 'bob' })])
+  ;[laptop, bob] = await Promise.all([socialNode().then(withMessaging), socialNode({ handle: 'bob' }).then(withMessaging)])
   const { pairing, link } = await laptop.call('pairings.create', {})
   const user = {
     wait: () => setTimeout(20),
@@ -24,7 +24,7 @@ beforeAll(async () => {
     onProgress() {},
     onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
   }
-  server = await messagingNode({
+  server = await socialNode({
     prepare: (data, keychain) =>
       joinStore(
         data,
@@ -32,7 +32,7 @@ beforeAll(async () => {
         { ...machine, ...user, keychain },
         new AbortController().signal,
       ),
-  })
+  }).then(withMessaging)
 })
 afterAll(() => Promise.all([laptop, server, bob].map((node) => node.close())))
 
@@ -114,9 +114,9 @@ it('sends only undelivered messages after a restore, and invalidates the lost no
   const { path } = await laptop.call('backups.create', { path: folder })
   await laptop.stop()
   await bob.start()
-  await using restored = await messagingNode({
+  await using restored = await socialNode({
     prepare: (dataDirectory, keychain) => restoreBackup(path, { ...machine, dataDirectory, keychain, phrase }),
-  })
+  }).then(withMessaging)
   await pointsAt(restored)
   await settled(restored)
   expect(bob.received).toEqual(['unsent'])

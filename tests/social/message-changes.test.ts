@@ -1,7 +1,8 @@
 /** Replies, reactions, edits and deletions between two nodes. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { messageRecords } from '../../node-core/features/messages/collections.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode
@@ -15,7 +16,7 @@ async function say(text: string) {
 }
 
 beforeAll(async () => {
-  ;[ada, bo] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' })])
+  ;[ada, bo] = await Promise.all([socialNode({ handle: 'ada' }).then(withChats), socialNode({ handle: 'bo' }).then(withChats)])
   await befriend(ada, bo)
   chat = (await ada.call('chats.open', { who: bo.did })).id
 })

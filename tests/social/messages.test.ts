@@ -7,14 +7,18 @@ import { messageRecords } from '../../node-core/features/messages/collections.ts
 import * as mls from '../../node-core/features/messages/mls.ts'
 import { createSessions } from '../../node-core/features/messages/sessions.ts'
 import { dataMessage, joinMessage, pieceRequest, updateMessage } from '../../node-core/features/messages/wire.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { befriend, type ChatNode, chatNode, soon } from '../kit/social/chats.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode
 let cy: ChatNode
 beforeAll(async () => {
-  ;[ada, bo, cy] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' }), chatNode({ handle: 'cy' })])
+  ;[ada, bo, cy] = await Promise.all([
+    socialNode({ handle: 'ada' }).then(withChats),
+    socialNode({ handle: 'bo' }).then(withChats),
+    socialNode({ handle: 'cy' }).then(withChats),
+  ])
 })
 afterEach(() => expect([ada, bo, cy].flatMap(({ errors }) => errors)).toEqual([]))
 afterAll(() => Promise.all([ada, bo, cy].map((node) => node.close())))

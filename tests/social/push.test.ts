@@ -3,7 +3,7 @@ import { createPublicKey, verify } from 'node:crypto'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { browserSession } from '../kit/nodes/browser-session.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
-import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
+import { befriend, type ChatNode, withChats } from '../kit/social/chats.ts'
 import { pushService } from '../kit/social/push-service.ts'
 import { sdpWith } from '../kit/social/realtime.ts'
 
@@ -26,7 +26,11 @@ async function say(text: string) {
 }
 
 beforeAll(async () => {
-  ;[ada, bo, service] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' }), pushService()])
+  ;[ada, bo, service] = await Promise.all([
+    socialNode({ handle: 'ada' }).then(withChats),
+    socialNode({ handle: 'bo' }).then(withChats),
+    pushService(),
+  ])
   await befriend(ada, bo)
   chat = (await ada.call('chats.open', { who: bo.did })).id
   await ada.say(chat, 'Hello')

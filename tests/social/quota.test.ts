@@ -4,12 +4,12 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { selectUsed } from '../../node-core/log/quota.ts'
 import { createParking, NO_ROOM, parkingLimits } from '../../node-core/network/delivery/parking.ts'
-import { type SocialNode, settled } from '../kit/nodes/social-node.ts'
-import { befriend, chatNode, soon } from '../kit/social/chats.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, soon, withChats } from '../kit/social/chats.ts'
 import { circleOf, feedIds, joinCircle, publish, replyTexts } from '../kit/social/feed.ts'
 import { newKey } from '../kit/social/strangers.ts'
 
-const all = await Promise.all(['ada', 'bo', 'cy', 'di'].map((handle) => chatNode({ handle })))
+const all = await Promise.all(['ada', 'bo', 'cy', 'di'].map((handle) => socialNode({ handle }).then(withChats)))
 const [ada, bo, cy, di] = all as [(typeof all)[0], (typeof all)[0], (typeof all)[0], (typeof all)[0]]
 beforeAll(async () => {
   await befriend(...all)

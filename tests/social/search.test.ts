@@ -1,14 +1,14 @@
 /** Search beyond the library. Bo follows Ada. */
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import type { SearchScope } from '../../node-core/contract/api/library/search.ts'
-import { settled } from '../kit/nodes/social-node.ts'
-import { befriend, type ChatNode, chatNode } from '../kit/social/chats.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { befriend, type ChatNode, withChats } from '../kit/social/chats.ts'
 
 let ada: ChatNode
 let bo: ChatNode
 let chat: string
 beforeAll(async () => {
-  ;[ada, bo] = await Promise.all([chatNode({ handle: 'ada' }), chatNode({ handle: 'bo' })])
+  ;[ada, bo] = await Promise.all([socialNode({ handle: 'ada' }).then(withChats), socialNode({ handle: 'bo' }).then(withChats)])
   await ada.call('profile.set', { handle: 'ada', name: 'Ada Lovelace' })
   await befriend(ada, bo)
   chat = (await ada.call('chats.open', { who: bo.did })).id

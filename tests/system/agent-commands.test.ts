@@ -6,14 +6,14 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js'
 import { expect, it } from 'vitest'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { processNode } from '../kit/nodes/process-node.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
 it('continues an imported text in Claude Code, shares that session, and lets the agent draft a share over MCP', {
   timeout: 180_000,
 }, async (context) => {
   await requires(context, 'posix')
-  await using node = await processNode(await newMachine(), 'ada')
+  await using node = await userOn(await newMachine(), 'ada')
   const { folder, environment, done, vivim } = node.machine
   expect((await vivim(['share', '--last', '--preview'])).stderr).toContain('No session of')
   await done(['import', '-'], { input: 'Walnuts ripen in October.' })

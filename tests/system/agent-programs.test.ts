@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { type ProcessNode, processNode } from '../kit/nodes/process-node.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { findProgram } from '../kit/programs.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
@@ -34,7 +34,7 @@ wire_api = "responses"
 }
 
 async function person(handle: string) {
-  const node = await processNode(await newMachine(), handle)
+  const node = await userOn(await newMachine(), handle)
   for (const [name, content] of Object.entries(settings)) {
     const path = join(node.machine.folder, 'home', name)
     await mkdir(dirname(path), { recursive: true })

@@ -7,7 +7,7 @@ import { afterAll, beforeEach, expect, it, vi } from 'vitest'
 import { wordsIn, writeExport } from '../kit/exports/written-exports.ts'
 import { addresses, type Network, newNetwork } from '../kit/network/network.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { processNode } from '../kit/nodes/process-node.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { hasWine, profile, startWindows, type Windows } from '../kit/nodes/wine.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
@@ -104,7 +104,7 @@ it('answers a Linux peer over TCP, WebSocket and WebRTC, and reports that QUIC i
 
 it('exchanges a post and a reply with a Linux node over libp2p', async () => {
   const machine = await newMachine({ place: (line) => network.at('phone', line) })
-  await using bo = await processNode(machine, 'bo', ['--network', 'lan'])
+  await using bo = await userOn(machine, 'bo', ['--network', 'lan'])
   await windows.vivim(['profile', 'set', '--handle', 'zoe'])
   await windows.vivim(['follow', await bo.invite()])
   await bo.call('people.follow', { who: (await ask('invite')).link })

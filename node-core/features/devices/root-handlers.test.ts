@@ -1,6 +1,6 @@
 /** The root key kept cold, and replaced after somebody stole it. */
 import { beforeEach, describe, expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { devices } from '../../contract/api/devices.ts'
@@ -176,7 +176,7 @@ describe('replacing an account’s root key', () => {
   }
 
   it('stops a second node from revoking devices with the old root key once that node has synced', async () => {
-    const second = await secondNode(store, 'second')
+    const second = await testStore({ replicaOf: store })
     const there = withMethods(second)
     const carried = async () => {
       const clock = Object.fromEntries(
@@ -220,7 +220,7 @@ describe('replacing an account’s root key', () => {
   })
 
   it('leaves two nodes with the same active and revoked devices after both replace the key while disconnected, then sync', async () => {
-    const second = await secondNode(store, 'second')
+    const second = await testStore({ replicaOf: store })
     const there = withMethods(second)
     const both = [store, second] as const
     const meet = async () => {
@@ -260,7 +260,7 @@ describe('replacing an account’s root key', () => {
 
   it('lets the user keep or discard what a revoked machine wrote after its revocation, when it rejoins with the recovery phrase', async () => {
     for (const vouches of [true, false]) {
-      const second = await secondNode(store, `revoked ${vouches}`)
+      const second = await testStore({ replicaOf: store, seed: `revoked ${vouches}` })
       const { device } = second.account
       const { seq, head: id } = (await second.reader.get<{ seq: number; head: Uint8Array }>(
         'SELECT seq, head FROM device WHERE did = ?',
@@ -282,7 +282,7 @@ describe('replacing an account’s root key', () => {
   })
 
   it('keeps the data of a machine left off the list of kept devices, once it rejoins with the recovery phrase', async () => {
-    const second = await secondNode(store, 'second')
+    const second = await testStore({ replicaOf: store })
     const talk = (key: string, text: string) => ({
       source: 'chatgpt' as const,
       key,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { endOfChain } from '../../log/forks.ts'
 import { phraseOf, rootKeyOf } from './accounts.ts'
@@ -10,7 +10,7 @@ it.each([true, false])(
   'lets the user choose during account recovery whether to keep a note written on a revoked device (keep: %s)',
   async (keep) => {
     await using home = await testStore()
-    await using laptop = await secondNode(home, 'laptop')
+    await using laptop = await testStore({ replicaOf: home, seed: 'laptop' })
     const old = laptop.account
     await home.writer.accept(1, await eventsOf(laptop), 'any')
     const revocation = { device: old.device, ...(await endOfChain(home.reader, 1, old.device)) }

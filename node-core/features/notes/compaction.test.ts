@@ -1,7 +1,6 @@
 /** Notes on devices that write, delete and tidy up without each other: whatever happened where, they end alike. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { sized } from '../../../tests/kit/soak.ts'
 import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -43,7 +42,7 @@ it('two nodes end with the same notes and valid logs after any sequence of edits
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 24 }), async (steps) => {
       const first = await testStore({ seed: 'one' })
       await first.call('notes.create', { text: 'begin' })
-      const second = await secondNode(first, 'two', first.clock)
+      const second = await testStore({ replicaOf: first, seed: 'two' })
       const stores = [first, second] as const
       for (const one of steps) {
         first.clock.advance(1000)

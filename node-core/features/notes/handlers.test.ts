@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../contract/ids.ts'
@@ -54,7 +53,7 @@ describe('a note with a client-chosen id', () => {
 
   it('merges into one text when it is created on two nodes', async () => {
     const first = await testStore({ seed: 'one' })
-    const second = await secondNode(first, 'two', first.clock)
+    const second = await testStore({ replicaOf: first, seed: 'two' })
     for (const store of [first, second]) await store.call('notes.create', { id, text: 'Ask the baker' })
     await second.call('notes.update', { note: id, text: 'Ask the baker twice' })
     for (let n = 0; n < 2; n++)

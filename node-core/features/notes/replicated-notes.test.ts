@@ -1,7 +1,6 @@
 /** A note that is open at several nodes of one person, over real sockets. Time stands still but where it is moved. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { timers } from '../../../tests/kit/clock.ts'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { callOf, notePage, settled } from '../../../tests/kit/sync/note-pages.ts'
@@ -108,7 +107,7 @@ async function openNodes(count: number) {
   const first = await testStore()
   const note = (await first.call('notes.create', { text: 'bread' })).id
   const stores = [first]
-  for (let n = 1; n < count; n++) stores.push(await secondNode(first, `node ${n}`))
+  for (let n = 1; n < count; n++) stores.push(await testStore({ replicaOf: first, seed: `node ${n}` }))
   const nodes: Node[] = []
   for (const [n, store] of stores.entries()) nodes.push(await openNode(store, `node ${n}`))
   return { note, nodes }

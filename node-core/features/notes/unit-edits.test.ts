@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import type { ConversationId, UnitId } from '../../contract/ids.ts'
@@ -52,7 +51,7 @@ describe('the user’s edit of a block of an imported message', () => {
   it('merges into one text when two devices start it independently', async () => {
     const first = await testStore({ seed: 'one' })
     await first.import([talk('Use less yeast.')])
-    const second = await secondNode(first, 'two', first.clock)
+    const second = await testStore({ replicaOf: first, seed: 'two' })
     const { unit } = await opened(first)
     const one = await first.call('units.edit', { unit, text: 'Now: Use less yeast.' })
     const two = await second.call('units.edit', { unit, text: 'Use less yeast. Really.' })

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { backfillerOf, fillOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
@@ -171,7 +171,7 @@ it('commits SQL statements and records of one update atomically, storing no reco
 
 it('merges two nodes’ concurrent writes to a record into one value, and lets a later write replace it', async () => {
   await using a = await testStore()
-  await using b = await secondNode(a, 'b')
+  await using b = await testStore({ replicaOf: a, seed: 'b' })
   await set(a, 'k', 1)
   await set(b, 'k', 2)
   await sync(a, b)
@@ -188,7 +188,7 @@ it('converges on the same records in any sync order, also after either node rebu
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
       await using a = await testStore()
-      await using b = await secondNode(a, 'b')
+      await using b = await testStore({ replicaOf: a, seed: 'b' })
       for (const [who, key, n] of steps) await (who === 'sync' ? sync(a, b) : set(who === 'a' ? a : b, key, n))
       await sync(a, b)
       await a.writer.rebuild(1, 'records', true)
@@ -202,7 +202,7 @@ it('converges on the same records in any sync order, also after either node rebu
 
 it('keeps and syncs a file until the last record that references it is deleted', async () => {
   await using a = await testStore()
-  await using b = await secondNode(a, 'b')
+  await using b = await testStore({ replicaOf: a, seed: 'b' })
   const { id: blob } = await a.blobs.put(a.account.did, Readable.from([Buffer.from('avatar')]))
   for (const key of ['x', 'y']) await recordsOf(a).update((batch) => batch.put(limits, key, { n: 1, blob }))
   await set(a, 'x', null)

@@ -4,8 +4,8 @@
  */
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { idsOf } from '../../../tests/kit/sync/sync-simulator.ts'
@@ -26,7 +26,7 @@ let second: TestStore
 let other: Other
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
   other = await otherDevice(first, 1)
   for (const store of [first, second]) await store.writer.accept(1, [other.grant], 'any')
 })
@@ -246,7 +246,7 @@ it('rejects an event that reuses a device’s sequence number with different con
 })
 
 it('refuses further writes on two copies of a store after both have written different events with one key and then synced', async () => {
-  const copy = await secondNode(first, 'second')
+  const copy = await testStore({ replicaOf: first })
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [
       { type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }] },

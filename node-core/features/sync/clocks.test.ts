@@ -1,7 +1,6 @@
 /** A node whose clock was ahead for a while, and the others of its account, whose clocks were right. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
@@ -16,7 +15,7 @@ let first: TestStore
 let second: TestStore
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second', fakeClock())
+  second = await testStore({ replicaOf: first, clock: fakeClock() })
 })
 afterEach(async () => {
   await first[Symbol.asyncDispose]()

@@ -2,8 +2,8 @@
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { backfillerOf, fillOf, handlersOf, outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
@@ -25,7 +25,7 @@ let first: TestStore
 let second: TestStore
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
 })
 afterEach(async () => {
   await first[Symbol.asyncDispose]()

@@ -1,6 +1,5 @@
 /** Two nodes that follow each other live, over real sockets. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
@@ -24,7 +23,7 @@ let second: TestStore
 let node: Awaited<ReturnType<typeof liveServer>>
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
   node = await liveServer(first)
 })
 afterEach(async () => {

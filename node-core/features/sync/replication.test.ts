@@ -1,6 +1,5 @@
 /** Replication under the work policy: pausing and catching up. In one process, without sockets. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { backfillerOf, clocksOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -14,7 +13,7 @@ let second: TestStore
 let following: Replication | undefined
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
 })
 afterEach(async () => {
   await following?.close()

@@ -2,7 +2,6 @@
 import { decode, encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
@@ -114,7 +113,7 @@ describe('a sync limited to selected conversations', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { minLength: 4, maxLength: 14 }), async (actions) => {
         await using first = await testStore()
-        await using second = await secondNode(first, 'second')
+        await using second = await testStore({ replicaOf: first })
         const there = new Set<number>()
         for (const [n, step] of actions.entries()) {
           if (step.do === 'import') {

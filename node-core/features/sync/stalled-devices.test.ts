@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { backfillerOf, clocksOf, outboundOf, rootOf, scopesOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { syncHandlers } from './handlers.ts'
@@ -8,7 +7,7 @@ import { createStalledDevices } from './stalled-devices.ts'
 
 it('marks a device as stalled after it rejects a newer release’s events in four syncs, and clears that once it accepts them', async () => {
   await using host = await testStore()
-  await using old = await secondNode(host, 'old')
+  await using old = await testStore({ replicaOf: host, seed: 'old' })
   const stalled = createStalledDevices()
   const handlers = syncHandlers({
     reader: host.reader,

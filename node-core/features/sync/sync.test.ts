@@ -3,8 +3,8 @@ import { setImmediate } from 'node:timers/promises'
 import { decode, encode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { handlersOf, outboundOf, rootOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
@@ -20,7 +20,7 @@ let first: TestStore
 let second: TestStore
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
 })
 afterEach(async () => {
   await first[Symbol.asyncDispose]()

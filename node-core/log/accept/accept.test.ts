@@ -1,6 +1,6 @@
 /** Events of other devices: everything that a forger, a broken copy or a bad network may send. */
 import { beforeEach, describe, expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { type MadeEvent, otherDevice } from '../../../tests/kit/sync/other-device.ts'
 import { limits } from '../encoding/envelope.ts'
@@ -194,7 +194,7 @@ describe('accepting events from another device', () => {
     expect(await shown()).toBe(1)
     expect(await problems()).toEqual([])
     // A node that accepted the event before the revocation applies it until the revocation arrives.
-    const second = await secondNode(await testStore({ seed: 1 }), 'second')
+    const second = await testStore({ replicaOf: await testStore({ seed: 1 }) })
     const held = await eventsOf(store)
     const order = [...held.filter(({ envelope: bytes }) => !Buffer.from(bytes).includes('device.revoked')), ...held]
     const answers = await second.writer.accept(1, order, 'none')
@@ -231,7 +231,7 @@ describe('a copy of a store whose original kept writing', () => {
     ])
   /** Two stores with one device key, and the same events. */
   const twins = async () => {
-    const [second, copy] = [await secondNode(store, 'second'), await secondNode(store, 'second')]
+    const [second, copy] = [await testStore({ replicaOf: store }), await testStore({ replicaOf: store })]
     expect(copy.account.device).toBe(second.account.device)
     const held = await eventsOf(second)
     expect(await eventsOf(copy)).toEqual(held)

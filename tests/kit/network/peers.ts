@@ -8,11 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect } from 'vitest'
-import { changeSettings } from '../../../node-core/bin/change-settings.ts'
-import { socketClient } from '../../../node-core/bin/client/socket.ts'
-import type { Settings } from '../../../node-core/config.ts'
 import { newMachine } from '../nodes/machine.ts'
-import { socketOf } from '../nodes/socket-path.ts'
 import { type Home, type Host, kuboProgram } from './internet.ts'
 
 export const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 200 })
@@ -29,36 +25,6 @@ const printed = (child: ChildProcess, pattern: RegExp): Promise<string> =>
       })
     child.once('close', (code) => reject(new Error(`The program ended with ${code}:\n${output}`)))
   })
-
-export type NodeOnHost = Awaited<ReturnType<typeof nodeOn>>
-
-/** Runs `vivim serve` with a profile. `call` uses the local socket, which is reachable from outside the namespace. */
-export async function nodeOn(host: Host, handle: string, args: readonly string[], settings: Partial<Settings> = {}) {
-  const machine = await newMachine({ place: host.place })
-  await changeSettings(machine.data, settings)
-  let serving = await machine.serve(args)
-  const { call } = socketClient(socketOf(machine), undefined)
-  await call('profile.set', { handle })
-  return {
-    machine,
-    call,
-    did: (await call('account.get', {})).did,
-    peerId: (await call('network.status', {})).peerId,
-    invite: async () => (await call('delivery.invite', {})).link,
-    peer: async (id: string) => (await call('network.peers', {})).items.find((peer) => peer.id === id),
-    output: () => serving.output(),
-    stop: () => serving.stop(),
-    kill: () => serving.kill(),
-    async start(): Promise<void> {
-      serving = await machine.serve(args)
-    },
-    async [Symbol.asyncDispose]() {
-      await machine[Symbol.asyncDispose]()
-      const { exitCode, signalCode } = serving.child
-      if (exitCode !== 0) expect.soft(exitCode ?? signalCode, `${handle} crashed:\n${serving.output()}`).toBe(0)
-    },
-  }
-}
 
 /** Runs `vivim serve --role relay`. `address` is its IPv4 TCP address. */
 export async function relayOn(host: Host, args: readonly string[] = []) {

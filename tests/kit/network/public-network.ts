@@ -2,8 +2,10 @@
 import { randomBytes } from 'node:crypto'
 import { crc32, deflateSync } from 'node:zlib'
 import { overInternet } from '../../../node-core/contract/api/network.ts'
+import { newMachine } from '../nodes/machine.ts'
+import { type ProcessNode, userOn } from '../nodes/process-node.ts'
 import type { Host, Internet } from './internet.ts'
-import { eventually, kuboOn, type NodeOnHost, nodeOn, stunOn } from './peers.ts'
+import { eventually, kuboOn, stunOn } from './peers.ts'
 
 /** Runs kubo at its default relay limits. `settings` replace every public address. */
 export async function publicNetwork(internet: Internet, relays = 1) {
@@ -16,8 +18,8 @@ export async function publicNetwork(internet: Internet, relays = 1) {
     kubos,
     settings,
     /** A fresh node whose user has chosen “Connect over the internet”. */
-    async connected(host: Host, handle: string): Promise<NodeOnHost> {
-      const node = await nodeOn(host, handle, [], settings)
+    async connected(host: Host, handle: string): Promise<ProcessNode> {
+      const node = await userOn(await newMachine(host), handle, [], settings)
       await node.call('network.configure', overInternet)
       await eventually(() => node.call('network.status', {})).toMatchObject({ reach: 'internet' })
       return node

@@ -46,11 +46,21 @@ export interface Serving extends AsyncDisposable {
   kill(): Promise<void>
 }
 
+export interface ServedRole {
+  readonly url: string
+  /** The relay's multiaddrs. */
+  readonly addresses: readonly string[]
+  /** Everything that it printed, apart from the document with its own addresses. */
+  output(): string
+}
+
 export interface Machine extends AsyncDisposable {
   /** The folder that holds all of this machine's files. */
   readonly folder: string
   readonly data: string
   readonly passphraseFile: string
+  /** False if it runs another build's `program`. */
+  readonly current: boolean
   /** The variables that commands are run with. */
   readonly environment: Record<string, string>
   /** The full command line, with the machine's data directory and passphrase, for a caller that starts the process. */
@@ -63,6 +73,8 @@ export interface Machine extends AsyncDisposable {
   done(args: readonly string[], options?: RunOptions): Promise<CommandResult>
   /** Starts the node and waits for its link; `more` are further options of `vivim serve`. */
   serve(more?: readonly string[], options?: RunOptions): Promise<Serving>
+  /** Starts a relay or an edge, which has no account. It runs until the machine is disposed of. */
+  serveRole(roles: string, more?: readonly string[]): Promise<ServedRole>
 }
 
 export interface MachineOptions {
@@ -139,6 +151,7 @@ export async function newMachine({
     folder,
     data,
     passphraseFile,
+    current: program === currentProgram,
     environment,
     line,
     start,
@@ -176,6 +189,23 @@ export async function newMachine({
         kill: () => end('SIGKILL'),
         [Symbol.asyncDispose]: async () => void (await stop()),
       }
+    },
+    serveRole(roles, more = []) {
+      const child = start(['serve', '--role', roles, '--port', '0', '--json', ...more], undefined)
+      let stdout = ''
+      let stderr = ''
+      let ready = false
+      return new Promise((resolve, reject) => {
+        child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+        child.stdout.setEncoding('utf8').on('data', (text: string) => {
+          stdout += text
+          if (ready || !stdout.endsWith('}\n')) return
+          ready = true
+          resolve({ addresses: [], ...JSON.parse(stdout), output: () => stdout + stderr })
+          stdout = ''
+        })
+        child.once('close', (code) => reject(new Error(`It ended with ${code} before it was ready:\n${stdout}${stderr}`)))
+      })
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([...children].map((child) => ended(child, 'SIGTERM')))

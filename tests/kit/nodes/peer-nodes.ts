@@ -1,4 +1,4 @@
-/** In-process nodes and relays that reach each other only through libp2p on loopback. */
+/** Settings and a relay for in-process nodes that reach each other only through libp2p on loopback. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,12 +6,8 @@ import { startRelay } from '../../../node-core/app/network/relay.ts'
 import { readConfig, type Settings } from '../../../node-core/config.ts'
 import { targetOf } from '../../../node-core/contract/multiaddr.ts'
 import { LOOPBACK } from '../network/bare-peer.ts'
-import { type SocialNode, socialNode } from './social-node.ts'
 
 export const peerSettings = { allowLoopbackPeers: false, p2pListen: [LOOPBACK] }
-
-export const peerNode = (handle: string, settings: Partial<Settings> = {}): Promise<SocialNode> =>
-  socialNode({ handle, settings: { ...peerSettings, ...settings } })
 
 export async function loopbackRelay(settings: Partial<Settings> = {}) {
   const data = await mkdtemp(join(tmpdir(), 'vivim-relay-'))

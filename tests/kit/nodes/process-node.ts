@@ -1,18 +1,29 @@
-/** A node of any version in its own process. Responses are not validated, because an older node lacks newer fields. */
+/** A user with a profile on a machine's node, of any version. The local socket is reachable from outside a network namespace. */
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { buffer } from 'node:stream/consumers'
+import { expect } from 'vitest'
+import { changeSettings } from '../../../node-core/bin/change-settings.ts'
 import type { InputOf, Named, NodeClient, OutputOf } from '../../../node-core/bin/client/client.ts'
+import { socketClient } from '../../../node-core/bin/client/socket.ts'
+import type { Settings } from '../../../node-core/config.ts'
 import { type Api, api } from '../../../node-core/contract/api/index.ts'
 import { toRequest } from '../../../node-core/contract/http/request.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Machine } from './machine.ts'
 import { socketOf } from './socket-path.ts'
 
-export type ProcessNode = Awaited<ReturnType<typeof processNode>>
+const LOOPBACK_PEERS = '--allow-loopback-peers'
 
-/** Starts the machine's node and gives it a profile. Disposing of the node disposes of the machine. */
-export async function processNode(machine: Machine, handle: string, flags: readonly string[] = ['--allow-loopback-peers']) {
+export type ProcessNode = Awaited<ReturnType<typeof userOn>>
+
+/** Starts the machine's node and gives it a profile. Disposing of it disposes of the machine, and reports a crash. */
+export async function userOn(
+  machine: Machine,
+  handle: string,
+  flags: readonly string[] = [LOOPBACK_PEERS],
+  settings?: Partial<Settings>,
+) {
   async function send<Name extends keyof Api>(name: Name, input: InputOf<Name>, bytes?: Uint8Array): Promise<Buffer> {
     const { verb, target, body } = toRequest(api[name], input)
     const type = bytes ? 'application/octet-stream' : body && 'application/json'
@@ -23,27 +34,39 @@ export async function processNode(machine: Machine, handle: string, flags: reado
     if (response.statusCode < 300) return content
     throw Object.assign(new Error(`${handle}: ${name}: ${content}`), { code: JSON.parse(content.toString()).code })
   }
-  const call: NodeClient['call'] = async (name, input) => JSON.parse((await send(name, input)).toString())
+  // An older node lacks newer fields, so its responses are not validated.
+  const call: NodeClient['call'] = machine.current
+    ? socketClient(socketOf(machine), undefined).call
+    : async (name, input) => JSON.parse((await send(name, input)).toString())
 
+  if (settings) await changeSettings(machine.data, settings)
   let serving = await machine.serve(flags)
-  const { origin, port } = new URL(serving.origin)
+  const { origin, host, port } = new URL(serving.origin)
   const did = (await call('profile.set', { handle })).id as Did
   return {
     machine,
     did,
     origin,
+    host,
+    peerId: (await call('network.status', {})).peerId,
     call,
     upload: async <Name extends Named<'upload'>>(name: Name, input: InputOf<Name>, bytes: Uint8Array): Promise<OutputOf<Name>> =>
       JSON.parse((await send(name, input, bytes)).toString()),
     download: <Name extends Named<'download'>>(name: Name, input: InputOf<Name>): Promise<Buffer> => send(name, input),
     invite: async (): Promise<string> => (await call('delivery.invite', {})).link,
+    peer: async (id: string) => (await call('network.peers', {})).items.find((peer) => peer.id === id),
     output: (): string => serving.output(),
     pid: (): number => serving.child.pid ?? 0,
-    stop: (): Promise<unknown> => serving.stop(),
-    /** Starts the stopped node again, on the same port. */
+    stop: () => serving.stop(),
+    kill: () => serving.kill(),
+    /** Starts the stopped node again. It keeps its HTTP port if peers reach it there. */
     async start(): Promise<void> {
-      serving = await machine.serve([...flags, '--port', port])
+      serving = await machine.serve(flags.includes(LOOPBACK_PEERS) ? [...flags, '--port', port] : flags)
     },
-    [Symbol.asyncDispose]: async (): Promise<void> => await machine[Symbol.asyncDispose](),
+    async [Symbol.asyncDispose]() {
+      await machine[Symbol.asyncDispose]()
+      const { exitCode, signalCode } = serving.child
+      if (exitCode !== 0) expect.soft(exitCode ?? signalCode, `${handle} crashed:\n${serving.output()}`).toBe(0)
+    },
   }
 }

@@ -29,8 +29,6 @@ export interface SocialOptions {
   prepare?(data: string, keychain: Keychain): Promise<unknown>
   /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
   keychain?(data: string): Promise<Keychain>
-  /** Runs at every start, before the node listens. */
-  setup?(node: VivimNode): void
 }
 export type SocialNode = Awaited<ReturnType<typeof socialNode>>
 
@@ -47,7 +45,6 @@ export async function socialNode({
   startWriter,
   prepare,
   keychain: openKeychain,
-  setup,
 }: SocialOptions = {}) {
   const data = store ?? (await mkdtemp(join(tmpdir(), 'vivim-social-')))
   let keychain: Keychain = new MemoryKeychain()
@@ -56,6 +53,7 @@ export async function socialNode({
   const logger = { info() {}, error: (facts: object, message: string) => void errors.push({ message, ...facts }) }
   let url = 'http://127.0.0.1:0'
   let running = false
+  const setUps: ((node: VivimNode) => void)[] = []
 
   async function open(): Promise<VivimNode> {
     const config = readConfig({ data, port: new URL(url).port, allowLoopbackPeers: true, deviceName: 'test node', ...settings })
@@ -66,7 +64,7 @@ export async function socialNode({
       ...(startWriter && { startWriter }),
       outbound: { ...offline, ...outbound },
     })
-    setup?.(opened)
+    for (const setUp of setUps) setUp(opened)
     url = (await opened.listen()).url
     running = true
     return opened
@@ -111,6 +109,11 @@ export async function socialNode({
       return node.context
     },
     invite: async (): Promise<string> => (await call('delivery.invite', {})).link,
+    /** Runs `setUp` now, and at every later start before the node listens. */
+    onStart(setUp: (node: VivimNode) => void): void {
+      setUps.push(setUp)
+      setUp(node)
+    },
     /** Starts the stopped node again, on the same port. */
     async start(): Promise<void> {
       node = await open()

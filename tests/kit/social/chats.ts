@@ -1,22 +1,19 @@
-/** Nodes that chat, and record the MLS traffic that they receive. */
+/** Chat helpers for a running node, which also record the MLS traffic that it receives. */
 import { expect } from 'vitest'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { type Data, dataMessage, type Update, updateMessage } from '../../../node-core/features/messages/wire.ts'
 import type { MessageKind } from '../../../node-core/network/delivery/index.ts'
-import { type SocialOptions, socialNode } from '../nodes/social-node.ts'
+import type { SocialNode } from '../nodes/social-node.ts'
 
 export const soon = { timeout: 60_000, interval: 40 }
-export type ChatNode = Awaited<ReturnType<typeof chatNode>>
+export type ChatNode = ReturnType<typeof withChats>
 
-export async function chatNode(options: SocialOptions) {
+export function withChats(node: SocialNode) {
   const data: (Data & { from: Did })[] = []
   const updates: Update[] = []
-  const node = await socialNode({
-    ...options,
-    setup({ delivery }) {
-      delivery.on(dataMessage, ({ from, body }) => void data.push({ ...body, from: from as Did }))
-      delivery.on(updateMessage, ({ body }) => void updates.push(body))
-    },
+  node.onStart(({ delivery }) => {
+    delivery.on(dataMessage, ({ from, body }) => void data.push({ ...body, from: from as Did }))
+    delivery.on(updateMessage, ({ body }) => void updates.push(body))
   })
   const messages = async (chat?: string) => (await node.call('chats.messages', { chat, limit: 200 })).items.reverse()
   /** Empty while the chat is unknown. */

@@ -1,30 +1,27 @@
-/** Nodes with a minimal feature on top of delivery: it records the texts it receives and echoes requests. */
+/** Gives a running node a minimal feature on top of delivery: it records the texts it receives and echoes requests. */
 import { z } from 'zod'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import { defineMessage, defineRequest } from '../../../node-core/network/delivery/index.ts'
-import { type SocialOptions, socialNode } from '../nodes/social-node.ts'
+import type { SocialNode } from '../nodes/social-node.ts'
 
 export const text = defineMessage('test.text', z.string())
 export const echo = defineRequest('test.echo', z.string(), z.string())
-export type MessagingNode = Awaited<ReturnType<typeof messagingNode>>
+export type MessagingNode = ReturnType<typeof withMessaging>
 
-export async function messagingNode(options: SocialOptions) {
+export function withMessaging(node: SocialNode) {
   const received: string[] = []
   /** Texts whose handler fails once, with this error. */
   const failures = new Map<string, Error>()
-  const node = await socialNode({
-    ...options,
-    setup({ delivery }) {
-      delivery.on(text, ({ body }) => {
-        const failure = failures.get(body)
-        if (failures.delete(body)) throw failure
-        received.push(body)
-      })
-      delivery.answer(echo, ({ body }) => {
-        if (body === 'deny') throw new VivimError('forbidden', 'Not for you.')
-        return body
-      })
-    },
+  node.onStart(({ delivery }) => {
+    delivery.on(text, ({ body }) => {
+      const failure = failures.get(body)
+      if (failures.delete(body)) throw failure
+      received.push(body)
+    })
+    delivery.answer(echo, ({ body }) => {
+      if (body === 'deny') throw new VivimError('forbidden', 'Not for you.')
+      return body
+    })
   })
   return Object.assign(node, {
     received,

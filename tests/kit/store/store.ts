@@ -36,12 +36,15 @@ import type { RandomBytes } from '../../../node-core/ports/clock.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import type { Reader, Storage } from '../../../node-core/ports/storage.ts'
 import { type FakeClock, fakeClock, seededRandom } from '../clock.ts'
+import { type Original, replicaParts } from './replica.ts'
 
 const methods = { ...conversations, ...snippets, ...notes, ...search }
 type Methods = typeof methods
 
 export interface TestStoreOptions {
   seed?: number | string
+  /** Makes another device of this store's account, with a copy of its events. It shares that store's clock unless given one. */
+  replicaOf?: Original
   /** In memory unless given. Closed with the test store. */
   storage?: Storage
   /** A separate reader, for storage on disk. */
@@ -54,7 +57,8 @@ export interface TestStoreOptions {
 }
 
 /** Opens the store's accounts, or makes the first one. */
-export async function testStore(options: TestStoreOptions = {}) {
+export async function testStore({ replicaOf, ...given }: TestStoreOptions = {}) {
+  const options: TestStoreOptions = replicaOf ? await replicaParts(replicaOf, given.seed ?? 'second', given.clock) : given
   const random = options.random ?? seededRandom(options.seed ?? 1)
   const clock = options.clock ?? fakeClock()
   const storage = options.storage ?? (await openMemoryStorage({ migrations }))

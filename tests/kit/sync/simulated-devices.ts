@@ -5,7 +5,6 @@
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import type { Storage, Value } from '../../../node-core/ports/storage.ts'
 import { type FakeClock, fakeClock, seededRandom } from '../clock.ts'
-import { secondNode } from '../nodes/second-node.ts'
 import { type TestStore, testStore } from '../store/store.ts'
 
 /** The start time of every schedule. */
@@ -41,7 +40,7 @@ export async function simulatedDevices(size: number) {
   )
   const members: Member[] = []
   const all = [first]
-  for (let n = 1; n < size; n++) all.push(await secondNode(first, `family/${n}`, fakeClock(beginning)))
+  for (let n = 1; n < size; n++) all.push(await testStore({ replicaOf: first, seed: `family/${n}`, clock: fakeClock(beginning) }))
   for (const { storage, keychain } of all) members.push({ storage, keychain, restore: await snapshot(storage) })
   return {
     /** The first `count` devices in their initial state. `skew` is each one's clock error. */

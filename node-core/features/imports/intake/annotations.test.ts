@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { testStore } from '../../../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { Conversation } from '../../../contract/content.ts'
@@ -82,7 +81,7 @@ describe('the user’s titles, tags and notes in an imported export', () => {
 
   it('are not duplicated when two nodes each import the same export and then sync', async () => {
     const { store, id } = await opened()
-    const second = await secondNode(store, 'two', store.clock)
+    const second = await testStore({ replicaOf: store, seed: 'two' })
     const [unit] = (await store.call('conversations.units', { conversation: id, limit: 1 })).items
     if (!unit) throw new Error('no unit')
     const edits = { original: unit.text }

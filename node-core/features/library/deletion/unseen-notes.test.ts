@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { eventsOf, secondNode } from '../../../../tests/kit/nodes/second-node.ts'
+import { eventsOf } from '../../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { compactNotes } from '../../notes/index.ts'
 import { leftoverTombstones } from './leftover.ts'
@@ -17,7 +17,7 @@ it.each([false, true])(
     ])
     const target = deleting.idOf(conversation)
     const seen = await deleting.call('notes.create', { target, text: 'quince' })
-    await using writing = await secondNode(deleting, 'writing')
+    await using writing = await testStore({ replicaOf: deleting, seed: 'writing' })
     await deleting.call('conversations.delete', { conversation: target })
 
     await writing.call('notes.update', { note: seen.id, text: 'quince jam' })

@@ -1,6 +1,5 @@
 /** Whether a referenced file that is missing is reported as pending. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { fillOf, outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { BlobId } from '../../../contract/ids.ts'
@@ -13,7 +12,7 @@ let first: TestStore
 let second: TestStore
 beforeEach(async () => {
   first = await testStore()
-  second = await secondNode(first, 'second')
+  second = await testStore({ replicaOf: first })
 })
 afterEach(async () => {
   await first[Symbol.asyncDispose]()

@@ -2,7 +2,6 @@ import { hash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
-import { secondNode } from '../../../../tests/kit/nodes/second-node.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import { verifyLog } from '../../../log/verify.ts'
@@ -136,7 +135,7 @@ describe('a note of many edits', () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'a' })
     for (let n = 0; n < 40; n++) await first.call('notes.update', { note: note.id, text: `a${'b'.repeat(n + 1)}` })
-    const second = await secondNode(first, 'two', first.clock)
+    const second = await testStore({ replicaOf: first, seed: 'two' })
     await meet(second, first)
     await second.call('notes.update', { note: note.id, text: `here: a${'b'.repeat(40)}` })
     await compactNotes(
@@ -156,7 +155,7 @@ describe('a note of many edits', () => {
   it('has its content erased on both devices when one deletes it while the other edits it', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'secret' })
-    const second = await secondNode(first, 'two', first.clock)
+    const second = await testStore({ replicaOf: first, seed: 'two' })
     await meet(second, first)
     await second.call('notes.update', { note: note.id, text: 'secret and more' })
     await first.call('notes.delete', { note: note.id })

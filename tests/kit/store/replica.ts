@@ -1,4 +1,4 @@
-/** A second store of the same account, with the first one's events and its own device key. */
+/** Prepares a second store of the same account, with the first one's events and its own device key. */
 import { createSecretKey } from 'node:crypto'
 import { MemoryBlobs } from '../../../node-core/adapters/blobs-memory/blobs.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
@@ -12,13 +12,24 @@ import { x25519Of } from '../../../node-core/crypto/x25519.ts'
 import { dataKeysOf, phraseOf } from '../../../node-core/features/identity/accounts.ts'
 import { encodeBundle, keychainEntryName } from '../../../node-core/features/identity/bundle.ts'
 import { dataKeyKinds, newDataKey, openDataKeys } from '../../../node-core/features/identity/data-keys.ts'
+import type { OpenAccount } from '../../../node-core/features/identity/keyring.ts'
 import { readLogSnapshot, readMissingEvents } from '../../../node-core/features/sync/read.ts'
 import { digestOf } from '../../../node-core/log/encoding/cid.ts'
+import type { Keychain } from '../../../node-core/ports/keychain.ts'
+import type { Reader } from '../../../node-core/ports/storage.ts'
 import { type FakeClock, seededRandom } from '../clock.ts'
-import { type TestStore, testStore } from '../store/store.ts'
+
+/** The parts of a test store that a replica is made from. */
+export interface Original {
+  readonly account: OpenAccount
+  readonly clock: FakeClock
+  readonly keychain: Keychain
+  readonly keys: { readonly sealer: Parameters<typeof readMissingEvents>[1]['sealer'] }
+  readonly reader: Reader
+}
 
 /** The store's events that a vector clock does not cover, in wire format. */
-export async function eventsOf(store: TestStore, clock: Record<string, number> = {}) {
+export async function eventsOf(store: Original, clock: Record<string, number> = {}) {
   const events = []
   const known = { ...clock }
   for (let floor = 0; ; ) {
@@ -31,7 +42,7 @@ export async function eventsOf(store: TestStore, clock: Record<string, number> =
 }
 
 /** Copies all of the first store's events. Its recovery phrase must not have been confirmed yet. */
-export async function secondNode(first: TestStore, seed: string, clock: FakeClock = first.clock): Promise<TestStore> {
+export async function replicaParts(first: Original, seed: number | string, clock: FakeClock = first.clock) {
   const random = seededRandom(seed)
   const phrase = seedOf(await phraseOf({ keychain: first.keychain }, first.account.device))
   const root = deriveSeed(phrase, 'root')
@@ -88,5 +99,5 @@ export async function secondNode(first: TestStore, seed: string, clock: FakeCloc
   const outcomes = await writer.accept(1, await eventsOf(first), 'none')
   const refused = outcomes.find(({ code }) => code !== undefined)
   if (refused) throw new Error(`refused: ${refused.code} ${refused.detail ?? ''}`)
-  return testStore({ storage, keychain, blobs, clock, random })
+  return { storage, keychain, blobs, clock, random }
 }
