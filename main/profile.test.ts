@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
+import { testFolder } from '../tests/kit/cleanup.ts'
 import { separateProfile } from './profile.ts'
 
 it('moves Chromium’s “Local State” file from the data folder to a separate profile folder on macOS, but not on Linux', () => {
-  const parent = mkdtempSync(join(tmpdir(), 'vivim-profile-'))
-  onTestFinished(() => rmSync(parent, { recursive: true }))
+  const parent = testFolder()
   const library = join(parent, 'VIVIM')
   mkdirSync(library)
   for (const name of ['config.json', 'keychain.json', 'store.db', 'locks.json', 'Local State'])

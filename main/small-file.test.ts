@@ -1,16 +1,15 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { MemoryKeychain } from '../node-core/adapters/keychain-memory/keychain.ts'
+import { fileFolder } from '../tests/kit/cleanup.ts'
 import { createKeychainProxy } from './keys/keychain-proxy.ts'
 import { openEntryNames } from './keys/names.ts'
 import { createComputerSettings } from './lifetime/settings.ts'
 import { renameSync, replaceFileSync, writeSmallFile } from './small-file.ts'
 import { defaultWindowState, readWindows, writeWindows } from './windows/window-state.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-small-file-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 /** Nothing can be written here, not even by who may write everywhere. */
 const nowhere = join(folder, 'missing', 'state.json')
 

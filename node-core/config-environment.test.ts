@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../tests/kit/cleanup.ts'
 import { readConfig, settings, variableOf } from './config.ts'
 
-const data = mkdtempSync(join(tmpdir(), 'vivim-variables-'))
-afterAll(() => rmSync(data, { recursive: true }))
+const data = fileFolder()
 
 it('parses number, list, boolean and string settings from VIVIM_* environment variables', () => {
   const env = { VIVIM_PORT: '80', VIVIM_NAMES: 'a.example, b.example', VIVIM_LOG_REQUESTS: 'true', VIVIM_DEVICE_NAME: '42' }

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../tests/kit/cleanup.ts'
 import { readConfig, settingExpectations, settings, validateSetting } from './config.ts'
 
 let data: string
 beforeEach(() => {
-  data = mkdtempSync(join(tmpdir(), 'vivim-config-'))
+  data = testFolder()
 })
-afterEach(() => rmSync(data, { recursive: true, force: true }))
 const read = (given: object = {}) => readConfig({ data, ...given }, {})
 const write = (value: unknown) => writeFileSync(join(data, 'config.json'), JSON.stringify(value))
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
+import { codeOf } from '../tests/kit/error-code.ts'
 import { newDid } from '../tests/kit/nodes/http-server.ts'
-import { isVivimError } from './contract/errors.ts'
 import { defineMethods, Encoded, type SessionId } from './contract/method.ts'
 import { type Caller, createDispatch } from './dispatch.ts'
 
@@ -36,11 +36,6 @@ function dispatchTo(answer: unknown, checkOutputs: boolean) {
     { checkOutputs },
   )
 }
-const codeOf = async (work: Promise<unknown>): Promise<string> =>
-  work.then(
-    () => 'none',
-    (error: unknown) => (isVivimError(error) ? error.code : String(error)),
-  )
 
 describe('API call dispatch', () => {
   it('passes only authorized calls with valid input to the handler', async () => {

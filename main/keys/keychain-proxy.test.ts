@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { createKeychainProxy } from './keychain-proxy.ts'
 import { openEntryNames } from './names.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-server-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 let count = 0
 const newFile = () => join(folder, `${count++}.json`)
 const secret = Uint8Array.of(1, 2, 3)

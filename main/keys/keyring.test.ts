@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { superviseNode } from '../node/node-process.ts'
 import { createKeyring } from './index.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-keyring-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
 /** A keyring whose node is moved by hand; `touch`: the system's own question who is there. */

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { LockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
+import { testFolder } from '../../tests/kit/cleanup.ts'
 import { watchScreen } from './idle.ts'
 import { createLocks } from './locks.ts'
 import { persistLock } from './persist-lock.ts'
@@ -112,7 +111,7 @@ it('locks and unlocks the app’s windows with the system’s screen lock, and l
 })
 
 it('stays locked across an app restart after a manual or idle lock, unless startup asks for a passphrase anyway', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'vivim-lock-'))
+  const folder = testFolder()
   const begin = (asked = false) => {
     const { locks } = stage()
     persistLock(locks, join(folder, 'locked'), () => asked)
@@ -128,5 +127,4 @@ it('stays locked across an app restart after a manual or idle lock, unless start
   expect(begin().state.is).toBe('open')
   void begin().lockEverything()
   expect(begin().state.is).toBe('windows')
-  rmSync(folder, { recursive: true })
 })

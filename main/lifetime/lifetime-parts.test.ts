@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { requires } from '../../tests/kit/requires.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
@@ -11,8 +11,7 @@ import { withoutForeignAppImage } from './linux.ts'
 import { entryLogin, systemLogin } from './login.ts'
 import { createComputerSettings } from './settings.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-lifetime-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 
 describe('after the last window closes', () => {
   it('keeps the app running by default if it has a tray icon or runs on macOS, and otherwise asks whether to quit', () => {

@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { createComputerSettings } from './settings.ts'
 import { createWorkPolicyController, type SystemMonitor, workPolicyFor } from './work-policy.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-pace-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
 describe('the node’s background work level', () => {

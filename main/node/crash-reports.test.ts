@@ -1,11 +1,10 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { createCrashReports } from './crash-reports.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'vivim-crashes-'))
-afterAll(() => rmSync(root, { recursive: true }))
+const root = fileFolder()
 const about = { version: '1.2.3', system: 'linux x64' }
 const crash = {
   what: 'node',

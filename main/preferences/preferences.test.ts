@@ -1,17 +1,16 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
 import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
+import { testFolder } from '../../tests/kit/cleanup.ts'
 import { createPreferences } from './preferences.ts'
 
 let folder: string
 let path: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'vivim-preferences-'))
+  folder = testFolder()
   path = join(folder, 'preferences.json')
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const page = { senderFrame: null }
 
 it('writes saved preferences to preferences.json, and loads them back unchanged', () => {

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { saveRestartArguments, takeRestartArguments } from './restart.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-restart-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const path = join(folder, 'restart.json')
 const args = ['--data=/a b', '--hidden']
 const take = (now: number, own = ['--updated'], platform: NodeJS.Platform = 'linux') =>

@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { type Offer, UpdateRefused } from './release.ts'
 import { createUpdateSettings } from './settings.ts'
 import { createUpdates, type Engine } from './updates.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-updates-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const day = 24 * 60 * 60_000
 const offer: Offer = { version: '2.0.0', notes: 'new', file: { name: 'a', arch: 'x64', sha512: '', size: 1 } }
 const from = { sender: {} } as never

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { defaultWindowState, onScreen, pathOf, readWindows, writeWindows, zoomed } from './window-state.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-window-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const screen = { x: 0, y: 0, width: 1920, height: 1080 }
 
 it('saves each window’s position, size and URL path, and reads them back unchanged', () => {

@@ -1,16 +1,10 @@
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { diskError, makeFolder, replaceFile } from './durable-file.ts'
 
-let root: string
-beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'vivim-durable-'))
-})
-afterAll(async () => {
-  await rm(root, { recursive: true })
-})
+const root = fileFolder()
 
 describe('durable file writes', () => {
   it('replace a file atomically and leave no temporary file', async () => {

@@ -17,15 +17,12 @@ async function* pieces(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Arr
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
 }
 async function seal(bytes: Uint8Array, place = 'p', size = 50_000): Promise<Uint8Array> {
-  const parts: Uint8Array[] = []
-  for await (const part of sealFrames(pieces(bytes, size), { keys, random: randomBytes, place: () => place })) parts.push(part)
+  const parts = await Array.fromAsync(sealFrames(pieces(bytes, size), { keys, random: randomBytes, place: () => place }))
   return new Uint8Array(Buffer.concat(parts))
 }
 const openAll = async (sealed: Uint8Array, place = 'p'): Promise<Uint8Array> => {
   const reader = await FrameReader.open(inMemory(sealed), keys, place)
-  const parts: Uint8Array[] = []
-  for await (const part of reader.stream()) parts.push(part)
-  return new Uint8Array(Buffer.concat(parts))
+  return new Uint8Array(Buffer.concat(await Array.fromAsync(reader.stream())))
 }
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 const broken = { code: 'seal-broken' }

@@ -15,8 +15,7 @@ async function read(body: string | Uint8Array, { pieces = [7], wanted = () => tr
   const found: [string, string][] = []
   for await (const { name, bytes } of parseMultipart(cut(Buffer.from(body), pieces), boundary)) {
     if (!wanted()) continue
-    const all: Uint8Array[] = []
-    for await (const piece of bytes) all.push(piece)
+    const all = await Array.fromAsync(bytes)
     found.push([name, Buffer.concat(all).toString('latin1')])
   }
   return found

@@ -1,11 +1,12 @@
-import { mkdir, mkdtemp, rm, stat, symlink } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, stat, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { isVivimError, VivimError } from '../contract/errors.ts'
-import { readEvents, type StreamEvent, toRequest } from '../contract/http/request.ts'
+import { testFolder } from '../../tests/kit/cleanup.ts'
+import { codeOfSync } from '../../tests/kit/error-code.ts'
+import { VivimError } from '../contract/errors.ts'
+import { readEvents, toRequest } from '../contract/http/request.ts'
 import type { Method } from '../contract/method.ts'
 import { attachment } from './headers.ts'
 import { createHosts, isLoopbackAddress, localHosts } from './hosts.ts'
@@ -14,15 +15,6 @@ import { checkLocal, localAddress, prepareLocal } from './listeners/local.ts'
 import { errorLogFields, toVivimError } from './problems.ts'
 import { addressList, clientViewOf, isAddressRange } from './proxies.ts'
 import { rangeOf } from './ranges.ts'
-
-const codeOf = (work: () => unknown): string => {
-  try {
-    work()
-  } catch (error) {
-    return isVivimError(error) ? error.code : String(error)
-  }
-  return 'none'
-}
 
 describe('HTTP byte ranges', () => {
   it.each<[string | undefined, unknown]>([
@@ -44,8 +36,8 @@ describe('HTTP byte ranges', () => {
   })
   it('that select no byte of the file throw “range-not-satisfiable”', () => {
     for (const range of ['bytes=10-', 'bytes=10-12', 'bytes=-0'])
-      expect(codeOf(() => rangeOf(10, 'e', range, undefined))).toBe('range-not-satisfiable')
-    expect(codeOf(() => rangeOf(0, 'e', 'bytes=0-', undefined))).toBe('range-not-satisfiable')
+      expect(codeOfSync(() => rangeOf(10, 'e', range, undefined))).toBe('range-not-satisfiable')
+    expect(codeOfSync(() => rangeOf(0, 'e', 'bytes=0-', undefined))).toBe('range-not-satisfiable')
   })
   it('are ignored when If-Range does not match the file’s ETag', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
@@ -58,7 +50,7 @@ describe('HTTP byte ranges', () => {
         fc.option(fc.nat(120), { nil: undefined }),
         fc.option(fc.nat(120), { nil: undefined }),
         (size, first, last) => {
-          const code = codeOf(() => {
+          const code = codeOfSync(() => {
             const range = rangeOf(size, undefined, `bytes=${first ?? ''}-${last ?? ''}`, undefined)
             if (range) expect(range.start >= 0 && range.start < range.end && range.end <= size).toBe(true)
           })
@@ -90,7 +82,7 @@ describe('Host and Origin header checks', () => {
     ['localhost:4747', '', 'foreign-origin'],
     ['node.example.org', 'https://other.example:8443', 'foreign-origin'],
   ])('given Host %s and Origin %s, throw the error “%s” (“none” means accepted)', (host, origin, expected) => {
-    expect(codeOf(() => hosts.check(host, origin))).toBe(expected)
+    expect(codeOfSync(() => hosts.check(host, origin))).toBe(expected)
   })
   const wide = createHosts(4747, {
     names: ['proxy.example'],
@@ -122,13 +114,13 @@ describe('Host and Origin header checks', () => {
     ['proxy.example', 'https://proxy.example', true, 'none'],
     ['evil.example', 'https://evil.example', true, 'foreign-host'],
   ])('given Host %s and Origin %s (TLS: %s), throw the error “%s” (“none” means accepted)', (host, origin, secure, expected) => {
-    expect(codeOf(() => wide.check(host, origin, secure))).toBe(expected)
+    expect(codeOfSync(() => wide.check(host, origin, secure))).toBe(expected)
   })
   it('accept a Host with or without :443 on an HTTPS server at port 443, and reject another port', () => {
     const usual = createHosts(443, { names: [], host: '10.0.0.5' })
-    expect(codeOf(() => usual.check('10.0.0.5', 'https://10.0.0.5', true))).toBe('none')
-    expect(codeOf(() => usual.check('10.0.0.5:443', undefined, true))).toBe('none')
-    expect(codeOf(() => usual.check('10.0.0.5:80', undefined, true))).toBe('foreign-host')
+    expect(codeOfSync(() => usual.check('10.0.0.5', 'https://10.0.0.5', true))).toBe('none')
+    expect(codeOfSync(() => usual.check('10.0.0.5:443', undefined, true))).toBe('none')
+    expect(codeOfSync(() => usual.check('10.0.0.5:80', undefined, true))).toBe('foreign-host')
   })
   it('use X-Forwarded-Host and X-Forwarded-Proto only from trusted proxies', () => {
     const trusted = addressList(['10.0.0.0/8', '192.0.2.7', 'fd00::/8'])
@@ -150,9 +142,9 @@ describe('Host and Origin header checks', () => {
       expect(isAddressRange(bad), bad).toBe(false)
   })
   it('reject every browser origin on the local socket', () => {
-    expect(codeOf(() => localHosts.check('localhost', undefined))).toBe('none')
-    expect(codeOf(() => localHosts.check('localhost', 'http://localhost'))).toBe('foreign-origin')
-    expect(codeOf(() => localHosts.check('evil.example', undefined))).toBe('foreign-host')
+    expect(codeOfSync(() => localHosts.check('localhost', undefined))).toBe('none')
+    expect(codeOfSync(() => localHosts.check('localhost', 'http://localhost'))).toBe('foreign-origin')
+    expect(codeOfSync(() => localHosts.check('evil.example', undefined))).toBe('foreign-host')
   })
   it('treat 127.x.x.x, ::1 and IPv4-mapped 127.0.0.1 as loopback, and other addresses as remote', () => {
     for (const address of ['127.0.0.1', '127.9.9.9', '::1', '::ffff:127.0.0.1']) expect(isLoopbackAddress(address)).toBe(true)
@@ -196,8 +188,8 @@ describe('request inputs', () => {
     const merged = read(parts({ id: 'a' }, {}, body))
     expect(merged.id).toBe('a')
     expect(input.safeParse(merged).success).toBe(false)
-    expect(codeOf(() => read(parts({ id: 'a' }, {}, [1])))).toBe('bad-request')
-    expect(codeOf(() => read(parts({ id: 'a' }, { n: '1' }, {})))).toBe('bad-request')
+    expect(codeOfSync(() => read(parts({ id: 'a' }, {}, [1])))).toBe('bad-request')
+    expect(codeOfSync(() => read(parts({ id: 'a' }, { n: '1' }, {})))).toBe('bad-request')
   })
   it('that the client encodes in a GET or POST request are parsed back to the same values', () => {
     const value = fc.record(
@@ -238,8 +230,7 @@ describe('server-sent event streams', () => {
         async function* pieces() {
           for (const [index, start] of at.entries()) yield bytes.subarray(start, at[index + 1])
         }
-        const events: StreamEvent[] = []
-        for await (const event of readEvents(pieces())) events.push(event)
+        const events = await Array.fromAsync(readEvents(pieces()))
         expect(events).toEqual([
           { id: '7', event: 'changed', data: '{"a":\n"ä"}' },
           { event: 'message', data: 'x' },
@@ -292,18 +283,14 @@ describe.skipIf(process.platform === 'win32')('the local socket’s path', () =>
     expect(at(`/${'x'.repeat(200)}`)).toMatch(/^\/run\/user\/1\/vivim-[0-9a-f]{16}\/node\.sock$/)
   })
   it('is in an owner-only directory, and is refused when that directory is a symlink or open to other users', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'vivim-local-'))
-    try {
-      const address = join(directory, 'run', 'node.sock')
-      await prepareLocal(address)
-      expect((await stat(join(directory, 'run'))).mode & 0o777).toBe(0o700)
-      await mkdir(join(directory, 'open'), { mode: 0o755 })
-      await expect(checkLocal(join(directory, 'open', 'node.sock'))).rejects.toMatchObject({ code: 'forbidden' })
-      await symlink(join(directory, 'run'), join(directory, 'link'))
-      await expect(prepareLocal(join(directory, 'link', 'node.sock'))).rejects.toMatchObject({ code: 'forbidden' })
-      await expect(checkLocal(join(directory, 'none', 'node.sock'))).rejects.toMatchObject({ code: 'unavailable' })
-    } finally {
-      await rm(directory, { recursive: true })
-    }
+    const directory = testFolder()
+    const address = join(directory, 'run', 'node.sock')
+    await prepareLocal(address)
+    expect((await stat(join(directory, 'run'))).mode & 0o777).toBe(0o700)
+    await mkdir(join(directory, 'open'), { mode: 0o755 })
+    await expect(checkLocal(join(directory, 'open', 'node.sock'))).rejects.toMatchObject({ code: 'forbidden' })
+    await symlink(join(directory, 'run'), join(directory, 'link'))
+    await expect(prepareLocal(join(directory, 'link', 'node.sock'))).rejects.toMatchObject({ code: 'forbidden' })
+    await expect(checkLocal(join(directory, 'none', 'node.sock'))).rejects.toMatchObject({ code: 'unavailable' })
   })
 })

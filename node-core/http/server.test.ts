@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, stat, symlink, writeFile } from 'node:fs/promises'
 import { request as httpRequest } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../tests/kit/cleanup.ts'
 import { type HttpServer, type HttpServerOptions, startHttpServer } from '../../tests/kit/nodes/http-server.ts'
 import { didDocument, keysIn } from '../contract/did-document.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -74,45 +74,41 @@ describe('unknown API paths', () => {
 
 describe('the web UI', () => {
   it('is served from its folder, but not through symlinks, dotfiles or paths that leave the folder', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'vivim-page-'))
-    try {
-      await mkdir(join(directory, 'page', 'assets'), { recursive: true })
-      await writeFile(join(directory, 'secret.txt'), 'secret')
-      await writeFile(join(directory, 'page', 'index.html'), '<!doctype html>')
-      await writeFile(join(directory, 'page', '.hidden.txt'), 'secret')
-      await writeFile(join(directory, 'page', 'assets', 'a-1f.js'), '1')
-      await symlink(join(directory, 'secret.txt'), join(directory, 'page', 'link.txt'))
-      await open({ config: { page: join(directory, 'page') } })
-      for (const path of ['/', '/library/abc?q=words']) {
-        const { status, text, headers } = await server.ask(path)
-        expect({ status, text }).toEqual({ status: 200, text: '<!doctype html>' })
-        expect(headers).toMatchObject({
-          'cache-control': 'no-store',
-          'content-type': 'text/html; charset=utf-8',
-          'x-content-type-options': 'nosniff',
-        })
-        expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self';.*frame-ancestors 'none'$/)
-      }
-      expect((await server.ask('/assets/a-1f.js')).headers['cache-control']).toContain('immutable')
-      for (const path of [
-        '/../secret.txt',
-        '/%2e%2e/secret.txt',
-        '/..%2fsecret.txt',
-        '/.hidden.txt',
-        '/link.txt',
-        '/assets/none.js',
-        '/secret.exe',
-        '//etc/passwd.txt',
-      ]) {
-        const { status, text } = await server.ask(path)
-        expect({ path, status: status >= 400, text: text.includes('secret"') || text === 'secret' }).toEqual({
-          path,
-          status: true,
-          text: false,
-        })
-      }
-    } finally {
-      await rm(directory, { recursive: true })
+    const directory = testFolder()
+    await mkdir(join(directory, 'page', 'assets'), { recursive: true })
+    await writeFile(join(directory, 'secret.txt'), 'secret')
+    await writeFile(join(directory, 'page', 'index.html'), '<!doctype html>')
+    await writeFile(join(directory, 'page', '.hidden.txt'), 'secret')
+    await writeFile(join(directory, 'page', 'assets', 'a-1f.js'), '1')
+    await symlink(join(directory, 'secret.txt'), join(directory, 'page', 'link.txt'))
+    await open({ config: { page: join(directory, 'page') } })
+    for (const path of ['/', '/library/abc?q=words']) {
+      const { status, text, headers } = await server.ask(path)
+      expect({ status, text }).toEqual({ status: 200, text: '<!doctype html>' })
+      expect(headers).toMatchObject({
+        'cache-control': 'no-store',
+        'content-type': 'text/html; charset=utf-8',
+        'x-content-type-options': 'nosniff',
+      })
+      expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self';.*frame-ancestors 'none'$/)
+    }
+    expect((await server.ask('/assets/a-1f.js')).headers['cache-control']).toContain('immutable')
+    for (const path of [
+      '/../secret.txt',
+      '/%2e%2e/secret.txt',
+      '/..%2fsecret.txt',
+      '/.hidden.txt',
+      '/link.txt',
+      '/assets/none.js',
+      '/secret.exe',
+      '//etc/passwd.txt',
+    ]) {
+      const { status, text } = await server.ask(path)
+      expect({ path, status: status >= 400, text: text.includes('secret"') || text === 'secret' }).toEqual({
+        path,
+        status: true,
+        text: false,
+      })
     }
   })
 })

@@ -1,7 +1,8 @@
 import { createSecretKey } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
+import { testFolder } from '../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom } from '../../tests/kit/clock.ts'
-import { openStore, temporaryFolder } from '../../tests/kit/store/sqlite.ts'
+import { openStore } from '../../tests/kit/store/sqlite.ts'
 import { testStore } from '../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../adapters/keychain-memory/keychain.ts'
 import { openMemoryStorage } from '../adapters/storage-memory/storage.ts'
@@ -179,46 +180,42 @@ describe('appending to the event log', () => {
 
 describe('an event log on disk', () => {
   it('passes verification after a restart with the clock set back, and after the account is recovered as a new device', async () => {
-    const folder = temporaryFolder()
-    try {
-      const clock = fakeClock()
-      const first = await testStore({ storage: await openStore(folder.path), clock })
-      await first.import([{ source: 'chatgpt', key: 'a', title: 'One', messages: [] }])
-      const { keychain, blobs } = first
-      const phrase = await phraseOf({ keychain }, first.account.device)
-      await first[Symbol.asyncDispose]()
+    const folder = testFolder()
+    const clock = fakeClock()
+    const first = await testStore({ storage: await openStore(folder), clock })
+    await first.import([{ source: 'chatgpt', key: 'a', title: 'One', messages: [] }])
+    const { keychain, blobs } = first
+    const phrase = await phraseOf({ keychain }, first.account.device)
+    await first[Symbol.asyncDispose]()
 
-      clock.advance(-3_600_000)
-      const second = await testStore({ storage: await openStore(folder.path), clock, keychain, blobs, seed: 2 })
-      expect(second.account.did).toBe(first.account.did)
-      await second.import([{ source: 'chatgpt', key: 'b', title: 'Two', messages: [] }])
-      expect((await verifyLog(second.reader, second.account, second.keys.sealer, signal)).problems).toEqual([])
-      await second[Symbol.asyncDispose]()
+    clock.advance(-3_600_000)
+    const second = await testStore({ storage: await openStore(folder), clock, keychain, blobs, seed: 2 })
+    expect(second.account.did).toBe(first.account.did)
+    await second.import([{ source: 'chatgpt', key: 'b', title: 'Two', messages: [] }])
+    expect((await verifyLog(second.reader, second.account, second.keys.sealer, signal)).problems).toEqual([])
+    await second[Symbol.asyncDispose]()
 
-      const storage: Storage = await openStore(folder.path)
-      const third = await recovered(storage, phrase, clock)
-      expect(third.account.device).not.toBe(first.account.device)
-      await third.import([{ source: 'chatgpt', key: 'c', title: 'Three', messages: [] }])
-      const found = await verifyLog(third.reader, third.account, third.keys.sealer, signal)
-      expect(found.problems).toEqual([])
-      const rows = await third.reader.all<{ envelope: Uint8Array }>('SELECT envelope FROM event ORDER BY position')
-      const [grant, next] = rows
-        .map(({ envelope }) => parseEnvelope(envelope).envelope)
-        .filter(({ device }) => device === third.account.device)
-      // A node that lacks some of these events can authorize the device from its first one.
-      expect(grant).toMatchObject({ type: 'device.granted', deps: [] })
-      expect(next?.deps.map(({ device, seq }) => [device, seq]).sort()).toEqual(
-        [
-          [first.account.did, 1],
-          [first.account.device, 3],
-        ].sort(),
-      )
-      const listed = await third.call('conversations.list', {})
-      expect(listed.items.map(({ title }) => title).sort()).toEqual(['One', 'Three', 'Two'])
-      await third[Symbol.asyncDispose]()
-    } finally {
-      folder.remove()
-    }
+    const storage: Storage = await openStore(folder)
+    const third = await recovered(storage, phrase, clock)
+    expect(third.account.device).not.toBe(first.account.device)
+    await third.import([{ source: 'chatgpt', key: 'c', title: 'Three', messages: [] }])
+    const found = await verifyLog(third.reader, third.account, third.keys.sealer, signal)
+    expect(found.problems).toEqual([])
+    const rows = await third.reader.all<{ envelope: Uint8Array }>('SELECT envelope FROM event ORDER BY position')
+    const [grant, next] = rows
+      .map(({ envelope }) => parseEnvelope(envelope).envelope)
+      .filter(({ device }) => device === third.account.device)
+    // A node that lacks some of these events can authorize the device from its first one.
+    expect(grant).toMatchObject({ type: 'device.granted', deps: [] })
+    expect(next?.deps.map(({ device, seq }) => [device, seq]).sort()).toEqual(
+      [
+        [first.account.did, 1],
+        [first.account.device, 3],
+      ].sort(),
+    )
+    const listed = await third.call('conversations.list', {})
+    expect(listed.items.map(({ title }) => title).sort()).toEqual(['One', 'Three', 'Two'])
+    await third[Symbol.asyncDispose]()
   })
 })
 

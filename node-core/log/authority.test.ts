@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { codeOfSync } from '../../tests/kit/error-code.ts'
 import { keyOf, type Made, signedHistory, take, takeAll } from '../../tests/kit/sync/devices.ts'
-import { isVivimError } from '../contract/errors.ts'
 import { didOf } from '../crypto/ed25519.ts'
 import { cutoffOf, isEventValid, rootsOf } from './authority.ts'
 import type { Chains } from './chain.ts'
@@ -10,15 +10,6 @@ const [laptop, phone, tablet, thief] = [keyOf(2), keyOf(3), keyOf(4), keyOf(5)]
 const placeOf = ({ signed: { envelope, id } }: Made) => ({ device: envelope.device, seq: envelope.seq, id })
 const accepted = ({ authority }: Chains, events: readonly Made[]) =>
   events.map((event) => isEventValid(authority, placeOf(event)))
-const codeOf = (work: () => unknown): string | undefined => {
-  try {
-    work()
-  } catch (error) {
-    if (isVivimError(error)) return error.code
-    throw error
-  }
-  return undefined
-}
 /** The root granted the laptop, the laptop the phone. */
 function started() {
   const history = signedHistory()
@@ -55,13 +46,13 @@ describe('device authorizations (grants)', () => {
     const sound = { capabilities: ['read' as const], expires: 40_000 }
     const wrong = history.grantOf(phone, tablet, { ...sound, ...fields })
     const output = history.sign(phone, 'device.granted', wrong)
-    expect(codeOf(() => take(chains, output, false))).toBe('event-not-granted')
+    expect(codeOfSync(() => take(chains, output, false))).toBe('event-not-granted')
     const other = signedHistory()
     other.genesis()
     other.grant(other.root, laptop)
     other.grant(laptop, phone, { capabilities: ['read', 'write', 'grant'], expires: 50_000 })
     const right = other.sign(phone, 'device.granted', other.grantOf(phone, tablet, sound))
-    expect(codeOf(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBeUndefined()
+    expect(codeOfSync(() => take(takeAll(other.owner, other.made.slice(0, -1)).chains, right, false))).toBe('none')
   })
 
   it('are rejected when the issuing device has only read and write rights', () => {
@@ -69,19 +60,19 @@ describe('device authorizations (grants)', () => {
     history.grant(phone, tablet, { capabilities: ['read', 'write'] })
     const chains = history.chains()
     const [output, first] = history.grant(tablet, thief, { capabilities: ['read'] })
-    expect(codeOf(() => output && take(chains, output, false))).toBe('event-not-granted')
-    expect(codeOf(() => first && take(chains, first, false))).toBe('event-missing-cause')
+    expect(codeOfSync(() => output && take(chains, output, false))).toBe('event-not-granted')
+    expect(codeOfSync(() => first && take(chains, first, false))).toBe('event-missing-cause')
     const renamed = history.sign(keyOf(9), 'device.renamed', { device: didOf(phone), name: 'mine' })
-    expect(codeOf(() => take(chains, renamed, false))).toBe('event-not-granted')
+    expect(codeOfSync(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
   it('are rejected when their payload is malformed, as are revocations', () => {
     const history = started()
     const chains = history.chains()
-    expect(codeOf(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
+    expect(codeOfSync(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
     const again = started()
     const wrong = again.sign(laptop, 'device.revoked', { device: didOf(phone), seq: 0, id: new Uint8Array(32) })
-    expect(codeOf(() => take(started().chains(), wrong, false))).toBe('event-schema')
+    expect(codeOfSync(() => take(started().chains(), wrong, false))).toBe('event-schema')
   })
 })
 
@@ -95,13 +86,13 @@ describe('a device revocation', () => {
     const later = history.write(phone)
     const chains = takeAll(history.owner, history.made.slice(0, -1)).chains
     expect(accepted(chains, [kept, late, revoked])).toEqual([true, false, true])
-    expect(codeOf(() => take(chains, later, false))).toBe('event-revoked')
-    expect(codeOf(() => take(chains, later))).toBeUndefined()
+    expect(codeOfSync(() => take(chains, later, false))).toBe('event-revoked')
+    expect(codeOfSync(() => take(chains, later))).toBe('none')
     const without = takeAll(
       history.owner,
       history.made.filter((one) => one !== late && one !== later),
     ).chains
-    expect(codeOf(() => take(without, late, false))).toBe('event-revoked')
+    expect(codeOfSync(() => take(without, late, false))).toBe('event-revoked')
     expect(cutoffOf(without.authority, didOf(phone))).toEqual(cutoffOf(chains.authority, didOf(phone)))
   })
 
@@ -112,7 +103,7 @@ describe('a device revocation', () => {
     const cut = history.headOf(phone)
     expect(cutoffOf(chains.authority, didOf(phone))).toBeUndefined()
     take(chains, history.revoke(laptop, phone, cut), false)
-    expect(codeOf(() => take(chains, history.write(phone), false))).toBe('event-revoked')
+    expect(codeOfSync(() => take(chains, history.write(phone), false))).toBe('event-revoked')
   })
 
   it('uses the earliest of the cutoff sequence numbers when the same device is revoked several times', () => {
@@ -159,7 +150,7 @@ describe('a device revocation', () => {
     history.genesis()
     history.grant(history.root, laptop, { capabilities: ['read', 'write'] })
     const chains = takeAll(history.owner, history.made).chains
-    expect(codeOf(() => take(chains, history.revoke(laptop, phone, { seq: 0, id: null }), false))).toBe('event-not-granted')
+    expect(codeOfSync(() => take(chains, history.revoke(laptop, phone, { seq: 0, id: null }), false))).toBe('event-not-granted')
   })
 })
 
@@ -210,11 +201,11 @@ describe('a root key replacement', () => {
       history.succeed(1, history.root, keyOf(101), genesis, [], { root: didOf(keyOf(102)) }),
       history.succeed(1, history.root, keyOf(103), genesis, [], { account: didOf(laptop) }),
     ])
-      expect(codeOf(() => take(chains, wrong, false))).toBe('event-not-granted')
+      expect(codeOfSync(() => take(chains, wrong, false))).toBe('event-not-granted')
     const forged = history.succeed(1, history.root, keyOf(104), genesis, [])
     const changed = { ...forged, first: { ...(forged.first as object), devices: [didOf(thief)] } }
-    expect(codeOf(() => take(chains, changed, false))).toBe('event-not-granted')
-    expect(codeOf(() => take(chains, forged, false))).toBeUndefined()
+    expect(codeOfSync(() => take(chains, changed, false))).toBe('event-not-granted')
+    expect(codeOfSync(() => take(chains, forged, false))).toBe('none')
   })
 })
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../tests/kit/cleanup.ts'
 import { dumpRows } from '../../tests/kit/store/library-dump.ts'
 import { eventsOf } from '../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
@@ -14,12 +15,8 @@ type Other = Awaited<ReturnType<typeof otherDevice>>
 let store: TestStore
 let second: TestStore
 beforeEach(async () => {
-  store = await testStore()
-  second = await testStore({ replicaOf: store })
-})
-afterEach(async () => {
-  await second[Symbol.asyncDispose]()
-  await store[Symbol.asyncDispose]()
+  store = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: store }))
 })
 
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]

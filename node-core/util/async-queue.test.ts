@@ -5,9 +5,7 @@ async function overflowed(overflow: 'end' | 'drop-oldest' | 'fail') {
   const queue = createAsyncQueue<number>(2, overflow)
   for (const value of [0, 1, 2, 3]) queue.put(value)
   queue.end()
-  const values: number[] = []
-  for await (const value of queue.read()) values.push(value)
-  return values
+  return await Array.fromAsync(queue.read())
 }
 
 it('handles overflow by its policy: “end” closes the queue, “drop-oldest” drops the oldest value, “fail” throws', async () => {

@@ -1,10 +1,11 @@
 /** A phone's page and a node whose clock was ahead for a while, with the page's own exchange and the node's own log. */
 import 'fake-indexeddb/auto'
 import { IDBFactory } from 'fake-indexeddb'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
 import { sync } from '../../node-core/contract/api/sync.ts'
 import { syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
 import { phoneIn } from '../../tests/kit/browser/phone-page.ts'
+import { forTest } from '../../tests/kit/cleanup.ts'
 import { fakeClock } from '../../tests/kit/clock.ts'
 import { type TestStore, testStore } from '../../tests/kit/store/store.ts'
 import { outboundOf, transportOf } from '../../tests/kit/sync/synced-stores.ts'
@@ -23,12 +24,8 @@ let first: TestStore
 let second: TestStore
 beforeEach(async () => {
   globalThis.indexedDB = new IDBFactory()
-  first = await testStore()
-  second = await testStore({ replicaOf: first, clock: fakeClock() })
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first, clock: fakeClock() }))
 })
 
 /** A phone of the account that knows the first node; its own clock is right. */

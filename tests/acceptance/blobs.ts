@@ -16,9 +16,7 @@ export async function* inPieces(bytes: Uint8Array, size = 10_000): AsyncGenerato
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
 }
 export async function readAll(bytes: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const parts: Uint8Array[] = []
-  for await (const part of bytes) parts.push(part)
-  return new Uint8Array(Buffer.concat(parts))
+  return new Uint8Array(Buffer.concat(await Array.fromAsync(bytes)))
 }
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 const some = (size: number): Uint8Array => Uint8Array.from(randomBytes(size))

@@ -79,10 +79,10 @@ export function storageAcceptance(
         const wanted = bounds.map((n) => ({ n }))
         expect(await storage.all(sql, bounds)).toEqual(wanted)
         expect(await storage.get(sql, bounds)).toEqual(wanted[0])
-        expect(await collect(storage.iterate(sql, bounds))).toEqual(wanted)
+        expect(await Array.fromAsync(storage.iterate(sql, bounds))).toEqual(wanted)
         const beyond = 'SELECT column1 AS n FROM (VALUES (9007199254740993), (1)) t'
         expect(await storage.all(beyond)).toEqual([{ n: 9007199254740993n }, { n: 1 }])
-        expect(await collect(storage.iterate(beyond))).toEqual([{ n: 9007199254740993n }, { n: 1 }])
+        expect(await Array.fromAsync(storage.iterate(beyond))).toEqual([{ n: 9007199254740993n }, { n: 1 }])
         expect(await storage.get('SELECT 9007199254740993 AS n')).toEqual({ n: 9007199254740993n })
         expect(await storage.get('SELECT 9007199254740993 AS n')).toEqual({ n: 9007199254740993n })
       })
@@ -180,7 +180,7 @@ export function storageAcceptance(
       it('are required for writes: an INSERT through all, get or iterate is rejected', async () => {
         await expect(storage.all(insert, ['sly', null])).rejects.toMatchObject({ code: 'internal' })
         await expect(storage.get(`${insert} RETURNING id`, ['sly', null])).rejects.toMatchObject({ code: 'internal' })
-        await expect(collect(storage.iterate(`${insert} RETURNING id`, ['sly', null]))).rejects.toMatchObject({
+        await expect(Array.fromAsync(storage.iterate(`${insert} RETURNING id`, ['sly', null]))).rejects.toMatchObject({
           code: 'internal',
         })
         expect(await namesNow()).toEqual(['first'])
@@ -194,7 +194,7 @@ export function storageAcceptance(
         for await (const { name } of storage.iterate<{ name: string }>(names)) {
           seen.push(name)
           await add(`b${seen.length}`)
-          if (seen.length === 3) expect(await collect(storage.iterate(names))).toHaveLength(21 + 3)
+          if (seen.length === 3) expect(await Array.fromAsync(storage.iterate(names))).toHaveLength(21 + 3)
           expect(await namesNow()).toHaveLength(21 + seen.length)
         }
         expect(seen).toEqual(['first', ...Array.from({ length: 20 }, (_, n) => `a${n}`)])
@@ -222,7 +222,7 @@ export function storageAcceptance(
       })
 
       it('throw on an invalid SQL statement', async () => {
-        await expect(collect(storage.iterate('SELECT nothing FROM nowhere'))).rejects.toMatchObject({ code: 'internal' })
+        await expect(Array.fromAsync(storage.iterate('SELECT nothing FROM nowhere'))).rejects.toMatchObject({ code: 'internal' })
       })
     })
 
@@ -299,9 +299,3 @@ const fill = (storage: Storage, rows: number) =>
   storage.transaction(async (tx) => {
     for (let n = 0; n < rows; n++) await tx.run(insert, [`fill${n}`, randomBytes(8000)])
   })
-
-async function collect<T>(rows: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = []
-  for await (const row of rows) all.push(row)
-  return all
-}

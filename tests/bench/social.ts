@@ -9,7 +9,8 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
-import { freePort, type Pds, pdsVersion, startPds } from './kit/baselines/pds.ts'
+import { freePort } from '../../resources/cluster/service.ts'
+import { type Pds, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, openLoad, type Request } from './kit/load.ts'
@@ -106,7 +107,7 @@ running.defer(() => rm(folder, { recursive: true, force: true }))
 const pds = options.has('alone') ? undefined : running.use(await startPds(join(folder, 'pds')))
 const profiles = options.has('profile') ? join(benchFolder, `profiles-${process.pid}`) : undefined
 if (profiles) say(`CPU profiles go to ${profiles}`)
-const port = await freePort()
+const port = String(await freePort())
 // A public address turns on federation, as on a server.
 const node = running.adopt(
   await serve(join(folder, 'node'), profiles ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [], [

@@ -1,14 +1,12 @@
 /** The same journeys on SQLite and on PostgreSQL, with the same results. */
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
-import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { joinStore } from '../../node-core/app/join.ts'
 import { createCache } from '../../node-core/features/cache/index.ts'
 import { makeExport } from '../kit/exports/exports.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { postgresForTests } from '../kit/services/postgres.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
@@ -86,20 +84,7 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
   it('syncs both ways with a paired laptop', async () => {
     await using server = await nodeWith(database)
     await importZip(server, await exportZip())
-    const { pairing, link } = await server.call('pairings.create', {})
-    const user = {
-      clock: systemClock,
-      random: systemRandom,
-      device: { name: 'laptop', kind: 'desktop' as const },
-      wait: () => setTimeout(20),
-      agree: async () => false,
-      onProgress() {},
-      onFingerprint: (fingerprint: string) => void server.call('pairings.confirm', { pairing, fingerprint }),
-    }
-    await using laptop = await socialNode({
-      prepare: (data, keychain) =>
-        joinStore(data, { url: server.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
-    })
+    await using laptop = await socialNode({ prepare: pairedWith(server, { name: 'laptop', kind: 'desktop' }) })
     await expect.poll(() => titles(laptop), longPoll).toEqual(await titles(server))
 
     const [deleted] = await conversations(laptop)

@@ -3,29 +3,23 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp({
-    languages: ['en-GB'],
-    prepare: markOnboarded,
-  })
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp({ languages: ['en-GB'], prepare: markOnboarded }))
   page = await app.firstWindow()
   page.setDefaultTimeout(20_000)
   await page.locator('h1').first().waitFor()
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'desktop'))
 
 const to = (path: string) => page.goto(new URL(path, page.url()).href)
 

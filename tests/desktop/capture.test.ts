@@ -2,22 +2,19 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { expect, it } from 'vitest'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp, Place } from '../electron/launched.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
 const keys = 'Control+Alt+V'
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp()
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp())
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'desktop'))
 
 /** The small window, once it is there. */
 const small = async (): Promise<Page> => {

@@ -1,20 +1,19 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { busSocket, callBus, decodeMessage, encodeCall } from '../../main/lifetime/dbus.ts'
 import { hasTrayHost, isMetered, isOnBattery } from '../../main/lifetime/linux.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 import { startSystemBus } from '../kit/desktop/system-bus.ts'
 import { requires } from '../kit/requires.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-bus-'))
+const folder = fileFolder()
 const started: ChildProcess[] = []
 afterAll(() => {
   for (const child of started) child.kill()
-  rmSync(folder, { recursive: true })
 })
 const nameHasOwner = (name: string) => ({
   destination: 'org.freedesktop.DBus',

@@ -1,11 +1,11 @@
 /** Files and links that are passed to the app while it cannot accept them. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
@@ -82,8 +82,7 @@ it('relaunches the app and imports the file when a file is opened while the app 
 it('relaunches from the AppImage file when it runs as an AppImage', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'posix')
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-image-'))
-  await using _ = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true }) }
+  const folder = testFolder()
   const image = join(folder, 'VIVIM.AppImage')
   await writeFile(image, `#!/bin/sh\nprintf '%s\\n' "$@" >'${folder}/args'\n`, { mode: 0o755 })
   await using app = await launchApp({ environment: { APPIMAGE: image, APPDIR: dirname(process.execPath) } })

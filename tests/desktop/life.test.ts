@@ -2,22 +2,21 @@
 import { readdirSync } from 'node:fs'
 import { constants, getPriority } from 'node:os'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { describe, expect, it } from 'vitest'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { importInto, storeRuns } from '../kit/desktop/desktop-store.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { leaveOut, requires } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp({
-    prepare: (place) => importInto(place, writeExport(place.folder, 'openwebui', { seed: 31, conversations: 6 }).path),
-  })
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(
+    await launchApp({
+      prepare: (place) => importInto(place, writeExport(place.folder, 'openwebui', { seed: 31, conversations: 6 }).path),
+    }),
+  )
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'desktop'))
 
 const rows = (page: Page) => page.getByRole('region', { name: 'Conversations' }).locator('[data-conversation]')
 /** The first window's page as it is now. */

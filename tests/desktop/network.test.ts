@@ -5,26 +5,21 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { expect, it } from 'vitest'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { markOnboarded } from '../kit/desktop/onboarded.ts'
-import { leaveOut, requires } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp({
-    languages: ['en-GB'],
-    prepare: markOnboarded,
-  })
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp({ languages: ['en-GB'], prepare: markOnboarded }))
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
 
 const name = 'Allow devices on my network to connect'
 const agree = { response: 1, checkboxChecked: false }
@@ -49,7 +44,6 @@ async function rootBeyond(port: number): Promise<string | undefined> {
 }
 
 it('accepts network connections only after the user enables them, shows the address for phones, and can disable them again', async (test) => {
-  await requires(test, 'desktop')
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
   await goTo(page, 'Settings')
   await page.getByRole('link', { name: 'Devices' }).click()

@@ -5,20 +5,20 @@ import { open, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as after } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
 import { stageRestore } from '../../node-core/app/restore/restore-in-place.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { launchApp } from '../electron/launch-app.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { seededRandom } from '../kit/clock.ts'
 import { findLeaks } from '../kit/desktop/leaks.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { requires, setUpWith } from '../kit/requires.ts'
 import { testSeed as seed } from '../kit/soak.ts'
 
 const words = newPhrase(randomBytes)
@@ -27,9 +27,8 @@ const conversations = 6
 let lost: Machine
 let backup: string
 let account: { did: string; device: string }
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  lost = await newMachine()
+setUpWith('desktop', async (cleanup) => {
+  lost = cleanup.use(await newMachine())
   const paper = join(lost.folder, 'words')
   await writeFile(paper, words)
   await lost.done(['account', 'recover', '--phrase-file', paper])
@@ -42,7 +41,6 @@ beforeAll(async () => {
   const [device] = (await lost.done(['device', 'list', '--json'])).json().items
   account = { did: only.did, device: device.did }
 })
-afterAll(() => lost?.[Symbol.asyncDispose]())
 
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name })
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
@@ -64,8 +62,7 @@ const toRestore = async (page: Page) => {
 }
 const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes')).items.map(({ text }: { text: string }) => text)
 
-it('restores a backup into a fresh installation, which gets the same account but a new device identity', async (test) => {
-  await requires(test, 'desktop')
+it('restores a backup into a fresh installation, which gets the same account but a new device identity', async () => {
   await using app = await launchApp()
   const page = await app.firstWindow()
   await page.getByRole('link', { name: 'Restore an existing account' }).click()
@@ -108,8 +105,7 @@ it('restores a backup into a fresh installation, which gets the same account but
   expect(await findLeaks(app, [Buffer.from(words)])).toEqual([])
 })
 
-it('asks before a restore replaces the library, and leaves the library unchanged when the backup is damaged', async (test) => {
-  await requires(test, 'desktop')
+it('asks before a restore replaces the library, and leaves the library unchanged when the backup is damaged', async () => {
   const damaged = join(lost.folder, 'elsewhere.damaged')
   await lost.done(['backup', damaged])
   const file = await open(damaged, 'r+')
@@ -135,8 +131,7 @@ it('asks before a restore replaces the library, and leaves the library unchanged
   expect((await readdir(app.data)).filter((name) => /arriv|before|settl/.test(name))).toEqual([])
 })
 
-it('restores a backup over a damaged library, and keeps the damaged copy', async (test) => {
-  await requires(test, 'desktop')
+it('restores a backup over a damaged library, and keeps the damaged copy', async () => {
   await using first = await launchApp()
   await (await first.firstWindow()).getByRole('navigation').first().waitFor()
   await first.quit()
@@ -163,8 +158,7 @@ it('restores a backup over a damaged library, and keeps the damaged copy', async
   expect((await ask(page, 'status')).account).toMatchObject({ did: account.did, conversations })
 })
 
-it('imports a file opened during a restore into the restored library', async (test) => {
-  await requires(test, 'desktop')
+it('imports a file opened during a restore into the restored library', async () => {
   await using app = await launchApp()
   const page = await app.firstWindow()
   await toRestore(page)
@@ -200,7 +194,6 @@ async function bringAccountBack(page: Page): Promise<void> {
 }
 
 it('recovers the account from the recovery phrase alone, and stores its keys in the system keyring', async (test) => {
-  await requires(test, 'desktop')
   await requires(test, 'secret-service')
   const bus = await SessionBus.start()
   await using _ = { [Symbol.asyncDispose]: () => bus.stop() }
@@ -217,7 +210,6 @@ it('recovers the account from the recovery phrase alone, and stores its keys in 
 })
 
 it('recovers the account from the recovery phrase alone, and protects its keys with the user’s passphrase', async (test) => {
-  await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const passphrase = 'long enough for it'
   await using app = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -238,7 +230,6 @@ it('recovers the account from the recovery phrase alone, and protects its keys w
 })
 
 it('can still open a library with an auto-generated passphrase after a restore has replaced it and moved it aside', async (test) => {
-  await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
   await using app = await launchApp(options)
@@ -264,7 +255,6 @@ it('can still open a library with an auto-generated passphrase after a restore h
 })
 
 it('shows where the old library was moved at each start after an interrupted restore, until the user dismisses the notice', async (test) => {
-  await requires(test, 'desktop')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
   const secret = 'long enough for it'
@@ -298,8 +288,7 @@ it('shows where the old library was moved at each start after an interrupted res
   }
 })
 
-it(`leaves either the old or the new library intact when the app is killed during a restore (VIVIM_TEST_SEED=${seed})`, async (test) => {
-  await requires(test, 'desktop')
+it(`leaves either the old or the new library intact when the app is killed during a restore (VIVIM_TEST_SEED=${seed})`, async () => {
   await using first = await launchApp()
   const { folder } = first
   const page = await first.firstWindow()

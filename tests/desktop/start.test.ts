@@ -1,28 +1,24 @@
 /** The desktop app as people launch it: it shows the page with a session that the page never holds. */
 
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { expect, it } from 'vitest'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
-import { leaveOut, requires } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp()
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp())
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('serves the UI from the app’s own URL scheme', async (test) => {
-  await requires(test, 'desktop')
+it('serves the UI from the app’s own URL scheme', async () => {
   expect(await app.urlOf(page)).toMatch(/^app:\/\/vivim\//)
 })
 
-it('gives the page neither Node.js access nor a token', async (test) => {
-  await requires(test, 'desktop')
+it('gives the page neither Node.js access nor a token', async () => {
   const seen = await page.evaluate(() => ({
     vivim: Object.keys(Reflect.get(globalThis, 'vivim')),
     node: ['require', 'process', 'module', 'Buffer'].filter((name) => name in globalThis),
@@ -32,7 +28,6 @@ it('gives the page neither Node.js access nor a token', async (test) => {
 })
 
 it('grants the page clipboard writing, full screen and media, but not clipboard reading, location or screen capture', async (test) => {
-  await requires(test, 'desktop')
   if (!app.can('askPermission')) leaveOut(test, 'Electron asks its handlers itself')
   const [window] = await app.drive.windows()
   const ask = (permission: string) => app.drive.askPermission(window?.id ?? 0, permission)
@@ -42,8 +37,7 @@ it('grants the page clipboard writing, full screen and media, but not clipboard 
     expect(await ask(permission), permission).toEqual({ request: false, check: false })
 })
 
-it('blocks navigation away from the app and new windows', async (test) => {
-  await requires(test, 'desktop')
+it('blocks navigation away from the app and new windows', async () => {
   const address = await app.urlOf(page)
   await page.evaluate(() => {
     location.href = 'https://example.org/'
@@ -55,8 +49,7 @@ it('blocks navigation away from the app and new windows', async (test) => {
   expect(await app.windows()).toHaveLength(1)
 })
 
-it('warns in the settings when its windows are not fully sandboxed', async (test) => {
-  await requires(test, 'desktop')
+it('warns in the settings when its windows are not fully sandboxed', async () => {
   const notice = (of: Page) => of.getByRole('heading', { name: 'Window sandbox' })
   const settings = async (of: Page) => {
     await of.goto(new URL('/settings/computer', of.url()).href)
@@ -71,8 +64,7 @@ it('warns in the settings when its windows are not fully sandboxed', async (test
   await notice(other).waitFor()
 })
 
-it('saves an export as a download instead of calling showSaveFilePicker, which would empty an existing file', async (test) => {
-  await requires(test, 'desktop')
+it('saves an export as a download instead of calling showSaveFilePicker, which would empty an existing file', async () => {
   await page.evaluate(async () => {
     await fetch('/api/v1/snippets', {
       method: 'POST',

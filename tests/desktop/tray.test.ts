@@ -3,24 +3,22 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { expect, it } from 'vitest'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { startSystemBus } from '../kit/desktop/system-bus.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
-import { leaveOut, requires } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp()
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp())
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
 
 const tray = async () => {
   const [first] = await app.drive.trays()
@@ -45,8 +43,7 @@ const reports = async (): Promise<string[]> => {
   return existsSync(folder) ? (await readdir(folder)).sort() : []
 }
 
-it('shows the node’s status and recent conversation titles in the tray menu', async (test) => {
-  await requires(test, 'desktop')
+it('shows the node’s status and recent conversation titles in the tray menu', async () => {
   await expect.poll(statusLine).toBe('Running, on this computer only')
   expect((await tray()).toolTip).toBe('VIVIM · Running, on this computer only')
   const { path } = writeExport(app.folder, 'openwebui', { seed: 3, conversations: 4 })
@@ -67,7 +64,6 @@ it('shows the node’s status and recent conversation titles in the tray menu', 
 })
 
 it('saves the answer “keep running” when the user closes the window on a Linux desktop that has no tray', async (test) => {
-  await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
   await closeWindow()
@@ -82,8 +78,7 @@ it('saves the answer “keep running” when the user closes the window on a Lin
   await page.locator('h1').first().waitFor()
 })
 
-it('preloads a hidden window after the last one closes, and shows that window when the tray icon is clicked', async (test) => {
-  await requires(test, 'desktop')
+it('preloads a hidden window after the last one closes, and shows that window when the tray icon is clicked', async () => {
   await closeWindow()
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
@@ -93,8 +88,7 @@ it('preloads a hidden window after the last one closes, and shows that window wh
   expect(await app.windows()).toEqual([page])
 })
 
-it('opens a conversation or the search from the tray', async (test) => {
-  await requires(test, 'desktop')
+it('opens a conversation or the search from the tray', async () => {
   await closeWindow()
   const [recent] = (await entries()).filter(({ id }) => id.startsWith('recent-'))
   await app.drive.clickTrayMenu(0, [recent?.id ?? ''])
@@ -106,8 +100,7 @@ it('opens a conversation or the search from the tray', async (test) => {
   expect(await windowCount()).toBe(1)
 })
 
-it('opens a window when the app is launched a second time, unless it is launched hidden', async (test) => {
-  await requires(test, 'desktop')
+it('opens a window when the app is launched a second time, unless it is launched hidden', async () => {
   await closeWindow()
   expect(await app.secondInstance(['--hidden'])).toBe(0)
   expect(await windowCount()).toBe(0)
@@ -116,8 +109,7 @@ it('opens a window when the app is launched a second time, unless it is launched
   await page.locator('h1').first().waitFor()
 })
 
-it('restarts the node after each crash until the fifth, and then shows “VIVIM keeps crashing”', async (test) => {
-  await requires(test, 'desktop')
+it('restarts the node after each crash until the fifth, and then shows “VIVIM keeps crashing”', async () => {
   await app.kill('node')
   await expect.poll(async () => (await reports()).length).toBe(1)
   const [name] = await reports()
@@ -138,8 +130,7 @@ it('restarts the node after each crash until the fifth, and then shows “VIVIM 
   await expect.poll(statusLine).toBe('Running, on this computer only')
 })
 
-it('lets the user turn autostart on and off, hide conversation titles in the tray and delete crash reports in the settings', async (test) => {
-  await requires(test, 'desktop')
+it('lets the user turn autostart on and off, hide conversation titles in the tray and delete crash reports in the settings', async () => {
   await app.drive.clickTrayMenu(0, ['settings'])
   await expect.poll(() => app.urlOf(page)).toBe('app://vivim/settings/computer')
   await page.getByRole('heading', { name: 'This computer' }).waitFor()
@@ -163,8 +154,7 @@ it('lets the user turn autostart on and off, hide conversation titles in the tra
   expect(await reports()).toEqual([])
 })
 
-it('still answers requests after system sleep and wake, and shuts down cleanly on quit', async (test) => {
-  await requires(test, 'desktop')
+it('still answers requests after system sleep and wake, and shuts down cleanly on quit', async () => {
   await app.drive.power('suspend')
   await app.drive.power('resume')
   await expect.poll(() => ask('status')).toMatchObject({ reach: 'machine' })
@@ -173,7 +163,6 @@ it('still answers requests after system sleep and wake, and shuts down cleanly o
 })
 
 it('shows “still running” only once when its window closes to the tray, and not while notifications are off', async (test) => {
-  await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere a test cannot say whether there is a tray')
   await using bus = await startSystemBus({ 'org.kde.StatusNotifierWatcher': true })
   await using other = await launchApp({
@@ -216,7 +205,6 @@ it('shows “still running” only once when its window closes to the tray, and 
 })
 
 it('enters power-saving mode on battery on Linux, where Electron does not report the power source', async (test) => {
-  await requires(test, 'desktop')
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere Electron says it')
   await using bus = await startSystemBus({ OnBattery: true })
   await using other = await launchApp({ environment: { DBUS_SYSTEM_BUS_ADDRESS: bus.address } })
@@ -232,8 +220,7 @@ it('enters power-saving mode on battery on Linux, where Electron does not report
   await expect.poll(state).toBe('watching')
 })
 
-it('shows the unread count in the tray and the title until the notifications are opened', async (test) => {
-  await requires(test, 'desktop')
+it('shows the unread count in the tray and the title until the notifications are opened', async () => {
   await using friend = await socialNode({ handle: 'bo' })
   await using own = await launchApp({
     async prepare({ data }) {

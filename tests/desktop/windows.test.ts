@@ -2,17 +2,17 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { commandTable } from '../../node-core/contract/desktop/commands.ts'
 import { captureWindowPath } from '../../node-core/contract/desktop/shell-capture.ts'
 import type { ShownItem } from '../electron/controls.ts'
-import { desktopMissing, launchApp } from '../electron/launch-app.ts'
+import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { type Written, writeExport } from '../kit/exports/written-exports.ts'
-import { leaveOut, requires } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
 let page: Page
@@ -23,17 +23,14 @@ const items = async () => all((await app.drive.menu()) ?? [])
 const enabled = async () => (await items()).flatMap((item) => (item.enabled && item.id ? [item.id] : []))
 const address = () => page.evaluate(() => location.pathname + location.search)
 
-beforeAll(async () => {
-  if (await desktopMissing()) return
-  app = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
+setUpWith('desktop', async (cleanup) => {
+  app = cleanup.use(await launchApp({ languages: ['en-GB'], prepare: markOnboarded }))
   page = await app.firstWindow()
   await shown(page)
   written = writeExport(app.home, 'chatgpt', { seed: 5, conversations: 3 })
 })
-afterAll(() => app?.[Symbol.asyncDispose]())
 
-it('has an application menu item for every app command, and runs a command when its item is clicked', async (test) => {
-  await requires(test, 'desktop')
+it('has an application menu item for every app command, and runs a command when its item is clicked', async () => {
   await expect.poll(enabled).toContain('import')
   const found = await items()
   for (const { id } of commandTable)
@@ -56,8 +53,7 @@ it('has an application menu item for every app command, and runs a command when 
   await app.drive.clickMenu(['menu-view', 'zoom-reset'])
 })
 
-it('shows its menus in the same language as the page', async (test) => {
-  await requires(test, 'desktop')
+it('shows its menus in the same language as the page', async () => {
   const label = async () => (await app.drive.menu())?.find(({ id }) => id === 'menu-file')?.label
   expect(await label()).toBe('File')
   await page.goto(new URL('/settings/language', page.url()).href)
@@ -68,7 +64,6 @@ it('shows its menus in the same language as the page', async (test) => {
 })
 
 it('loads no spelling dictionary until the user chooses a language', async (test) => {
-  await requires(test, 'desktop')
   if (app.kind !== 'stand-in') leaveOut(test, 'Electron would load the words from outside')
   if (process.platform === 'darwin') leaveOut(test, 'the system checks on its own')
   const set = async () =>
@@ -87,8 +82,7 @@ it('loads no spelling dictionary until the user chooses a language', async (test
   await expect.poll(async () => (await set()).at(-1)).toEqual({ session: 'window', languages: [] })
 })
 
-it('imports a file that the app is launched with, and follows a vivim:// link only after the user agrees', async (test) => {
-  await requires(test, 'desktop')
+it('imports a file that the app is launched with, and follows a vivim:// link only after the user agrees', async () => {
   expect(await app.secondInstance([written.path])).toBe(0)
   await expect.poll(address).toBe('/import')
   await page
@@ -118,7 +112,6 @@ it('imports a file that the app is launched with, and follows a vivim:// link on
 })
 
 it('imports a chat export file that is dropped on a window', async (test) => {
-  await requires(test, 'desktop')
   if (!app.can('dropFiles')) leaveOut(test, 'DevTools cannot be reached from inside the stand-in')
   const dropped = writeExport(app.home, 'claude', { seed: 9, conversations: 2 })
   const [window] = await app.drive.windows()
@@ -129,8 +122,7 @@ it('imports a chat export file that is dropped on a window', async (test) => {
     .waitFor()
 })
 
-it('accepts files and links from the macOS open events', async (test) => {
-  await requires(test, 'desktop')
+it('accepts files and links from the macOS open events', async () => {
   const opened = writeExport(app.home, 'claude', { seed: 10, conversations: 2 })
   expect(await app.drive.tellApp('open-file', opened.path)).toBe(true)
   await page
@@ -144,8 +136,7 @@ it('accepts files and links from the macOS open events', async (test) => {
   await expect.poll(address).toBe('/settings/storage')
 })
 
-it('chooses files with the app’s native dialog', async (test) => {
-  await requires(test, 'desktop')
+it('chooses files with the app’s native dialog', async () => {
   await app.drive.clickMenu(['menu-file', 'import'])
   const other = writeExport(app.home, 'claude', { seed: 6, conversations: 2 })
   await app.drive.answerNextDialog({ canceled: false, filePaths: [other.path] })
@@ -156,8 +147,7 @@ it('chooses files with the app’s native dialog', async (test) => {
     .waitFor()
 })
 
-it('refuses to open a file by a path that the web page supplies', async (test) => {
-  await requires(test, 'desktop')
+it('refuses to open a file by a path that the web page supplies', async () => {
   const refused = await page.evaluate(async (path) => {
     const vivim = Reflect.get(globalThis, 'vivim') as {
       call(name: string, input: unknown): Promise<unknown>
@@ -169,8 +159,7 @@ it('refuses to open a file by a path that the web page supplies', async (test) =
   expect(refused).toEqual(['refused', null])
 })
 
-it('shows a context menu for the element under the pointer', async (test) => {
-  await requires(test, 'desktop')
+it('shows a context menu for the element under the pointer', async () => {
   await page.goto(new URL('/search', page.url()).href)
   const field = page.locator('main input').first()
   await field.waitFor()
@@ -180,8 +169,7 @@ it('shows a context menu for the element under the pointer', async (test) => {
   await app.drive.closeContextMenu()
 })
 
-it('saves a conversation as a PDF at the chosen location', async (test) => {
-  await requires(test, 'desktop')
+it('saves a conversation as a PDF at the chosen location', async () => {
   await app.drive.clickMenu(['menu-go', 'library'])
   await page.locator('a[href^="/c/"]').first().click()
   await expect.poll(enabled).toEqual(expect.arrayContaining(['pdf', 'rename', 'find']))
@@ -192,8 +180,7 @@ it('saves a conversation as a PDF at the chosen location', async (test) => {
   expect((await readdir(app.home)).filter((name) => name.endsWith('.part'))).toEqual([])
 })
 
-it('writes no PDF file when the page is reloaded while the save dialog is still open', async (test) => {
-  await requires(test, 'desktop')
+it('writes no PDF file when the page is reloaded while the save dialog is still open', async () => {
   const [stale, fresh] = [join(app.home, 'stale.pdf'), join(app.home, 'fresh.pdf')]
   await page.getByRole('button', { name: 'Cancel' }).waitFor({ state: 'detached' })
   await app.drive.clickMenu(['menu-file', 'pdf'])
@@ -209,8 +196,7 @@ it('writes no PDF file when the page is reloaded while the save dialog is still 
   expect(await readdir(app.home)).not.toContain('stale.pdf')
 })
 
-it('runs a menu command chosen during a page load once the page is ready, and disables commands that the page lacks', async (test) => {
-  await requires(test, 'desktop')
+it('runs a menu command chosen during a page load once the page is ready, and disables commands that the page lacks', async () => {
   await expect.poll(enabled).toContain('find')
   // This page says of no command that it does it, as one that still loads.
   await page.goto(new URL(captureWindowPath, page.url()).href)
@@ -221,8 +207,7 @@ it('runs a menu command chosen during a page load once the page is ready, and di
   await page.keyboard.press('Escape')
 })
 
-it('shows a system notification, without the file name, when an import finishes while the window is minimized', async (test) => {
-  await requires(test, 'desktop')
+it('shows a system notification, without the file name, when an import finishes while the window is minimized', async () => {
   const other = writeExport(app.home, 'grok', { seed: 8, conversations: 2 })
   const bytes = [...(await readFile(other.path))]
   const [window] = await app.drive.windows()
@@ -244,8 +229,7 @@ it('shows a system notification, without the file name, when an import finishes 
   await expect.poll(address).toMatch(/^\/import\//)
 })
 
-it('applies a preference change to every window, and no other window reverts it', async (test) => {
-  await requires(test, 'desktop')
+it('applies a preference change to every window, and no other window reverts it', async () => {
   const root = (of: Page, attribute: string) => of.locator('html').getAttribute(attribute)
   await using several = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const one = await several.firstWindow()
@@ -265,8 +249,7 @@ it('applies a preference change to every window, and no other window reverts it'
   expect((await several.drive.menu())?.find(({ id }) => id === 'menu-file')?.label).toBe('Datei')
 })
 
-it('opens several windows, and restores them where they were', async (test) => {
-  await requires(test, 'desktop')
+it('opens several windows, and restores them where they were', async () => {
   await page.goto(new URL('/notes', page.url()).href)
   await app.drive.clickMenu(['menu-file', 'new-window'])
   await expect.poll(async () => (await app.windows()).length).toBe(2)
@@ -292,8 +275,7 @@ it('opens several windows, and restores them where they were', async (test) => {
   })
 })
 
-it('restores all windows when the app started hidden and the user first hovers over the tray', async (test) => {
-  await requires(test, 'desktop')
+it('restores all windows when the app started hidden and the user first hovers over the tray', async () => {
   const paths = ['/notes', '/settings/backup', '/']
   await using hidden = await launchApp({
     args: ['--hidden'],
@@ -312,8 +294,7 @@ it('restores all windows when the app started hidden and the user first hovers o
   expect(windows.map(({ path }: { path: string }) => path).sort()).toEqual([...paths].sort())
 })
 
-it('restores all windows after the user discarded a draft in one while quitting', async (test) => {
-  await requires(test, 'desktop')
+it('restores all windows after the user discarded a draft in one while quitting', async () => {
   await using quitting = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const first = await quitting.firstWindow()
   await shown(first)

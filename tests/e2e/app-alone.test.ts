@@ -1,22 +1,19 @@
 /** Who has nothing but the desktop app can do all that its page speaks of; the app is played by the test. */
-import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import type { Page } from 'playwright-core'
+import { expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { bridgeTo } from '../kit/desktop/app-bridge.ts'
-import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
-let machine: Machine
 let node: Serving
-let browser: Browser
 let page: Page
 let authorization: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   node = await machine.serve()
-  browser = await launchChromium()
+  const browser = cleanup.use(await launchChromium())
   page = await (await browser.newContext({ locale: 'en' })).newPage()
   // The saved file then arrives as a download, which the test can read.
   await page.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
@@ -25,11 +22,6 @@ beforeAll(async () => {
   authorization = `Bearer ${token}`
   await bridgeTo(page, token, {})
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 it('the first-run setup creates a backup when its button is pressed', async () => {
   await page.goto(`${node.origin}/welcome`)

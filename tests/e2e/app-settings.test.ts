@@ -1,30 +1,23 @@
 /** The settings that appear only in the desktop app. The test plays the app. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { type AppBridge, bridgeTo } from '../kit/desktop/app-bridge.ts'
-import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
-let machine: Machine
 let node: Serving
 let browser: Browser
 let token: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   node = await machine.serve()
   token = (await signIn(node.link)).token
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 describe('in the desktop app', () => {
   const state: UpdatesState = { by: 'app', version: '1.4.0', on: false, channel: 'stable', looked: null, phase: { is: 'idle' } }

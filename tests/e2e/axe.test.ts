@@ -4,16 +4,16 @@
  */
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { createIntl, type IntlShape } from 'react-intl'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import type { Text } from '../../renderer/app/language/language.tsx'
 import { directionOf } from '../../renderer/app/language/languages.ts'
 import { loadMessages } from '../../renderer/messages/index.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { sampled } from '../kit/soak.ts'
 
 const desktop = { width: 1280, height: 900 }
@@ -34,11 +34,10 @@ let node: Serving
 let browser: Browser
 /** Ids of the sample's conversations by their titles. */
 let talks: Map<string, string>
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
   await page.getByRole('button', { name: /Your chats/ }).click()
@@ -48,11 +47,6 @@ beforeAll(async () => {
   talks = new Map(items.map(({ id, title }: { id: string; title: string }) => [title, id]))
   await page.context().close()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 /** All that a state can leave behind where another begins, in words. */
 const remains = async (page: Page): Promise<string> =>

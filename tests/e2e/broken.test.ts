@@ -3,30 +3,27 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 const at = '2026-01-02T03:04:05Z'
 const text = 'Before it.\n\n<figure>a unit that breaks</figure>\n\nAfter it.'
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser(async (machine) => {
-    const path = join(machine.folder, 'conversations.json')
-    const message = { uuid: 'm', sender: 'human', text, content: [{ type: 'text', text }], created_at: at, updated_at: at }
-    const chat = { uuid: 'c', name: 'A talk', created_at: at, updated_at: at, chat_messages: [message] }
-    await writeFile(path, JSON.stringify([chat]))
-    await machine.done(['import', path])
-  })
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
+  const path = join(machine.folder, 'conversations.json')
+  const message = { uuid: 'm', sender: 'human', text, content: [{ type: 'text', text }], created_at: at, updated_at: at }
+  const chat = { uuid: 'c', name: 'A talk', created_at: at, updated_at: at, chat_messages: [message] }
+  await writeFile(path, JSON.stringify([chat]))
+  await machine.done(['import', path])
+  here = cleanup.use(await signedInBrowser(machine))
   await here.page.close()
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 const stopped = (page: Page) => page.getByRole('heading', { level: 1, name: 'This screen crashed' })
 /** Makes a screen's script throw when it renders. */

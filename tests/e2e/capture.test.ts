@@ -1,17 +1,14 @@
 /** Writing something into the library, on the built product in a real browser. */
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser(async () => {})
+setUpWith('chromium', async (cleanup) => {
+  here = cleanup.use(await signedInBrowser(cleanup.use(await newMachine())))
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 it('keeps a snippet’s text when saving fails offline, and saves the snippet exactly once after reconnecting', async () => {
   const { page, context } = here

@@ -2,12 +2,13 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { localAddress } from '../../node-core/http/listeners/local.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 import { compileCache } from '../kit/compile-cache.ts'
 import { writeQuickKeychain } from '../kit/nodes/quick-keychain.ts'
 import { requires } from '../kit/requires.ts'
@@ -16,14 +17,12 @@ const root = join(import.meta.dirname, '../..')
 const program = join(root, 'out/node/vivim.js')
 const source = join(root, 'node-core/bin/vivim.ts')
 const passphraseText = 'correct horse battery staple\n'
-let folder: string
+const folder = fileFolder()
 let passphrase: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-cli-'))
   passphrase = join(folder, 'passphrase')
   await writeFile(passphrase, passphraseText, { mode: 0o600 })
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
 
 interface CommandResult {
   readonly code: number | null

@@ -2,15 +2,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { zipOf } from '../kit/exports/zip.ts'
-import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
-let machine: Machine
 let browser: Browser
 let page: Page
 let origin: string
@@ -35,9 +34,8 @@ $$ \\broken{ $$
 const counter = `<button onclick="this.textContent = ++n">0</button><script>let n = 0</script>`
 const png = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNkYPhfDwAChwGA60e6kgAAAABJRU5ErkJggg=='
 
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   const blocks = [
     { type: 'text', text },
     {
@@ -76,7 +74,7 @@ beforeAll(async () => {
   }
   const node = await machine.serve()
   origin = node.origin
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   const context = await browser.newContext({
     viewport: { width: 1200, height: 3000 },
     permissions: ['clipboard-read', 'clipboard-write'],
@@ -85,11 +83,6 @@ beforeAll(async () => {
   await page.goto(node.link)
   await page.locator('h1').first().waitFor()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 async function open(title: string): Promise<void> {
   await page.goto(origin)

@@ -1,26 +1,20 @@
 /** Copying where the page may not write to the clipboard: over plain HTTP in the network, or where the browser refuses. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
 let node: Serving
 let browser: Browser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   await machine.done(['import', writeExport(machine.folder, 'grok', { seed: 5, conversations: 2 }).path])
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 /** A page whose clipboard is what `init` makes of it, with a conversation open. */
 async function opened(init: () => void): Promise<Page> {

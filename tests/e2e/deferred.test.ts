@@ -1,11 +1,11 @@
 /** Deferred rendering on a slow machine loses no key press and no scroll position. */
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 const texts = [...Array.from({ length: 20 }, (_, n) => `Turn ${n}`), 'And the quince?', 'A long answer. '.repeat(400)]
 const messages = texts.map(
@@ -19,14 +19,11 @@ const messages = texts.map(
 )
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser(async (machine) => {
-    await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'Pruning', created: 1000, messages })])
-  })
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
+  await machine.done(['import', await writeOwnExport(machine.folder, { key: 'a', title: 'Pruning', created: 1000, messages })])
+  here = cleanup.use(await signedInBrowser(machine))
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 /** React goes from one slice to the next by a message to itself: each of these takes so long from now on. */
 const delaySlices = (page: Page, milliseconds: number) =>

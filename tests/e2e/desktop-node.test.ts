@@ -2,12 +2,12 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { requires } from '../kit/requires.ts'
 
 const program = join(import.meta.dirname, 'desktop-node.child.ts')
@@ -16,7 +16,7 @@ let data: string
 let passphraseFile: string
 let children: ChildProcess[] = []
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-desktop-'))
+  folder = testFolder()
   data = join(folder, 'data')
   passphraseFile = join(folder, 'passphrase')
   await writeFile(passphraseFile, 'correct horse battery staple\n', { mode: 0o600 })
@@ -24,7 +24,6 @@ beforeEach(async () => {
 afterEach(async () => {
   for (const child of children) child.kill('SIGKILL')
   children = []
-  await rm(folder, { recursive: true, force: true })
 })
 
 function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly string[] = []) {

@@ -3,11 +3,11 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 /** Bytes of script, gzipped. */
 const most = 250_000
@@ -15,9 +15,8 @@ const most = 250_000
 let machine: Machine
 let node: Serving
 let browser: Browser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   const path = join(machine.folder, 'conversations.json')
   const at = '2025-06-30T10:00:00Z'
   const message = { uuid: 'one', sender: 'human', text: 'Good morning', created_at: at, updated_at: at }
@@ -27,13 +26,8 @@ beforeAll(async () => {
   )
   await machine.done(['import', path])
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 it('loads at most 250 KB of script before the library is shown', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()

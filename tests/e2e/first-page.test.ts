@@ -1,26 +1,19 @@
 /** The first page in a real browser, on the built node: the link that it prints proves a session, once. */
 import type { Browser, BrowserContext, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
-import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
-let machine: Machine
 let node: Serving
 let browser: Browser
 let context: BrowserContext
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   context = await browser.newContext()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const heading = async (page: Page): Promise<string | null> => await page.locator('h1').textContent()
 /** Opens `url` and answers what the page wrote to the console as errors, the network's own refusals aside. */

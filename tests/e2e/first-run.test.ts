@@ -2,28 +2,20 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { pushService } from '../kit/social/push-service.ts'
 
-const cleanup = new AsyncDisposableStack()
 let ada: SocialUser
 let page: Page
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  ada = await socialUser(
-    cleanup,
-    cleanup.adopt(await launchChromium(), (browser) => browser.close()),
-    'ada',
-  )
+setUpWith('chromium', async (cleanup) => {
+  ada = await socialUser(cleanup, cleanup.use(await launchChromium()), 'ada')
   page = ada.page
 })
-afterAll(() => cleanup.disposeAsync())
-beforeEach((test) => requires(test, 'chromium'))
 
 const accessible = async () => expect(await axeFindings(page)).toEqual([])
 

@@ -3,17 +3,17 @@
  * another key, and nothing that waited on it is lost or there twice.
  */
 import type { Browser, BrowserContext, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { type Did, fromBase32 } from '../../node-core/contract/ids.ts'
 import { privateKeyOf } from '../../node-core/crypto/ed25519.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { copyOf, remoteDevice } from '../kit/sync/remote-device.ts'
 
 let machine: Machine
@@ -24,24 +24,18 @@ let context: BrowserContext
 let talk: string
 let old: string
 let key: ReturnType<typeof privateKeyOf>
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   await machine.done(['import', writeExport(machine.folder, 'deepseek', { seed: 3, conversations: 2 }).path])
   talk = (await machine.done(['list', '--json'])).json().items[0].id
   node = await machine.serve()
   http = await signIn(node.link)
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   context = await browser.newContext({ locale: 'en', viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
   const seed = systemRandom(32)
   key = privateKeyOf(seed)
   old = await makeDevice(context, node.origin, http, ['read', 'write'], seed)
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const status = (page: Page) => page.locator('header [role=status]').first()
 const waiting = /(2 pending changes are|1 pending change is) saved/

@@ -2,25 +2,22 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { ownExport } from '../kit/exports/own-export.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 
 let here: SignedInBrowser
 let page: Page
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser()
+setUpWith('chromium', async (cleanup) => {
+  here = cleanup.use(await signedInBrowser(cleanup.use(await newMachine())))
   page = here.page
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 const heading = (name: string | RegExp): Locator => page.getByRole('heading', { level: 1, name })
 const link = (name: string | RegExp): Locator => page.getByRole('link', { name })

@@ -3,13 +3,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 
 const many = sized(2000, 20_000)
@@ -39,19 +39,16 @@ const manyConversations = () =>
   })
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser(async (machine) => {
-    const path = join(machine.folder, 'conversations.json')
-    await writeFile(path, JSON.stringify(manyConversations()))
-    await machine.done(['import', path])
-    // The export has one conversation that cannot be read, so the command ends with “partly”.
-    await machine.vivim(['import', writeExport(machine.folder, 'chatgpt', { seed: 5, conversations: 12 }).path])
-  })
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
+  const path = join(machine.folder, 'conversations.json')
+  await writeFile(path, JSON.stringify(manyConversations()))
+  await machine.done(['import', path])
+  // The export has one conversation that cannot be read, so the command ends with “partly”.
+  await machine.vivim(['import', writeExport(machine.folder, 'chatgpt', { seed: 5, conversations: 12 }).path])
+  here = cleanup.use(await signedInBrowser(machine))
   await here.page.close()
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 const open = async (path = '/'): Promise<Page> => {
   const page = await here.context.newPage()

@@ -2,30 +2,26 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { did } from '../../node-core/contract/api/fields.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { makeDevice } from '../kit/browser/phone.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { shortExport } from '../screens/conversations.ts'
 
-const cleanup = new AsyncDisposableStack()
 let browser: Browser
 let ada: SocialUser
 let bo: SocialUser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+setUpWith('chromium', async (cleanup) => {
+  browser = cleanup.use(await launchChromium())
   ;[ada, bo] = await Promise.all([socialUser(cleanup, browser, 'ada'), socialUser(cleanup, browser, 'bo')])
   await ada.call('profile.set', { handle: 'ada', name: 'Ada' })
   await bo.call('profile.set', { handle: 'bo', name: 'Bo' })
   await Promise.all([ada.page.reload(), bo.page.reload()])
 })
-afterAll(() => cleanup.disposeAsync())
-beforeEach((test) => requires(test, 'chromium'))
 
 const accessible = async (page: Page) => expect(await axeFindings(page)).toEqual([])
 const field = ({ page }: SocialUser) => page.getByRole('textbox', { name: 'Write a message' })

@@ -1,10 +1,10 @@
 /** One note in two real browsers: written at once, with carets, with one of them away in between; undo takes back only one's own. */
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { atOnce, importOneMessage, type NoteStore, noteStore } from '../kit/sync/note-store.ts'
 
 let machine: Machine
@@ -13,22 +13,16 @@ let browser: Browser
 let conversation: string
 let desk: NoteStore
 let phone: NoteStore
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   conversation = await importOneMessage(machine)
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   desk = await noteStore(await browser.newContext({ viewport: { width: 1440, height: 900 } }), node.link, conversation)
   const { link } = (await machine.done(['link', '--json'])).json()
   const small = { viewport: { width: 412, height: 800 }, hasTouch: true, isMobile: true }
   phone = await noteStore(await browser.newContext(small), link, conversation)
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const eventually = <T>(look: () => Promise<T>, wanted: T): Promise<void> => expect.poll(look).toEqual(wanted)
 const both = async (wanted: string): Promise<void> => {

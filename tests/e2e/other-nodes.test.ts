@@ -3,12 +3,12 @@
  * confirmed there as a node that may let devices in, watched, asked and removed.
  */
 import type { Browser, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let first: Machine
 let second: Machine
@@ -19,22 +19,15 @@ let browser: Browser
 let a: Page
 let b: Page
 let secure: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  first = await newMachine()
-  second = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  first = cleanup.use(await newMachine())
+  second = cleanup.use(await newMachine())
   await first.done(['tls', 'setup', '--yes'])
   there = await first.serve()
   secure = there.origin.replace('http:', 'https:')
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   a = await opened(there, 'en')
 })
-afterAll(async () => {
-  await browser?.close()
-  await second?.[Symbol.asyncDispose]()
-  await first?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 async function opened(node: Serving, locale: string): Promise<Page> {
   const page = await (await browser.newContext({ locale })).newPage()

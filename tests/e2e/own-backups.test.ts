@@ -1,32 +1,25 @@
 /** Settings → Backup: a person lets the node back itself up, sees what is planned, and stops it. */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import type { Page } from 'playwright-core'
+import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
 let node: Serving
-let browser: Browser
 let page: Page
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   node = await machine.serve()
-  browser = await launchChromium()
+  const browser = cleanup.use(await launchChromium())
   page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
   await page.locator('nav').waitFor()
   await page.goto(`${node.origin}/settings/backup`)
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const planned = async () => (await machine.done(['backups', 'show', '--json'])).json()
 

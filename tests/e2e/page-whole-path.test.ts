@@ -6,8 +6,8 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { choose, type InputMethod, keyboard, mouse, touch } from '../kit/browser/input-methods.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { openPath, type Truth } from '../kit/exports/exports.ts'
@@ -15,7 +15,7 @@ import { writeExport } from '../kit/exports/written-exports.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
 
 /** The imported content, and the text that is searched for. */
@@ -31,20 +31,13 @@ interface Answers {
   readonly newer: string
 }
 
-let exports: Machine
 let browser: Browser
 let brought: Brought
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  exports = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const exports = cleanup.use(await newMachine())
   brought = await writeExports(exports.folder)
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
 })
-afterAll(async () => {
-  await browser?.close()
-  await exports?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const heading = (page: Page, name: string): Locator => page.getByRole('heading', { level: 1, name, exact: true })
 const link = (page: Page, name: string | RegExp): Locator => page.getByRole('link', { name })

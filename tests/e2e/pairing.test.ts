@@ -1,33 +1,27 @@
 /** Pairing on the built node, in two real browsers: the desktop’s and a phone’s. */
 
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
 let node: Serving
 let browser: Browser
 let desktop: Page
 /** An empty page, for its canvas. */
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   await machine.done(['import', writeExport(machine.folder, 'deepseek', { seed: 3, conversations: 3 }).path])
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   desktop = await (await browser.newContext({ locale: 'en' })).newPage()
   await desktop.goto(node.link)
   await desktop.locator('nav').waitFor()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const phoneContext = (): Promise<BrowserContext> =>
   browser.newContext({

@@ -3,32 +3,25 @@ import { once } from 'node:events'
 import { cp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { makeDevice, noteOnFirst, openHeld } from '../kit/browser/phone.ts'
 import { importSamples, notesOn } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
-let machine: Machine
 let node: Serving
 let http: PlainHttp
 let browser: Browser
 let moon: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   moon = (await importSamples(machine)).moon
   node = await machine.serve()
   http = await signIn(node.link)
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 /** Starts the node at a port; answers how to stop it. */
 async function serveAt(where: Machine, port: string): Promise<() => Promise<void>> {

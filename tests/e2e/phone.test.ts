@@ -1,12 +1,12 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { loseAnswer } from '../kit/browser/intercept.ts'
 import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phone.ts'
 import { importSamples, notesOn as notesOnIt, type SampleConversation } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
 let node: Serving
@@ -14,21 +14,15 @@ let http: PlainHttp
 let browser: Browser
 let context: BrowserContext
 let ids: Awaited<ReturnType<typeof importSamples>>
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   ids = await importSamples(machine)
   node = await machine.serve()
   http = await signIn(node.link)
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   context = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
   await makeDevice(context, node.origin, http)
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const notesOn = (key: SampleConversation): Promise<string[]> => notesOnIt(http, ids[key])
 const tagsOn = async (key: SampleConversation): Promise<string[]> =>

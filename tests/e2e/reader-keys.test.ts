@@ -1,10 +1,10 @@
 import type { Browser, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 const message = (
   id: string,
@@ -37,24 +37,18 @@ let node: Serving
 let browser: Browser
 let page: Page
 let conversation: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   const talk = { key: 'a', title: 'About soil', current: 'b1', messages }
   await machine.done(['import', await writeOwnExport(machine.folder, talk)])
   conversation = (await machine.done(['list', '--json'])).json().items[0].id
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
   await page.goto(node.link)
   await page.locator('nav').first().waitFor()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach(async (test) => {
-  requires(test, 'chromium')
+beforeEach(async () => {
   await page.goto(`${node.origin}/c/${conversation}`)
   await withText('Which soil?').waitFor()
 })

@@ -1,12 +1,12 @@
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
-import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 const text = (words: string): Message['parts'] => [{ type: 'text', text: words }]
 const message = (id: string, parent: string | null, role: Message['role'], words: string, time: number): Message => ({
@@ -48,15 +48,13 @@ const long = Array.from({ length: turns * 2 }, (_, n) =>
   ),
 )
 
-let machine: Machine
 let node: Serving
 let browser: Browser
 let context: BrowserContext
 let page: Page
 const ids: Record<string, string> = {}
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   const unnamed = [message('u', null, 'user', 'What makes a crust\nthin?', 1000)]
   const talks = [
     { key: 'bread', title: 'About bread', created: 1000, current: 'a3', messages: bread },
@@ -68,18 +66,13 @@ beforeAll(async () => {
   for (const { id, title } of (await machine.done(['list', '--json'])).json().items)
     ids[title?.replace('About ', '') ?? 'unnamed'] = id
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
   await context.grantPermissions(['clipboard-read', 'clipboard-write'], { origin: node.origin })
   page = await context.newPage()
   await page.goto(node.link)
   await page.locator('nav').waitFor()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const button = (name: string | RegExp): Locator => page.getByRole('button', { name })
 const withText = (words: string | RegExp): Locator => page.getByRole('article').filter({ hasText: words })

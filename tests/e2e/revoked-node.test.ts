@@ -1,20 +1,18 @@
 /** Adding a node from a machine whose device was revoked: the page asks what becomes of what was written there. */
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { OtherNode } from '../../node-core/contract/api/nodes.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { mockAddNode } from '../kit/browser/mock-add-node.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (!(await chromiumMissing())) here = await signedInBrowser()
+setUpWith('chromium', async (cleanup) => {
+  here = cleanup.use(await signedInBrowser(cleanup.use(await newMachine())))
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 const url = 'https://vivim.example.org/#pair=x'
 const added: OtherNode = {

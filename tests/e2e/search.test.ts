@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 const day = 86_400_000
 const first = Date.UTC(2025, 5, 30)
@@ -39,17 +39,14 @@ const talks = [
 ]
 
 let here: SignedInBrowser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser(async (machine) => {
-    const path = join(machine.folder, 'conversations.json')
-    await writeFile(path, JSON.stringify(talks))
-    await machine.done(['import', path])
-  })
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
+  const path = join(machine.folder, 'conversations.json')
+  await writeFile(path, JSON.stringify(talks))
+  await machine.done(['import', path])
+  here = cleanup.use(await signedInBrowser(machine))
   await here.page.close()
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 const open = async (path: string): Promise<Page> => {
   const page = await here.context.newPage()

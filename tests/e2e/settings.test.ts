@@ -1,40 +1,34 @@
 /** Settings and help: how the page looks, who may come in, taking everything out, signing out; by keyboard too. */
 import { readFile } from 'node:fs/promises'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { exportManifest, manifestName } from '../../node-core/contract/library/export.ts'
 import { memoryAccess } from '../../node-core/features/imports/reading/access.ts'
 import { openZip } from '../../node-core/features/imports/reading/archives/zip.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
 let node: Serving
 let browser: Browser
 let context: BrowserContext
 let page: Page
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  machine = await newMachine()
+setUpWith('chromium', async (cleanup) => {
+  machine = cleanup.use(await newMachine())
   for (const format of ['openwebui', 'deepseek'] as const)
     await machine.done(['import', writeExport(machine.folder, format, { seed: 3, conversations: 4 }).path])
   node = await machine.serve()
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   context = await browser.newContext({ locale: 'en' })
   page = await context.newPage()
   await page.goto(node.link)
   await page.locator('nav').waitFor()
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 const heading = (name: string, where = page): Locator => where.getByRole('heading', { level: 1, name })
 const button = (name: string): Locator => page.getByRole('button', { name, exact: true })

@@ -2,30 +2,26 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { zipOf } from '../kit/exports/zip.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { shortExport } from '../screens/conversations.ts'
 
-const cleanup = new AsyncDisposableStack()
 let browser: Browser
 let ada: SocialUser
 let bo: SocialUser
 let cy: SocialUser
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+setUpWith('chromium', async (cleanup) => {
+  browser = cleanup.use(await launchChromium())
   ;[ada, bo, cy] = await Promise.all([
     socialUser(cleanup, browser, 'ada'),
     socialUser(cleanup, browser, 'bo'),
     socialUser(cleanup, browser, 'cy'),
   ])
 })
-afterAll(() => cleanup.disposeAsync())
-beforeEach((test) => requires(test, 'chromium'))
 
 const accessible = async (page: Page) => expect(await axeFindings(page)).toEqual([])
 const delivered = () => expect.poll(async () => (await ada.call('delivery.status', {})).pending).toBe(0)

@@ -4,23 +4,20 @@
  */
 
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest'
-import { chromiumMissing } from '../kit/browser/chromium.ts'
+import { describe, it } from 'vitest'
 import { goTo } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { requires } from '../kit/requires.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { setUpWith } from '../kit/requires.ts'
 
 let here: SignedInBrowser
 let first: Page
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  here = await signedInBrowser()
+setUpWith('chromium', async (cleanup) => {
+  here = cleanup.use(await signedInBrowser(cleanup.use(await newMachine())))
   first = here.page
   await first.getByRole('button', { name: 'Skip the introduction' }).click()
 })
-afterAll(() => here?.[Symbol.asyncDispose]())
-beforeEach((test) => requires(test, 'chromium'))
 
 describe('one browser', () => {
   it('queues ten exports that are chosen at once, and imports all of them', async () => {

@@ -1,39 +1,29 @@
 /** Uploads as a page makes them, in a real browser on the built node: with progress, several at once, and whole folders. */
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { describe, expect, it } from 'vitest'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 import { openPath } from '../kit/exports/exports.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
-import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { requires } from '../kit/requires.ts'
+import { setUpWith } from '../kit/requires.ts'
 import { sampled } from '../kit/soak.ts'
 
-let machine: Machine
 let node: Serving
 let browser: Browser
 let http: PlainHttp
 let page: Page
-let folder: string
-beforeAll(async () => {
-  if (await chromiumMissing()) return
-  folder = await mkdtemp(join(tmpdir(), 'vivim-uploads-'))
-  machine = await newMachine()
+const folder = fileFolder()
+setUpWith('chromium', async (cleanup) => {
+  const machine = cleanup.use(await newMachine())
   node = await machine.serve()
   http = await signIn(node.link)
-  browser = await launchChromium()
+  browser = cleanup.use(await launchChromium())
   page = await browser.newPage()
   await page.goto(`${node.origin}/`)
 })
-afterAll(async () => {
-  await browser?.close()
-  await machine?.[Symbol.asyncDispose]()
-  if (folder) await rm(folder, { recursive: true, force: true })
-})
-beforeEach((test) => requires(test, 'chromium'))
 
 interface Sent {
   status: number

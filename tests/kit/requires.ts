@@ -3,7 +3,7 @@
  * skipped with the reason, or fails if CI=true.
  */
 import { spawnSync } from 'node:child_process'
-import type { TestContext } from 'vitest'
+import { afterAll, beforeAll, beforeEach, type TestContext } from 'vitest'
 import { chromiumMissing } from './browser/chromium.ts'
 import { screenMissing } from './browser/windowed.ts'
 import { excuse } from './counts-reporter.ts'
@@ -46,17 +46,34 @@ export type Requirement = keyof typeof requirements
 
 const known = new Map<Requirement, Promise<string | undefined>>()
 
-/** Skips the calling test with the reason if the machine lacks `requirement`. Fails it if CI=true. */
-export async function requires(context: TestContext, requirement: Requirement): Promise<void> {
+function whyMissing(requirement: Requirement): Promise<string | undefined> {
   const answer = known.get(requirement) ?? requirements[requirement]()
   known.set(requirement, answer)
-  const missing = await answer
+  return answer
+}
+
+/** Skips the calling test with the reason if the machine lacks `requirement`. Fails it if CI=true. */
+export async function requires(context: TestContext, requirement: Requirement): Promise<void> {
+  const missing = await whyMissing(requirement)
   if (missing === undefined) return
   // Network namespaces need root, which no installation can provide.
   if (requirement === 'network' && process.getuid?.() !== 0) return leaveOut(context, missing)
   // No package can add history to a shallow clone or a source archive.
   if (requirement === 'release') return leaveOut(context, missing)
   skipOrFail(context, missing)
+}
+
+/**
+ * Makes every test of the file require `requirement`, and runs `setUp` once before them if it is met. What `setUp` adds to
+ * `cleanup` is disposed of after the last test, even if `setUp` failed.
+ */
+export function setUpWith(requirement: Requirement, setUp: (cleanup: AsyncDisposableStack) => Promise<void>): void {
+  const cleanup = new AsyncDisposableStack()
+  beforeAll(async () => {
+    if (!(await whyMissing(requirement))) await setUp(cleanup)
+  })
+  afterAll(() => cleanup.disposeAsync())
+  beforeEach((test) => requires(test, requirement))
 }
 
 /** Like {@link requires}, for programs that {@link findProgram} can locate. */

@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { expect, it } from 'vitest'
 import { txtLookup } from '../../node-core/adapters/web/dns.ts'
+import { freePort } from '../../resources/cluster/service.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
@@ -11,10 +10,7 @@ import { echo, withMessaging } from '../kit/social/messaging.ts'
 it('finds an account by its domain’s TXT record in dnsmasq', async (context) => {
   await requires(context, 'dnsmasq')
   await using bob = await socialNode({ handle: 'bob' }).then(withMessaging)
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  await once(probe.close(), 'close')
+  const port = await freePort()
   using _dnsmasq = spawn(
     '/usr/sbin/dnsmasq',
     [

@@ -5,12 +5,12 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { promisify } from 'node:util'
 import { chromium } from 'playwright-core'
 import { afterAll, expect, it, type TestContext } from 'vitest'
+import { freePort } from '../../resources/cluster/service.ts'
 import { chromiumProgram } from '../kit/browser/chromium.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
@@ -28,14 +28,6 @@ const caddy = [findProgram('caddy') ?? '', '/opt/vivim-tools/caddy/bin/caddy'].f
   const [, minor] = /\b(?:v)?2\.(\d+)\./.exec(spawnSync(path, ['version'], { encoding: 'utf8' }).stdout) ?? []
   return Number(minor) >= 9
 })
-
-async function freePort(): Promise<number> {
-  const server = createServer()
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const { port } = server.address() as AddressInfo
-  await once(server.close(), 'close')
-  return port
-}
 
 async function startSite() {
   const machine = cleanup.use(await newMachine())

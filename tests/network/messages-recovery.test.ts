@@ -1,15 +1,13 @@
 /** Messages across an account's nodes, a change of home node, and a restore. The tests build on each other. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import Database from 'better-sqlite3'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import { testFolder } from '../kit/cleanup.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
@@ -22,22 +20,7 @@ let bo: ChatNode
 let chats: string[]
 beforeAll(async () => {
   ;[laptop, bo] = await Promise.all([socialNode({ handle: 'ada' }).then(withChats), socialNode({ handle: 'bo' }).then(withChats)])
-  const { pairing, link } = await laptop.call('pairings.create', {})
-  const user = {
-    wait: () => setTimeout(20),
-    agree: async () => false,
-    onProgress() {},
-    onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
-  }
-  server = await socialNode({
-    prepare: (data, keychain) =>
-      joinStore(
-        data,
-        { url: laptop.url + link, code: undefined },
-        { ...machine, ...user, keychain },
-        new AbortController().signal,
-      ),
-  }).then(withChats)
+  server = await socialNode({ prepare: pairedWith(laptop, machine.device) }).then(withChats)
   await befriend(laptop, bo)
   chats = [
     (await bo.call('chats.open', { who: laptop.did })).id,
@@ -77,8 +60,7 @@ it('sends and receives chat messages after the account switches its home node fr
 })
 
 it('backs up chat history without its encryption keys, and after a restore rejoins the chat and recovers missed messages', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
+  const folder = testFolder()
   await server.stop()
   await using cy = await socialNode({ handle: 'cy' }).then(withChats)
   await befriend(laptop, cy)

@@ -1,6 +1,5 @@
 /** Which connections go through SOCKS, against a recording proxy on loopback. */
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { AddressInfo } from 'node:net'
 import fastify from 'fastify'
 import { expect, it, vi } from 'vitest'
 import { createProxies } from '../../node-core/adapters/web/proxies.ts'
@@ -11,40 +10,11 @@ import { readConfig, type Settings } from '../../node-core/config.ts'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import type { Contact } from '../../node-core/network/delivery/index.ts'
 import { createTorRoute } from '../../node-core/network/tunnel/tor-route.ts'
+import { socksProxy } from '../kit/network/socks.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 const ONION = `${'a'.repeat(56)}.onion`
 const { signal } = new AbortController()
-
-/** Connects every request to `port` on loopback. */
-async function socksProxy(port: number) {
-  const requests: { host: string; user: string }[] = []
-  const sockets: Socket[] = []
-  const server = createServer(async (socket) => {
-    sockets.push(socket.on('error', () => {}))
-    const read = async (): Promise<Buffer> => (await once(socket, 'data'))[0]
-    const text = (bytes: Buffer, at: number): string => bytes.toString('latin1', at + 1, at + 1 + bytes.readUInt8(at))
-    let user = ''
-    const hasPassword = (await read()).subarray(2).includes(2)
-    socket.write(Buffer.from([5, hasPassword ? 2 : 0]))
-    if (hasPassword) {
-      user = text(await read(), 1)
-      socket.write(Buffer.from([1, 0]))
-    }
-    requests.push({ host: text(await read(), 4), user })
-    socket.write(Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]))
-    socket.pipe(connect(port, '127.0.0.1').on('error', () => {})).pipe(socket)
-  })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  return {
-    requests,
-    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
-    [Symbol.dispose]() {
-      server.close()
-      for (const socket of sockets) socket.destroy()
-    },
-  }
-}
 
 /** Nothing here can reach the network: the resolver and the direct dialer only count their calls. */
 function outboundWith(settings: Partial<Settings>) {
@@ -83,7 +53,7 @@ it('passes host names to the Tor proxy unresolved in Tor-only mode, for delivery
   const peers = syncPeers({ peer: () => Promise.reject(new Error('no peer')), current: () => undefined }, createProxies(settings))
   expect(await peers.at(`http://${ONION}`).post('/api/v1/auth/challenge', '{}', signal)).toHaveProperty('status')
   expect(await peers.at(node.url.replace('127.0.0.1', 'localhost')).post('/', '{}', signal)).toHaveProperty('status')
-  expect(tor.requests.map(({ host }) => host)).toEqual([ONION, 'social.test', ONION, 'localhost'])
+  expect(tor.connections.map(({ host }) => host)).toEqual([ONION, 'social.test', ONION, 'localhost'])
 
   const link = `p2p://12D3KooW${'A'.repeat(44)}`
   await using joining = joinPeers(link, settings)
@@ -114,5 +84,5 @@ it('uses separate SOCKS credentials for each anonymous request, so Tor uses sepa
   await sender.send(to, Buffer.from('one'))
   await expect(sender.send(to, Buffer.from('two'))).rejects.toMatchObject({ code: 'proof-invalid' })
   expect(received).toEqual(['one', 'two'])
-  expect(tor.requests.map(({ user }) => user)).toEqual(['circuit 0', 'circuit 1'])
+  expect(tor.connections.map(({ user }) => user)).toEqual(['circuit 0', 'circuit 1'])
 })

@@ -1,8 +1,7 @@
 /** The contents of the desktop packages, and the inspection that detects faults in them. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { blankElectron } from '../../resources/package/blank-electron.mjs'
 import { blankPackage } from '../../resources/package/blank-package.mjs'
 import { entryFindings, fuseFindings } from '../../resources/package/check.mjs'
@@ -11,12 +10,12 @@ import { inspectStaged } from '../../resources/package/inspect.mjs'
 import { fuses, targets } from '../../resources/package/product.mjs'
 import { filesIn, stage } from '../../resources/package/stage.mjs'
 import { updatesOf } from '../../resources/package/updates.mjs'
+import { fileFolder } from '../kit/cleanup.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-package-'))
+const folder = fileFolder()
 const app = join(folder, 'app')
 const fetch = (name: string, version: string): string => blankPackage(join(folder, 'fetched'), name, version)
 beforeAll(() => void stage('linux', app, { fetch }))
-afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('the packaged desktop app', () => {
   it('has no missing or unexpected file', () => {

@@ -1,17 +1,17 @@
 /** The npm package: installed into an empty folder with an empty cache and no network, it is the whole node. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { packHeadless } from '../../resources/package/headless.mjs'
 import { natives } from '../../resources/package/product.mjs'
+import { fileFolder } from '../kit/cleanup.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
 const root = join(import.meta.dirname, '../..')
-const folder = mkdtempSync(join(tmpdir(), 'vivim-headless-'))
+const folder = fileFolder()
 const installed = join(folder, 'installed/node_modules')
 const shell = process.platform === 'win32'
 const npm = (args: readonly string[], cwd: string): string =>
@@ -28,7 +28,6 @@ beforeAll(() => {
   const quiet = ['--ignore-scripts', '--no-audit', '--no-fund', '--offline', '--cache', join(folder, 'cache')]
   npm(['install', ...quiet, archive, ...needed], join(folder, 'installed'))
 })
-afterAll(() => rmSync(folder, { recursive: true }))
 
 it('starts a node from the installed headless package, which serves the web app and answers “vivim status”', async () => {
   const program = join(installed, 'vivim/resources/package/launcher.mjs')

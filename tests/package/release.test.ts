@@ -1,14 +1,13 @@
 /** Installed apps accept the releases that `npm run dist` signs, and no others. */
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { offerOf, releaseKey } from '../../main/updates/release.ts'
 import { writeReleases } from '../../resources/package/release.mjs'
+import { fileFolder } from '../kit/cleanup.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-release-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const { privateKey, publicKey } = generateKeyPairSync('ed25519')
 const secret = privateKey.export({ format: 'pem', type: 'pkcs8' }).toString()
 const key = Buffer.from(publicKey.export({ format: 'jwk' }).x ?? '', 'base64url').toString('base64')

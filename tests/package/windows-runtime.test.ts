@@ -1,12 +1,11 @@
-import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { globSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { addWindowsRuntime } from '../../resources/package/windows-runtime.mjs'
+import { testFolder } from '../kit/cleanup.ts'
 
 it('copies the Visual C++ runtime next to the native modules that need it, and fails when it is missing', () => {
-  const app = mkdtempSync(join(tmpdir(), 'vivim-runtime-'))
-  onTestFinished(() => rmSync(app, { recursive: true }))
+  const app = testFolder()
   for (const [name, imports] of Object.entries({ '@napi-rs/keyring': 'VCRUNTIME140.dll', 'sqlite': 'KERNEL32.dll' })) {
     mkdirSync(join(app, 'node_modules', name), { recursive: true })
     writeFileSync(join(app, 'node_modules', name, 'module.node'), `MZ\0${imports}\0`)

@@ -8,9 +8,9 @@ import { isPublicAddress } from '../../node-core/adapters/web/addresses.ts'
 import { type Dialer, directDialer } from '../../node-core/adapters/web/connections.ts'
 import { createGuardedWeb } from '../../node-core/adapters/web/guarded.ts'
 import { didWebOf, keyDocument, keysIn, webDocument } from '../../node-core/contract/did-document.ts'
-import { isVivimError } from '../../node-core/contract/errors.ts'
 import { probePublicUrl } from '../../node-core/features/identity/public-address.ts'
 import { addressOfDidWeb, resolveDid } from '../../node-core/features/identity/resolve.ts'
+import { codeOf } from '../kit/error-code.ts'
 import { newDid } from '../kit/nodes/http-server.ts'
 
 const folder = join(import.meta.dirname, '../fixtures/tls')
@@ -64,15 +64,6 @@ function webOf(names: Record<string, string[] | string[][]>, loopback = false) {
   })
 }
 const get = (web: ReturnType<typeof webOf>, url: string) => web.get(url, { accept: 'application/json', limit: 1000, signal })
-async function codeOf(work: Promise<unknown>): Promise<string | undefined> {
-  try {
-    await work
-  } catch (error) {
-    if (isVivimError(error)) return error.code
-    throw error
-  }
-  return undefined
-}
 
 describe('the public IP address check', () => {
   it.each([
@@ -160,7 +151,7 @@ describe('a request to a third-party address', () => {
 
   it('may go to a loopback URL when loopback is allowed, but still to no other private address', async () => {
     const web = webOf({ 'good.example': [PUBLIC], 'rebound.example': ['127.0.0.2'] }, true)
-    expect(await codeOf(web.check(`http://127.0.0.1:${port}/`))).toBeUndefined()
+    expect(await codeOf(web.check(`http://127.0.0.1:${port}/`))).toBe('none')
     expect(await codeOf(get(web, 'http://good.example/'))).toBe('bad-request')
     for (const url of ['https://rebound.example/', 'https://10.0.0.1/']) expect(await codeOf(get(web, url))).toBe('forbidden')
   })

@@ -4,13 +4,13 @@
  */
 
 import { createReadStream } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromiumWithProfile } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 import { type Needles, needlesOf } from '../kit/exports/needles.ts'
 import { allPlants, plant, plantedChatgpt, plantedClaude, plantedClaudeCode, plantsOf } from '../kit/exports/planted.ts'
 import { type ExportFormat, exportFormats, wordsIn, writeExport } from '../kit/exports/written-exports.ts'
@@ -46,19 +46,15 @@ let node: Serving
 let http: PlainHttp
 let needles: Needles
 /** The exports: not the product's, so apart from what it writes. */
-let exports: string
+const exports = fileFolder()
 const secrets: string[] = []
 beforeAll(async () => {
-  exports = await mkdtemp(join(tmpdir(), 'vivim-exports-'))
   machine = await newMachine()
   await machine.done(['config', 'set', 'logRequests', 'true'])
   node = await machine.serve()
   http = await signIn(node.link)
 })
-afterAll(async () => {
-  await machine?.[Symbol.asyncDispose]()
-  await rm(exports, { recursive: true, force: true })
-})
+afterAll(() => machine?.[Symbol.asyncDispose]())
 
 const upload = async (name: string, path: string) => {
   const run = await http.json('imports.upload', { name }, { body: createReadStream(path) })

@@ -1,9 +1,8 @@
 /** The real updater refuses unsigned, wrongly signed, downgraded, truncated and altered updates from a server on loopback. */
 import { createHash, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestOptions, request, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ElectronHttpExecutor } from 'electron-updater/out/electronHttpExecutor.js'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
@@ -11,8 +10,9 @@ import { AppImage } from '../../main/updates/app-image.ts'
 import { createEngine } from '../../main/updates/engine.ts'
 import { type Release, releaseKey, signedPrefix } from '../../main/updates/release.ts'
 import type { Engine } from '../../main/updates/updates.ts'
+import { fileFolder } from '../kit/cleanup.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-engine-'))
+const folder = fileFolder()
 const image = join(folder, 'VIVIM.AppImage')
 const program = Buffer.alloc(300_000, 'new program ')
 const { privateKey, publicKey } = generateKeyPairSync('ed25519')
@@ -51,7 +51,6 @@ const serve = (content: string | Buffer) => (response: ServerResponse) => void r
 beforeAll(() => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)))
 afterAll(() => {
   server.close()
-  rmSync(folder, { recursive: true })
 })
 
 const unending = new AbortController().signal

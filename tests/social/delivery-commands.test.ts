@@ -1,9 +1,8 @@
-/** What the commands say about people who are offline, and after a restore. They run in this process, on simulated nodes. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+/** The output of the delivery, share and restore commands when a recipient is offline or after a restore, on simulated nodes. */
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { parseLine } from '../../node-core/bin/cli/arguments.ts'
 import type { Context } from '../../node-core/bin/cli/context.ts'
@@ -14,6 +13,7 @@ import { deliveryCommands } from '../../node-core/bin/commands/social/delivery.t
 import { shareCommands } from '../../node-core/bin/commands/social/shares.ts'
 import { readConfig } from '../../node-core/config.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
 import type { Machine } from '../network/simulator/machine.ts'
 
@@ -111,8 +111,7 @@ it('lists revoked shares by title after a restore, and as “Untitled share” i
 it('suggests running “vivim home set” after restoring an account’s backup', async () => {
   await using world = await start(1)
   const [ada] = world.machines
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-restore-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
+  const folder = testFolder()
   const [backup, words] = [join(folder, 'backup'), join(folder, 'phrase')]
   await writeFile(words, (await ada.call('account.phrase', {})).phrase, { mode: 0o600 })
   await writeFile(backup, (await inProcessClient(nodeOf(ada), ada.did).download('backups.get', { accountOnly: true })).bytes)

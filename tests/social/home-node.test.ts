@@ -1,13 +1,10 @@
 /** One account on several nodes: concurrent keys, promotion, revocation and restore. The tests build on each other. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { echo, type MessagingNode, text, withMessaging } from '../kit/social/messaging.ts'
 
@@ -17,22 +14,7 @@ let server: MessagingNode
 let bob: MessagingNode
 beforeAll(async () => {
   ;[laptop, bob] = await Promise.all([socialNode().then(withMessaging), socialNode({ handle: 'bob' }).then(withMessaging)])
-  const { pairing, link } = await laptop.call('pairings.create', {})
-  const user = {
-    wait: () => setTimeout(20),
-    agree: async () => false,
-    onProgress() {},
-    onFingerprint: (fingerprint: string) => void laptop.call('pairings.confirm', { pairing, fingerprint }),
-  }
-  server = await socialNode({
-    prepare: (data, keychain) =>
-      joinStore(
-        data,
-        { url: laptop.url + link, code: undefined },
-        { ...machine, ...user, keychain },
-        new AbortController().signal,
-      ),
-  }).then(withMessaging)
+  server = await socialNode({ prepare: pairedWith(laptop, machine.device) }).then(withMessaging)
 })
 afterAll(() => Promise.all([laptop, server, bob].map((node) => node.close())))
 
@@ -103,8 +85,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
 })
 
 it('sends only undelivered messages after a restore, and invalidates the lost node’s signatures when the root key changes', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
+  const folder = testFolder()
   await settled(laptop)
   await forgetSeen()
   await bob.stop()

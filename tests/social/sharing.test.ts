@@ -1,15 +1,13 @@
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { joinStore } from '../../node-core/app/join.ts'
 import { openBox } from '../../node-core/contract/social/share-package.ts'
 import { circles, epochKeys } from '../../node-core/features/circles/store.ts'
 import { groupPurpose, postFetch, postGroup, postPiece, postView } from '../../node-core/features/sharing/messages.ts'
 import { shares } from '../../node-core/features/sharing/store.ts'
 import { zipOf } from '../kit/exports/zip.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, joinCircle, publish } from '../kit/social/feed.ts'
 
@@ -191,20 +189,7 @@ it('gives a new follower recent public posts', async () => {
 
 it('merges two devices’ offline edits of a share’s policy into the smaller audience, earlier expiry and fewer permissions', async () => {
   const share = await publish(ada, 'Two devices', { people: [bo.did] })
-  const { pairing, link } = await ada.call('pairings.create', {})
-  const deps = {
-    clock: systemClock,
-    random: systemRandom,
-    device: { name: 'second', kind: 'desktop' as const },
-    wait: () => setTimeout(50),
-    agree: async () => false,
-    onProgress() {},
-    onFingerprint: (fingerprint: string) => void ada.call('pairings.confirm', { pairing, fingerprint }),
-  }
-  await using second = await socialNode({
-    prepare: (data, keychain) =>
-      joinStore(data, { url: ada.url + link, code: undefined }, { ...deps, keychain }, AbortSignal.timeout(60_000)),
-  })
+  await using second = await socialNode({ prepare: pairedWith(ada, { name: 'second', kind: 'desktop' }) })
   await second.stop()
   const expires = Date.now() + 86_400_000
   await ada.call('shares.edit', { share, policy: { expires } })

@@ -3,12 +3,11 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
-import { joinStore } from '../../node-core/app/join.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, publish, replyTexts } from '../kit/social/feed.ts'
 import { opened, textOf } from '../kit/store/exported.ts'
@@ -62,17 +61,7 @@ it('exports social data as readable files, leaving out keys and posts whose poli
 })
 
 it('syncs social data to an account’s second node, and delivers a reply that is written there', async () => {
-  const { pairing, link } = await bob.call('pairings.create', {})
-  const prompts = {
-    wait: () => setTimeout(50),
-    agree: async () => false,
-    onFingerprint: (fingerprint: string) => void bob.call('pairings.confirm', { pairing, fingerprint }),
-    onProgress() {},
-  }
-  await using second = await socialNode({
-    prepare: (data, keychain) =>
-      joinStore(data, { url: bob.url + link, code: undefined }, { ...device, ...prompts, keychain }, AbortSignal.timeout(60_000)),
-  })
+  await using second = await socialNode({ prepare: pairedWith(bob, device.device) })
   await expectBobsData(second)
   await second.call('feed.reply', { id: shared, text: 'From my laptop' })
   await expect.poll(() => replyTexts(alice, shared), longPoll).toContain('From my laptop')

@@ -2,23 +2,18 @@
 import { execFile } from 'node:child_process'
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { cp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { settingFromText, settings, validateSetting, variableOf } from '../../node-core/config.ts'
 import { createService, freePort, inheritedEnvironment, programPath } from '../../resources/cluster/service.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { requiresPrograms } from '../kit/requires.ts'
 import { startEtcd } from '../kit/services/etcd.ts'
 
 const deploy = join(import.meta.dirname, '../../resources/deploy')
 
-async function newFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-deploy-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
-  return folder
-}
 const run = (program: string, args: string[], env: Record<string, string>) =>
   promisify(execFile)(programPath(program), args, { env: { ...inheritedEnvironment(), ...env } })
 
@@ -43,7 +38,7 @@ describe('the Docker Compose deployment', () => {
   const variables = { VIVIM_DOMAIN: 'vivim.example.org', DATABASE_PASSWORD: 'one', ADMIN_PASSWORD: 'two' }
   const config = async (file: string, env: Record<string, string>): Promise<Record<string, ComposeService>> => {
     const { stdout } = await run('docker-compose', ['--file', file, 'config', '--format', 'json'], {
-      HOME: await newFolder(),
+      HOME: testFolder(),
       ...env,
     })
     return JSON.parse(stdout).services
@@ -70,7 +65,7 @@ describe('the Docker Compose deployment', () => {
   it('sets environment variables that make the HAProxy configuration valid', async (context) => {
     requiresPrograms(context, 'docker-compose', 'haproxy', 'openssl')
     const { haproxy } = await config(join(deploy, 'cluster/compose.yaml'), variables)
-    const certificate = join(await newFolder(), 'certificate.pem')
+    const certificate = join(testFolder(), 'certificate.pem')
     const request = ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=vivim.example.org']
     await run('openssl', [...request, '-keyout', `${certificate}.key`, '-out', certificate], {})
     // The services' names become loopback, so that the check looks up nothing.
@@ -86,7 +81,7 @@ describe('the Docker Compose deployment', () => {
 
 it('Kubernetes accepts the manifests under the restricted pod security standard', { timeout: 240_000 }, async (context) => {
   requiresPrograms(context, 'etcd', 'kube-apiserver', 'kubectl')
-  const folder = await newFolder()
+  const folder = testFolder()
   await using etcd = await startEtcd()
   const [port, token] = [await freePort(), randomBytes(16).toString('hex')]
   const [key, tokens] = [join(folder, 'key.pem'), join(folder, 'tokens.csv')]

@@ -4,13 +4,12 @@
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
 import type { Keychain } from '../../node-core/ports/keychain.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -51,7 +50,7 @@ describe('the OS keychain without a Secret Service', () => {
   })
 
   it('does not hang when a bus never replies or sends an invalid reply', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'vivim-bus-'))
+    const folder = testFolder()
     for (const answer of [undefined, 'HTTP/1.1 400 Bad Request\r\n', 'REJECTED EXTERNAL\r\n']) {
       const path = join(folder, `${answer?.length ?? 0}`)
       const server = createServer((socket) => answer && socket.end(answer)).listen(path)
@@ -60,6 +59,5 @@ describe('the OS keychain without a Secret Service', () => {
       await expect(open(200)).rejects.toMatchObject(unavailable)
       server.close()
     }
-    await rm(folder, { recursive: true })
   })
 })

@@ -1,9 +1,9 @@
 import { createSecretKey, randomBytes } from 'node:crypto'
-import { copyFile, mkdtemp, readdir, readFile, rm, stat, truncate, utimes, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { copyFile, readdir, readFile, stat, truncate, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { alice, blobsAcceptance, bob, inPieces, readAll } from '../../../tests/acceptance/blobs.ts'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { requires } from '../../../tests/kit/requires.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -26,13 +26,7 @@ const keys = (account: Did): BlobKeys => {
   return found
 }
 
-let root: string
-beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'vivim-blobs-'))
-})
-afterAll(async () => {
-  await rm(root, { recursive: true })
-})
+const root = fileFolder()
 let count = 0
 const fresh = (): string => join(root, String(++count), 'blobs')
 const openIn = (directory: string): Promise<Blobs> => openFsBlobs({ directory, keys, random: randomBytes })

@@ -1,21 +1,15 @@
 import { randomBytes } from 'node:crypto'
-import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { keychainAcceptance } from '../../../tests/acceptance/keychain.ts'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { requires } from '../../../tests/kit/requires.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { type FileKeychain, hasFileKeychain, openFileKeychain } from './keychain.ts'
 
 const cost = { memory: 64, passes: 2, lanes: 1 }
-let root: string
-beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'vivim-keychain-'))
-})
-afterAll(async () => {
-  await rm(root, { recursive: true })
-})
+const root = fileFolder()
 let count = 0
 const fresh = (): string => join(root, String(++count), 'data')
 const openIn = (directory: string, passphrase = 'open sesame'): Promise<FileKeychain> =>

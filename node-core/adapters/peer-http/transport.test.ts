@@ -24,8 +24,7 @@ const listening = async (server: Server, scheme: string): Promise<string> => {
   return `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 const answers: RequestListener = async (request: IncomingMessage, response) => {
-  const parts: Uint8Array[] = []
-  for await (const part of request) parts.push(part)
+  const parts = await Array.fromAsync(request)
   received.push({ method: request.method, url: request.url, body: Buffer.concat(parts).toString() })
   response.setHeader('connection', 'close')
   response.end('{}')

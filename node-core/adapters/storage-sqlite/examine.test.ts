@@ -1,24 +1,23 @@
 import { open, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
-import { temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
+import { beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { examineStore } from './examine.ts'
 import { openSqliteStorage } from './storage.ts'
 
-let folder: ReturnType<typeof temporaryFolder>
+let folder: string
 let file: string
 beforeEach(async () => {
-  folder = temporaryFolder()
-  file = join(folder.path, 'store.db')
+  folder = testFolder()
+  file = join(folder, 'store.db')
   await using storage = await openSqliteStorage({
-    directory: folder.path,
+    directory: folder,
     migrations: [{ version: 1, name: 'rows', sql: 'CREATE TABLE row (id INTEGER PRIMARY KEY, text TEXT) STRICT' }],
   })
   await storage.transaction(async (tx) => {
     for (let n = 0; n < 500; n++) await tx.run('INSERT INTO row (id, text) VALUES (?, ?)', [n, 'words '.repeat(50)])
   })
 })
-afterEach(() => folder.remove())
 
 const overwrite = async (at: number, bytes: Uint8Array) => {
   const handle = await open(file, 'r+')
@@ -39,7 +38,7 @@ it.each<[string, () => Promise<unknown>, RegExp | undefined]>([
   ['a broken later page', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
 ])('lists what is wrong with a database file, if anything (expected finding: %s)', async (_what, damage, output) => {
   await damage()
-  const { file: named, damages } = await examineStore(folder.path)
+  const { file: named, damages } = await examineStore(folder)
   expect(named).toBe(file)
   if (output) expect(damages.join('\n')).toMatch(output)
   else expect(damages).toEqual([])

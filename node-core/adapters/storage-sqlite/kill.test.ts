@@ -1,11 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { sized, testSeed } from '../../../tests/kit/soak.ts'
 import { rowMigrations } from './rows.fixture.ts'
 import { openSqliteStorage } from './storage.ts'
@@ -28,10 +26,9 @@ async function killAfter(directory: string, lines: number): Promise<string[]> {
 
 describe('a process that writes to the database', () => {
   let directory: string
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'vivim-kill-'))
+  beforeEach(() => {
+    directory = testFolder()
   })
-  afterEach(() => rm(directory, { recursive: true }))
 
   it('loses no committed transaction, leaves none partial and releases its lock when it is killed repeatedly', async () => {
     const seed = testSeed

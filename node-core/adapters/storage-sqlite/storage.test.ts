@@ -1,8 +1,8 @@
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { Migration } from '../../ports/storage.ts'
 import { ensureFree, freeBytes } from './free-disk.ts'
 import type { CheckStage } from './job.ts'
@@ -20,11 +20,10 @@ const count = 'SELECT count(*) AS n FROM row'
 
 let parent: string
 let directory: string
-beforeEach(async () => {
-  parent = await mkdtemp(join(tmpdir(), 'vivim-sqlite-'))
+beforeEach(() => {
+  parent = testFolder()
   directory = join(parent, 'data')
 })
-afterEach(() => rm(parent, { recursive: true }))
 
 const open = (migrations = rowMigrations, onIntegrity?: (found: CheckStage) => void) =>
   openSqliteStorage({ directory, migrations, ...(onIntegrity && { onIntegrity }) })

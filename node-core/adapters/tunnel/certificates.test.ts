@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { privateKeyOf } from '../../crypto/ed25519.ts'
 import { systemRandom as random, systemClock } from '../clock.ts'
 import { makeLeaf, makeRoot } from '../x509/certificates.ts'
@@ -12,8 +12,7 @@ const HOST = 'node.local'
 const MINUTE = 60_000
 
 it('keeps using the current TLS certificate until it expires when renewal fails, and waits before retrying the renewal', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'vivim-certificates-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
+  const folder = testFolder()
   const path = join(folder, 'certificate')
   const authority = { now: Date.UTC(2030, 0), refuses: false, orders: 0 }
   const root = makeRoot('test', authority.now, random)

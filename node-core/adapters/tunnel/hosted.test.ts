@@ -1,8 +1,8 @@
 /** Scripts imitate how cloudflared chooses its origin and protocol, and how Tailscale's macOS app chooses its mode. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { TunnelSettings } from '../../contract/tunnel.ts'
 import type { TunnelProvider } from '../../ports/tunnel.ts'
 import { cloudflaredProvider, tailscaleProvider } from './hosted.ts'
@@ -29,14 +29,13 @@ exec sleep 600`
 describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
   let home: string
   beforeEach(async () => {
-    home = await mkdtemp(join(tmpdir(), 'vivim-tunnel-'))
+    home = testFolder()
     await writeFile(join(home, 'config.yml'), 'ingress:\n  - service: http://localhost:8123\n')
     vi.stubEnv('HOME', home)
     vi.stubEnv('PATH', `${home}:${process.env['PATH']}`)
   })
   afterEach(async () => {
     vi.unstubAllEnvs()
-    await rm(home, { recursive: true })
   })
 
   /** Returns the address. Stops the provider once it has connected, unless `stay` is set. */

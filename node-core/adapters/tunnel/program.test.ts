@@ -1,10 +1,10 @@
 /** The messages for a provider's program that is missing or fails. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { TunnelProvider } from '../../ports/tunnel.ts'
-import type { Proxies } from '../web/proxies.ts'
+import { createProxies } from '../web/proxies.ts'
 import { cloudflaredProvider, tailscaleProvider } from './hosted.ts'
 import { i2pProvider } from './i2p.ts'
 import { runProgram } from './program.ts'
@@ -27,13 +27,12 @@ describe.skipIf(process.platform === 'win32').for([
   ['tailscale', 'tailscale', 'Make sure that Tailscale is running'],
 ] as const)('the %s tunnel provider', ([provider, program, remedy]) => {
   let folder: string
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'vivim-tunnel-'))
+  beforeEach(() => {
+    folder = testFolder()
     vi.stubEnv('PATH', folder)
   })
   afterEach(async () => {
     vi.unstubAllEnvs()
-    await rm(folder, { recursive: true })
   })
 
   it.for([
@@ -44,7 +43,7 @@ describe.skipIf(process.platform === 'win32').for([
     'throws an error that gives the cause and a suggested fix when the tunnel program fails (simulated by: %s)',
     async ([script, cause]) => {
       await writeFile(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
-      const proxies = { setOwn() {} } as unknown as Proxies
+      const proxies = createProxies({ torOnly: false })
       const providers: Record<typeof provider, TunnelProvider> = {
         ssh: sshProvider,
         tor: torProvider(folder, proxies),

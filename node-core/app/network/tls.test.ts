@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { makeLeaf, makeRoot } from '../../adapters/x509/certificates.ts'
@@ -88,10 +88,9 @@ describe('a certificate loaded from files', () => {
   let folder: string
   let paths: { cert: string; key: string }
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'vivim-tls-'))
+    folder = testFolder()
     paths = { cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem') }
   })
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
   const root = makeRoot('test', fakeClock().now(), seededRandom(2))
   const put = (pair: Partial<TlsPair>) => {
     if (pair.cert !== undefined) writeFileSync(paths.cert, pair.cert)

@@ -1,12 +1,13 @@
 import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { openStore, temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
+import { openStore } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { search } from '../../contract/api/library/search.ts'
 import { facetLookup } from '../../features/library/facets/facet-index.ts'
 import { createSearcher, type Searcher } from './searcher.ts'
 
-const folder = temporaryFolder()
+const folder = fileFolder()
 let store: TestStore
 let searcher: Searcher
 let whenIdle: (() => void) | undefined
@@ -22,14 +23,14 @@ const find = (q: string, more = {}, signal = new AbortController().signal) =>
   searcher.find(store.account, search['search.find'].input.parse({ q, ...more }), signal)
 
 beforeAll(async () => {
-  store = await testStore({ storage: await openStore(folder.path) })
+  store = await testStore({ storage: await openStore(folder) })
   const text = `quince ${'filler '.repeat(40_000)}`
   await store.import([
     { source: 'chatgpt', key: 'a', messages: [{ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text }] }] },
   ])
   process.on('worker', onWorker)
   searcher = createSearcher({
-    data: { dataDirectory: folder.path, shared: undefined },
+    data: { dataDirectory: folder, shared: undefined },
     generation: store.commits,
     host: { ...facetLookup(store.library.facets), readBlob: store.readBlob },
     after(_, work) {
@@ -45,7 +46,6 @@ afterAll(async () => {
   process.off('worker', onWorker)
   await searcher.stop()
   await store[Symbol.asyncDispose]()
-  folder.remove()
   expect(crashes).toEqual([])
 })
 

@@ -13,12 +13,7 @@ import { isResponding, socketClient } from './socket.ts'
 
 const [one, two] = [newDid(), newDid()]
 const note = 'a'.repeat(26) as NoteId
-async function all<T>(source: AsyncIterable<T>): Promise<T[]> {
-  const items: T[] = []
-  for await (const item of source) items.push(item)
-  return items
-}
-const asText = async (bytes: AsyncIterable<Uint8Array>) => Buffer.concat(await all(bytes)).toString()
+const asText = async (bytes: AsyncIterable<Uint8Array>) => Buffer.concat(await Array.fromAsync(bytes)).toString()
 
 const handlers = (accounts: Did[]): Handlers<Api> => ({
   ...echoHandlers(api),
@@ -149,7 +144,11 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
 
   it('yields a stream’s events in order, and throws the node’s error when the stream fails partway', async () => {
     await open(kind)
-    expect((await all(client.events('doctor.verify', {}))).map(({ event }) => event)).toEqual(['progress', 'problem', 'done'])
+    expect((await Array.fromAsync(client.events('doctor.verify', {}))).map(({ event }) => event)).toEqual([
+      'progress',
+      'problem',
+      'done',
+    ])
     const seen: string[] = []
     const following = (async () => {
       for await (const { event } of client.events('doctor.rebuild', { projections: ['search'] })) seen.push(event)

@@ -1,7 +1,7 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { seededRandom } from '../../../tests/kit/clock.ts'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
@@ -18,10 +18,9 @@ import { StoreKeychain } from '../secrets/store-keychain.ts'
 import { devicesBefore, restoreLibrary } from './restore.ts'
 
 let folder: string
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-bringing-'))
+beforeEach(() => {
+  folder = testFolder()
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
 
 const random = seededRandom('bringing back')
 

@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
@@ -14,11 +13,7 @@ import { doKeysTask } from './tasks.ts'
 
 const cost = { memory: 64, passes: 2, lanes: 1 }
 const bytes = (text: string) => Buffer.from(text)
-let root: string
-beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'vivim-tasks-'))
-})
-afterAll(() => rm(root, { recursive: true }))
+const root = fileFolder()
 let count = 0
 const own = newPhrase(randomBytes)
 const accountOf = (phrase: string) => didOf(privateKeyOf(deriveSeed(seedOf(phrase), 'root')))

@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { seededRandom } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -16,12 +16,11 @@ let folder: string
 let directory: string
 let configDirectory: string
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-keys-'))
+  folder = testFolder()
   directory = join(folder, 'data')
   configDirectory = join(folder, 'config')
   await mkdir(directory, { mode: 0o700 })
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
 
 const none = async (): Promise<Keychain> => {
   throw new VivimError('keychain-unavailable')

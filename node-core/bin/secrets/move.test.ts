@@ -1,10 +1,10 @@
 /** Keys on the move: whatever is cut off, whenever, the store opens as before or as after. */
 import { randomBytes } from 'node:crypto'
 import { cpSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { hasFileKeychain, openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
@@ -20,11 +20,7 @@ const secrets = new Map([
   ['node:a', Uint8Array.of(4)],
   ['device:b', randomBytes(2048)],
 ])
-let root: string
-beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'vivim-move-'))
-})
-afterAll(() => rm(root, { recursive: true }))
+const root = fileFolder()
 let count = 0
 const passphrase = (text = 'open sesame') => passphraseBytes(text)
 const openFile = (directory: string, text?: string) =>

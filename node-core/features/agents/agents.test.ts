@@ -1,8 +1,8 @@
-import { chmod, lstat, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, lstat, mkdir, readdir, readFile, stat, symlink, utimes, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import fc from 'fast-check'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { agentFolders } from '../../agent-folders.ts'
 import { setupTargets } from '../../contract/api/library/agents.ts'
 import type { Part, Role } from '../../contract/content.ts'
@@ -15,12 +15,11 @@ import { applySetup, describeSetup } from './setup.ts'
 
 let home: string
 let host: AgentHost
-beforeEach(async () => {
-  home = await mkdtemp(join(tmpdir(), 'vivim-agents-'))
+beforeEach(() => {
+  home = testFolder()
   const folders = agentFolders({ HOME: home }, 'linux')
   host = { agentFolders: folders, cliCommand: ['/opt/my app/vivim'], dataDirectory: '/data', platform: 'linux', version: '1' }
 })
-afterEach(() => rm(home, { recursive: true, force: true }))
 
 async function put(name: string, content: string): Promise<string> {
   const path = join(home, name)

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
-import { appendFile, mkdir, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { appendFile, mkdir, open, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom, testScheduler } from '../../../tests/kit/clock.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
@@ -26,12 +26,11 @@ import { createBackups } from './handlers.ts'
 
 let folder: string
 const running: TestStore[] = []
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-backup-'))
+beforeEach(() => {
+  folder = testFolder()
 })
 afterEach(async () => {
   for (const node of running.splice(0)) await node.storage[Symbol.asyncDispose]()
-  await rm(folder, { recursive: true, force: true })
 })
 
 const random = seededRandom('backups')
@@ -111,8 +110,7 @@ const partsFor = (phrase: string, keychain: Keychain = new MemoryKeychain(), dat
 async function contentOf(node: TestStore, blob: BlobId) {
   const shown = await node.library.at(node.account, 1)
   const tree = shown && (await node.library.tree(shown))
-  const pieces: Uint8Array[] = []
-  for await (const piece of node.blobs.read(node.account.did, blob)) pieces.push(piece)
+  const pieces = await Array.fromAsync(node.blobs.read(node.account.did, blob))
   return {
     title: shown?.head.title,
     messages: tree && (await node.library.messages(tree, tree.entries)),

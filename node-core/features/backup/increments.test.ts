@@ -1,12 +1,13 @@
 /** Backups into a folder: what is new each time, whole chains that go, and everything back out of them. */
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { cp, mkdir, mkdtemp, open, readdir, rename, rm, stat, statfs, truncate, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { cp, mkdir, open, readdir, rename, rm, stat, statfs, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
+import { codeOf } from '../../../tests/kit/error-code.ts'
 import { lookInto } from '../../../tests/kit/store/opened-store.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
@@ -14,7 +15,6 @@ import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { migrations } from '../../app/migrations.ts'
 import { restoreBackup } from '../../app/restore/restore.ts'
 import { openBlobs } from '../../app/storage/files.ts'
-import { isVivimError } from '../../contract/errors.ts'
 import { phraseOf } from '../identity/accounts.ts'
 import { blockFilter } from './blocks.ts'
 import { openChain, verifyBackup } from './chain.ts'
@@ -34,7 +34,7 @@ async function nodeIn(directory: string, keychain = new MemoryKeychain()): Promi
   return made
 }
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-increments-'))
+  folder = testFolder()
   await mkdir(at('to'))
   node = await nodeIn(at('data'))
   phrase = await phraseOf(node.accountDeps, node.account.device)
@@ -43,7 +43,6 @@ beforeEach(async () => {
 })
 afterEach(async () => {
   for (const one of running.splice(0)) await one.storage[Symbol.asyncDispose]()
-  await rm(folder, { recursive: true, force: true })
 })
 
 /** A conversation that does not compress, with a picture of its own or none. */
@@ -83,15 +82,6 @@ const restored = (path: string, name = 'restored', given = phrase) =>
     random,
     device: { name: 'another', kind: 'server' },
   })
-const codeOf = async (work: Promise<unknown>) => {
-  try {
-    await work
-  } catch (error) {
-    if (isVivimError(error)) return error.code
-    throw error
-  }
-  return undefined
-}
 const titles = (directory: string): number => {
   const db = lookInto(directory)
   const { n } = db.prepare('SELECT count(*) AS n FROM conversation WHERE state = 0').get() as { n: number }

@@ -1,7 +1,7 @@
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
@@ -12,10 +12,9 @@ import { newPhrase } from '../../crypto/phrase.ts'
 import { applyStagedRestore, clearRestoreNotice, readRestoreNotice } from './staged-restore.ts'
 
 let data: string
-beforeEach(async () => {
-  data = await mkdtemp(join(tmpdir(), 'vivim-arrival-'))
+beforeEach(() => {
+  data = testFolder()
 })
-afterEach(() => rm(data, { recursive: true, force: true }))
 
 const random = seededRandom('arrivals')
 const now = Date.UTC(2026, 0, 2, 3, 4, 5)

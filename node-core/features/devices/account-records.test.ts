@@ -1,10 +1,8 @@
 /** Publishing and verifying account records. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { decode, encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { keyOf, signedHistory } from '../../../tests/kit/sync/devices.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
@@ -35,15 +33,12 @@ const openAgain = () =>
 const call = () =>
   ({ caller: 'local', capabilities: [], signal: new AbortController().signal, account: store.account.did }) as const
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vivim-records-'))
+  folder = testFolder()
   store = await testStore()
   phrase = await phraseOf({ keychain: store.keychain }, store.account.device)
   records = await openAgain()
 })
-afterEach(async () => {
-  await store[Symbol.asyncDispose]()
-  await rm(folder, { recursive: true, force: true })
-})
+afterEach(() => store[Symbol.asyncDispose]())
 const recordOf = async () => Buffer.from((await records.recordOf(store.account.did)).record, 'base64url')
 const read = (bytes: Uint8Array, now = store.clock.now(), account: Did = store.account.did) => {
   try {

@@ -2,7 +2,8 @@ import { generateKeyPairSync, type KeyObject } from 'node:crypto'
 import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { codeOf } from '../../../tests/kit/error-code.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { fingerprintOf, pairingCode, readCode, showCode } from '../../contract/pairing.ts'
@@ -60,14 +61,6 @@ beforeEach(() => {
   secret = open.secret ?? ''
   code = open.code ?? ''
 })
-const codeOf = async (work: () => unknown): Promise<string> => {
-  try {
-    await work()
-    return 'none'
-  } catch (error) {
-    return isVivimError(error) ? error.code : String(error)
-  }
-}
 
 describe('a device pairing invitation', () => {
   it.each(['link', 'code'] as const)(

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { memoryAccess } from '../imports/reading/access.ts'
 import { openZip } from '../imports/reading/archives/zip.ts'
@@ -69,33 +69,29 @@ describe('writing a ZIP archive', () => {
   it.skipIf(spawnSync('python3', ['--version']).status !== 0)(
     'produces a file that Python’s zipfile reads with the right names, sizes and dates',
     async () => {
-      const folder = await mkdtemp(join(tmpdir(), 'vivim-zip-'))
-      try {
-        const path = join(folder, 'a.zip')
-        const large = new Uint8Array(700_000).fill(65)
-        await writeFile(
-          path,
-          await bytesOf(
-            archiveOf(
-              from([
-                entry('a.txt', [Buffer.from('hello')]),
-                entry('b', [large]),
-                entry('c', [large], { compress: false }),
-                entry('d', [large], { size: 2 ** 33 }),
-              ]),
-            ),
+      const folder = testFolder()
+      const path = join(folder, 'a.zip')
+      const large = new Uint8Array(700_000).fill(65)
+      await writeFile(
+        path,
+        await bytesOf(
+          archiveOf(
+            from([
+              entry('a.txt', [Buffer.from('hello')]),
+              entry('b', [large]),
+              entry('c', [large], { compress: false }),
+              entry('d', [large], { size: 2 ** 33 }),
+            ]),
           ),
-        )
-        const script =
-          'import sys,zipfile; z=zipfile.ZipFile(sys.argv[1]); print(z.testzip(), [(i.filename, i.file_size, i.date_time) for i in z.infolist()])'
-        const { stdout } = spawnSync('python3', ['-c', script, path], { encoding: 'utf8' })
-        const when = '(2026, 5, 1, 12, 30, 8)'
-        expect(stdout.trim()).toBe(
-          `None [('a.txt', 5, ${when}), ('b', 700000, ${when}), ('c', 700000, ${when}), ('d', 700000, ${when})]`,
-        )
-      } finally {
-        await rm(folder, { recursive: true })
-      }
+        ),
+      )
+      const script =
+        'import sys,zipfile; z=zipfile.ZipFile(sys.argv[1]); print(z.testzip(), [(i.filename, i.file_size, i.date_time) for i in z.infolist()])'
+      const { stdout } = spawnSync('python3', ['-c', script, path], { encoding: 'utf8' })
+      const when = '(2026, 5, 1, 12, 30, 8)'
+      expect(stdout.trim()).toBe(
+        `None [('a.txt', 5, ${when}), ('b', 700000, ${when}), ('c', 700000, ${when}), ('d', 700000, ${when})]`,
+      )
     },
   )
 

@@ -18,8 +18,7 @@ async function* filesOf(...given: (string | [string, string])[]) {
   }
 }
 async function packed(files: AsyncIterable<{ name: string; bytes: AsyncIterable<Uint8Array> }>, limits = defaultLimits) {
-  const pieces: Uint8Array[] = []
-  for await (const piece of archiveOf(folderEntries('chosen', files, limits))) pieces.push(piece)
+  const pieces = await Array.fromAsync(archiveOf(folderEntries('chosen', files, limits)))
   const found: Record<string, string> = {}
   for (const file of await openZip(memoryAccess(Buffer.concat(pieces)), 'chosen'))
     found[file.path] = Buffer.from(await file.bytes(1e6)).toString()

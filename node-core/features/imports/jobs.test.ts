@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { sourceOf } from '../../../tests/kit/exports/exports.ts'
 import { type TestJobsOptions, testJobs } from '../../../tests/kit/store/jobs.ts'
-import { temporaryFolder } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { imports } from '../../contract/api/library/imports.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -47,20 +47,17 @@ async function* stream(...pieces: (Buffer | Error)[]): AsyncGenerator<Uint8Array
 const titles = async (store: TestStore) => (await store.call('conversations.list', {})).items.map(({ title }) => title).sort()
 
 describe('import jobs', () => {
-  let folder: ReturnType<typeof temporaryFolder>
+  let folder: string
   let store: TestStore
   beforeEach(async () => {
-    folder = temporaryFolder()
+    folder = testFolder()
     store = await testStore()
   })
-  afterEach(async () => {
-    await store[Symbol.asyncDispose]()
-    folder.remove()
-  })
-  const make = (options: Partial<TestJobsOptions> = {}) => testJobs(store, { directory: folder.path, ...options })
+  afterEach(() => store[Symbol.asyncDispose]())
+  const make = (options: Partial<TestJobsOptions> = {}) => testJobs(store, { directory: folder, ...options })
   const stagedFiles = (): string[] => {
     try {
-      return readdirSync(join(folder.path, 'staging'))
+      return readdirSync(join(folder, 'staging'))
     } catch {
       return []
     }
@@ -121,7 +118,7 @@ describe('import jobs', () => {
     expect(jobs.counts(store.account)).toEqual({ running: 1, waiting: 0 })
     const files = stagedFiles()
     expect(files).toHaveLength(1)
-    expect(readFileSync(join(folder.path, 'staging', files[0] ?? '')).includes('Quinces')).toBe(false)
+    expect(readFileSync(join(folder, 'staging', files[0] ?? '')).includes('Quinces')).toBe(false)
     open()
     const record = await over(id)
     expect(record).toMatchObject({ state: 'done', format: 'chatgpt', conversations: 2, messages: 2, staged: '', error: null })
@@ -430,14 +427,14 @@ describe('import jobs', () => {
   })
 
   it('keep their uploaded file and finish when a cleanup deletes stray temporary files during the import', async () => {
-    mkdirSync(join(folder.path, 'staging'))
-    writeFileSync(join(folder.path, 'staging', 'stray'), 'x')
+    mkdirSync(join(folder, 'staging'))
+    writeFileSync(join(folder, 'staging', 'stray'), 'x')
     const { gate, inProgress, open } = gates()
     const { jobs, over } = make({ gate })
     const { id } = await jobs.receive(store.account, 'a', stream(exportOf('A')))
     await inProgress()
     const { record } = await jobs.get(store.account, id)
-    await sweep(join(folder.path, 'staging'), new Set([record.staged]))
+    await sweep(join(folder, 'staging'), new Set([record.staged]))
     expect(stagedFiles()).toEqual([record.staged])
     open()
     expect((await over(id)).state).toBe('done')

@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { createStaging, type StagingSeal } from './staging.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'vivim-staging-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = fileFolder()
 const spoolOf = (name: string, seal: StagingSeal['seal']) =>
   createStaging(folder, { seal, open: async () => ({ size: 0 }) as never }, () => name).spool.create()
 

@@ -65,8 +65,7 @@ describe('a captured text snippet', () => {
     const { library, accountOf, blobs, clock, account } = store
     const call = { caller: 'local' as const, account: account.did, capabilities: [], signal: new AbortController().signal }
     const download = await exportHandlers({ library, accountOf, blobs, clock })['export.get']({}, call)
-    const pieces: Uint8Array[] = []
-    for await (const piece of download.open(undefined, call.signal)) pieces.push(piece)
+    const pieces = await Array.fromAsync(download.open(undefined, call.signal))
     const other = await testStore({ seed: 2 })
     const { report } = await other.run(await opened(Buffer.concat(pieces)))
     expect(report.conversations).toMatchObject({ imported: 2, unreadable: [] })

@@ -2,9 +2,10 @@ import { createHmac, generateKeyPairSync, sign } from 'node:crypto'
 import { SignJWT } from 'jose'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fakeClock, seededRandom } from '../../../tests/kit/clock.ts'
+import { codeOf } from '../../../tests/kit/error-code.ts'
 import { openMemoryStorage } from '../../adapters/storage-memory/storage.ts'
 import { publicKey } from '../../contract/api/auth.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Capability, capabilities, type SessionId } from '../../contract/method.ts'
 import { didOf } from '../../crypto/ed25519.ts'
@@ -87,14 +88,6 @@ beforeEach(async () => {
 })
 
 const secretOf = (link: string) => link.slice('/#link='.length)
-const codeOf = async (work: () => unknown): Promise<string> => {
-  try {
-    await work()
-  } catch (error) {
-    return isVivimError(error) ? error.code : String(error)
-  }
-  return 'none'
-}
 function browserKey(curve: 'P-256' | 'Ed25519') {
   const keys = curve === 'P-256' ? generateKeyPairSync('ec', { namedCurve: 'P-256' }) : generateKeyPairSync('ed25519')
   const prove = (bytes: Uint8Array) =>

@@ -3,7 +3,8 @@
  * else up, and loses nothing that was acknowledged. Given to a node, and fetched by one.
  */
 import { decode, encode } from '@ipld/dag-cbor'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { dumpRows } from '../../../tests/kit/store/library-dump.ts'
 import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -25,14 +26,10 @@ let first: TestStore
 let second: TestStore
 let other: Other
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
   other = await otherDevice(first, 1)
   for (const store of [first, second]) await store.writer.accept(1, [other.grant], 'any')
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
 })
 
 const tag = (name: string) => [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }]

@@ -1,5 +1,6 @@
 /** A node whose clock was ahead for a while, and the others of its account, whose clocks were right. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -14,12 +15,8 @@ const signal = new AbortController().signal
 let first: TestStore
 let second: TestStore
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first, clock: fakeClock() })
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first, clock: fakeClock() }))
 })
 const conversation = (key: string, text = key) => ({
   source: 'chatgpt' as const,

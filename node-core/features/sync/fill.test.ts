@@ -1,6 +1,7 @@
 /** Fetching data that events refer to: files, texts too large for an event, and parts that arrived without their bytes. */
 import { decode, encode } from '@ipld/dag-cbor'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { eventsOf } from '../../../tests/kit/store/replica.ts'
@@ -24,12 +25,8 @@ const signal = new AbortController().signal
 let first: TestStore
 let second: TestStore
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
 })
 
 const long = `the word is walnut ${'and so on '.repeat(30_000)}`
@@ -71,9 +68,7 @@ const sync = (by = second, at = transportOf(first)) => syncOnce(outboundOf(by, a
 const lacking = (store: TestStore) => backfillerOf(store).count(store.account.id)
 const found = async (store: TestStore, q: string) => (await store.call('search.find', { q })).items.length
 const bytesOf = async (store: TestStore, id: BlobId): Promise<Buffer> => {
-  const parts: Uint8Array[] = []
-  for await (const part of store.blobs.read(store.account.did, id)) parts.push(part)
-  return Buffer.concat(parts)
+  return Buffer.concat(await Array.fromAsync(store.blobs.read(store.account.did, id)))
 }
 const problems = async (store: TestStore) => (await verifyLog(store.reader, store.account, store.keys.sealer, signal)).problems
 const same = async () => {

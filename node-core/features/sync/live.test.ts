@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
 import { otherDevice } from '../../../tests/kit/sync/other-device.ts'
@@ -19,14 +20,10 @@ const asJson = ({ envelope, chunks }: IncomingEvent) => ({
 let store: TestStore
 let node: Awaited<ReturnType<typeof liveServer>>
 beforeEach(async () => {
-  store = await testStore()
-  node = await liveServer(store)
+  store = forTest(await testStore())
+  node = forTest(await liveServer(store))
 })
-afterEach(async () => {
-  expect(node.faults).toEqual([])
-  await node[Symbol.asyncDispose]()
-  await store[Symbol.asyncDispose]()
-})
+afterEach(() => expect(node.faults).toEqual([]))
 
 describe('sync over a live connection', () => {
   it('answers a sync request, then pushes each new event once', async () => {

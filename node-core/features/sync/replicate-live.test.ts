@@ -1,5 +1,6 @@
 /** Two nodes that follow each other live, over real sockets. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { liveServer } from '../../../tests/kit/sync/live-sync.ts'
@@ -22,16 +23,11 @@ let first: TestStore
 let second: TestStore
 let node: Awaited<ReturnType<typeof liveServer>>
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
-  node = await liveServer(first)
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
+  node = forTest(await liveServer(first))
 })
-afterEach(async () => {
-  expect(node.faults).toEqual([])
-  await node[Symbol.asyncDispose]()
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
-})
+afterEach(() => expect(node.faults).toEqual([]))
 
 /** The second node follows the first; `requests` counts what went by request and not over the live connection. */
 async function follow() {

@@ -1,5 +1,6 @@
 /** Replication under the work policy: pausing and catching up. In one process, without sockets. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { backfillerOf, clocksOf, transportOf } from '../../../tests/kit/sync/synced-stores.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -12,14 +13,10 @@ let first: TestStore
 let second: TestStore
 let following: Replication | undefined
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
 })
-afterEach(async () => {
-  await following?.close()
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
-})
+afterEach(() => following?.close())
 
 /** The second node follows the first. Time stands still: whatever happens was not waited for. */
 async function follow() {

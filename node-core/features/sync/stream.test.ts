@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { type Event, eventsIn } from '../../../tests/kit/nodes/plain-http.ts'
 import { eventsOf } from '../../../tests/kit/store/replica.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -26,15 +27,11 @@ let store: TestStore
 let node: Awaited<ReturnType<typeof liveServer>>
 let token: string
 beforeEach(async () => {
-  store = await testStore()
-  node = await liveServer(store)
+  store = forTest(await testStore())
+  node = forTest(await liveServer(store))
   token = await node.token()
 })
-afterEach(async () => {
-  expect(node.faults).toEqual([])
-  await node[Symbol.asyncDispose]()
-  await store[Symbol.asyncDispose]()
-})
+afterEach(() => expect(node.faults).toEqual([]))
 
 /** Opens the stream, behind an event's id where one is given. */
 async function listen(last?: string, query = '', by = token) {

@@ -1,7 +1,8 @@
 /** Two nodes of one person: what they say to each other, over real HTTP too, and what they make of broken answers. */
 import { setImmediate } from 'node:timers/promises'
 import { decode, encode } from '@ipld/dag-cbor'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { forTest } from '../../../tests/kit/cleanup.ts'
 import { startHttpServer } from '../../../tests/kit/nodes/http-server.ts'
 import { dumpRows, dumpShown } from '../../../tests/kit/store/library-dump.ts'
 import { eventsOf } from '../../../tests/kit/store/replica.ts'
@@ -19,12 +20,8 @@ const signal = new AbortController().signal
 let first: TestStore
 let second: TestStore
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
 })
 const message = (id: string, text: string) => ({
   id,

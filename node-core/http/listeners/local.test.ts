@@ -1,14 +1,13 @@
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
+import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { checkLocal, localAddress, publishLocalAddress, withdrawLocalAddress } from './local.ts'
 
 it('uses a new Windows pipe name at each start, and fails with “unavailable” on checking a stopped or crashed node’s pipe', async () => {
-  const dataDirectory = await mkdtemp(join(tmpdir(), 'vivim-pipe-'))
-  onTestFinished(() => rm(dataDirectory, { recursive: true }))
+  const dataDirectory = testFolder()
   const config = { dataDirectory, shortDirectory: '', platform: 'win32' } as const
   const first = await publishLocalAddress(config, randomBytes)
   expect(first).toMatch(/^\\\\\.\\pipe\\vivim-\d+-[0-9a-f]{32}$/)

@@ -2,6 +2,7 @@ import { decode, encode } from '@ipld/dag-cbor'
 import fc from 'fast-check'
 import { CID } from 'multiformats/cid'
 import { describe, expect, it } from 'vitest'
+import { codeOfSync } from '../../../tests/kit/error-code.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
@@ -33,15 +34,6 @@ const envelope = (fields: Partial<Envelope> = {}): Envelope => ({
 })
 const sound = signEnvelope(envelope(), device)
 
-const codeOf = (work: () => unknown): ErrorCode | undefined => {
-  try {
-    work()
-    return undefined
-  } catch (error) {
-    if (isVivimError(error)) return error.code
-    throw error
-  }
-}
 /** The bytes of the sound envelope with some fields replaced, or taken out. */
 const changed = (fields: Record<string, unknown>): Uint8Array => {
   const all: Record<string, unknown> = { ...decode<Record<string, unknown>>(sound.bytes), ...fields }
@@ -74,7 +66,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     )
     fc.assert(
       fc.property(bytes, (some) => {
-        if (codeOf(() => parseEnvelope(some))) return
+        if (codeOfSync(() => parseEnvelope(some)) !== 'none') return
         const { id, unsigned, envelope: parsed, sig } = parseEnvelope(some)
         const { sig: _sig, ...rest } = decode<Record<string, unknown>>(some)
         // Encoding the parsed value gives exactly these bytes.
@@ -145,13 +137,13 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     ]),
   ]
   it.each(faults)('throws event-not-canonical for %s', (_, fields) => {
-    expect(codeOf(() => parseEnvelope(changed(fields)))).toBe('event-not-canonical')
+    expect(codeOfSync(() => parseEnvelope(changed(fields)))).toBe('event-not-canonical')
   })
 
   it('throws event-too-large for more than 1,000 payload links or dependencies', () => {
     const links = Array.from({ length: 1001 }, (_, n) => cidOf(digest(String(n))))
-    expect(codeOf(() => parseEnvelope(changed({ chunks: links })))).toBe('event-too-large')
-    expect(codeOf(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')
+    expect(codeOfSync(() => parseEnvelope(changed({ chunks: links })))).toBe('event-too-large')
+    expect(codeOfSync(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')
   })
 
   it('rejects non-canonical encodings of the same value', () => {
@@ -177,7 +169,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     ])
     spellings.push(['a field twice', Buffer.concat([Uint8Array.of(0xab), bytes.subarray(1), bytes.subarray(v, v + 3)])])
     for (const [what, wrong] of spellings)
-      expect([what, codeOf(() => parseEnvelope(wrong))]).toEqual([what, 'event-not-canonical'])
+      expect([what, codeOfSync(() => parseEnvelope(wrong))]).toEqual([what, 'event-not-canonical'])
   })
 
   it('throws, or returns a header whose signature does not verify, when any one bit is flipped', () => {
@@ -201,8 +193,8 @@ describe('parsing a signed event header (parseEnvelope)', () => {
         const spliced = Buffer.from(sound.bytes)
         spliced.set(noise.subarray(0, 8), at % (spliced.length - 8))
         for (const wrong of [noise, spliced]) {
-          const code = codeOf(() => verifyEnvelope(parseEnvelope(wrong)))
-          expect([undefined, 'event-not-canonical', 'event-too-large']).toContain(code)
+          const code = codeOfSync(() => verifyEnvelope(parseEnvelope(wrong)))
+          expect(['none', 'event-not-canonical', 'event-too-large']).toContain(code)
         }
       }),
       { numRuns: 300 },
@@ -274,13 +266,13 @@ describe('validating a device’s next event', () => {
     chunks: [],
     ...fields,
   })
-  const code = (chains: Chains, made: Envelope, key = device, value?: unknown): ErrorCode | undefined =>
-    codeOf(() => checkNext(chains, signEnvelope(made, key), value))
+  const code = (chains: Chains, made: Envelope, key = device, value?: unknown) =>
+    codeOfSync(() => checkNext(chains, signEnvelope(made, key), value))
 
   it('accepts a correctly chained event, including one that depends on a stored event or has an unknown type', () => {
-    expect(code(going(), next())).toBeUndefined()
-    expect(code(going(), next({ deps: [{ device: owner, seq: 1, id: genesis.id }] }))).toBeUndefined()
-    expect(code(going(), next({ type: 'something.new' }))).toBeUndefined()
+    expect(code(going(), next())).toBe('none')
+    expect(code(going(), next({ deps: [{ device: owner, seq: 1, id: genesis.id }] }))).toBe('none')
+    expect(code(going(), next({ type: 'something.new' }))).toBe('none')
   })
 
   it.each<[string, ErrorCode, Partial<Envelope>]>([
@@ -318,7 +310,7 @@ describe('validating a device’s next event', () => {
     expect(code(started(), foreign, stranger, { ...signGrant(own, root), capabilities: ['grant'] })).toBe('event-not-granted')
     expect(code(started(), foreign, stranger, signGrant({ ...own, notBefore: 201 }, root))).toBe('event-not-granted')
     expect(code(started(), foreign, stranger, signGrant({ ...own, account: didOf(stranger) }, root))).toBe('event-not-granted')
-    expect(code(started(), foreign, stranger, signGrant(own, root))).toBeUndefined()
+    expect(code(started(), foreign, stranger, signGrant(own, root))).toBe('none')
   })
 
   it('rejects event types that the signing key has no right to write, and a log that does not start with account creation', () => {

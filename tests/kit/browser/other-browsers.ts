@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process'
 import { on, once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
-import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { vi } from 'vitest'
 import WebSocket from 'ws'
+import { freePort } from '../../../resources/cluster/service.ts'
 import { longPoll } from '../nodes/paired-nodes.ts'
 
 export interface Tab {
@@ -16,10 +16,7 @@ export interface Tab {
 
 /** Starts a driver on a free port, in its own process group, which `cleanup` ends. */
 async function startDriver(line: (port: number) => string[], home: string, cleanup: AsyncDisposableStack): Promise<string> {
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  await once(probe.close(), 'close')
+  const port = await freePort()
   const [program = '', ...args] = line(port)
   const env = { PATH: process.env['PATH'], HOME: home, TMPDIR: home, LANG: 'en_US.UTF-8', WEBKIT_DISABLE_COMPOSITING_MODE: '1' }
   const child = spawn(program, args, { env, detached: true, stdio: 'ignore' })

@@ -1,6 +1,6 @@
 /** A running node and a browser that is signed in to it: the setup of most browser tests. */
 import type { BrowserContext, Page } from 'playwright-core'
-import { type Machine, newMachine, type Serving } from '../nodes/machine.ts'
+import type { Machine, Serving } from '../nodes/machine.ts'
 import { launchChromium } from './chromium.ts'
 
 export interface SignedInBrowser extends AsyncDisposable {
@@ -12,15 +12,11 @@ export interface SignedInBrowser extends AsyncDisposable {
   readonly page: Page
 }
 
-/** `prepare` runs on the machine before its node starts. Disposing of the result stops and removes everything. */
-export async function signedInBrowser(
-  prepare: (machine: Machine) => Promise<unknown> = async () => {},
-): Promise<SignedInBrowser> {
+/** Serves the machine's node and signs in to it. Disposing of the result closes the browser. */
+export async function signedInBrowser(machine: Machine): Promise<SignedInBrowser> {
   await using undone = new AsyncDisposableStack()
-  const machine = undone.use(await newMachine())
-  await prepare(machine)
   const node = await machine.serve()
-  const browser = undone.adopt(await launchChromium(), (one) => one.close())
+  const browser = undone.use(await launchChromium())
   const context = await browser.newContext()
   const page = await context.newPage()
   await page.goto(node.link)

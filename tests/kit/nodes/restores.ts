@@ -1,10 +1,13 @@
-/** Backs up an in-process node, and later replaces it with the backup or with an account recovered from its phrase. */
+/** Fills an in-process node's store from an existing account: from a backup, from its phrase, or by pairing. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
+import { joinStore } from '../../../node-core/app/join.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { restoreBackup } from '../../../node-core/app/restore/restore.ts'
+import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import type { SocialNode } from './social-node.ts'
 
 const machine = { clock: systemClock, random: systemRandom, device: { name: 'new laptop', kind: 'server' } } as const
@@ -24,3 +27,18 @@ export async function recoverFromPhrase(node: SocialNode): Promise<void> {
   const { phrase } = await node.call('account.phrase', {})
   await node.replaceStore((data, keychain) => recoverStore(data, phrase, { ...machine, keychain }))
 }
+
+/** A `prepare` option that pairs the new node with the account of `first`, whose user confirms the pairing. */
+export const pairedWith =
+  (first: Pick<SocialNode, 'url' | 'call'>, device: { name: string; kind: 'desktop' | 'server' }) =>
+  async (data: string, keychain: Keychain): Promise<void> => {
+    const { pairing, link } = await first.call('pairings.create', {})
+    const user = {
+      wait: () => setTimeout(20),
+      agree: async () => false,
+      onProgress() {},
+      onFingerprint: (fingerprint: string) => void first.call('pairings.confirm', { pairing, fingerprint }),
+    }
+    const request = { url: first.url + link, code: undefined }
+    await joinStore(data, request, { ...machine, ...user, device, keychain }, AbortSignal.timeout(120_000))
+  }

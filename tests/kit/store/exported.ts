@@ -21,9 +21,7 @@ export const handlersOf = (node: TestStore) =>
 
 export async function exported(node: TestStore, input: ExportInput = {}): Promise<Buffer> {
   const download = await handlersOf(node)['export.get'](input, call(node))
-  const pieces: Uint8Array[] = []
-  for await (const piece of download.open(undefined, new AbortController().signal)) pieces.push(piece)
-  return Buffer.concat(pieces)
+  return Buffer.concat(await Array.fromAsync(download.open(undefined, new AbortController().signal)))
 }
 export const opened = async (bytes: Uint8Array) => ({
   name: 'export.zip',

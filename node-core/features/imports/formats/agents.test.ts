@@ -64,7 +64,7 @@ describe('importing Codex sessions', () => {
   const first = jsonLines(meta(0), ...turn(1, 'one'))
   const second = jsonLines(meta(10, base(3)), ...turn(11, 'two'), ...turn(13, 'three'))
 
-  it('extends the stored conversation when a later session file is imported by itself', async () => {
+  it('extends the stored conversation when its next session file arrives in a separate import', async () => {
     await read({ 'a.jsonl': first })
     await read({ 'b.jsonl': second })
     expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0, created: Date.parse(at(0)) }])

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { zstdCompressSync } from 'node:zlib'
 import Database from 'better-sqlite3'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { folderKit } from '../../../../tests/kit/store/folders.ts'
 import { importInto, shownTurns } from '../../../../tests/kit/store/importing.ts'
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
-import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { openSnapshot } from '../reading/database.ts'
@@ -15,14 +15,14 @@ import { memoryFile } from '../reading/export-file.ts'
 import { type KnownFolders, suggestFolders } from '../watching/suggestions.ts'
 
 const fixture = join(import.meta.dirname, '../../../../tests/fixtures/agents/opencode.db')
-let folder: ReturnType<typeof temporaryFolder>
+let folder: string
 let store: TestStore
 let data: string
 let path: string
 let program: Database.Database | undefined
 beforeEach(async () => {
-  folder = temporaryFolder()
-  data = join(folder.path, 'data')
+  folder = testFolder()
+  data = join(folder, 'data')
   mkdirSync(data)
   path = join(data, 'opencode.db')
   store = await testStore()
@@ -30,7 +30,6 @@ beforeEach(async () => {
 afterEach(async () => {
   program?.close()
   await store[Symbol.asyncDispose]()
-  folder.remove()
 })
 
 function runOpencode(journal = 'wal') {
@@ -145,10 +144,10 @@ it('imports Zed threads stored as JSON or zstd, and lists one with corrupt data 
 
 it('imports a watched SQLite database again when only its write-ahead log has changed', async () => {
   runOpencode()
-  const missing = Object.fromEntries(watchedPrograms.map((name) => [name, [join(folder.path, name)]])) as unknown as KnownFolders
-  const suggested = await suggestFolders({ ...missing, opencode: [join(folder.path, 'other'), data] }, new Set())
+  const missing = Object.fromEntries(watchedPrograms.map((name) => [name, [join(folder, name)]])) as unknown as KnownFolders
+  const suggested = await suggestFolders({ ...missing, opencode: [join(folder, 'other'), data] }, new Set())
   expect(suggested).toMatchObject([{ program: 'opencode', path: data, kind: 'sessions', files: 1 }])
-  const { watching, idle, imports } = folderKit(store, testJobs(store, { directory: folder.path }).jobs, store.clock, {})
+  const { watching, idle, imports } = folderKit(store, testJobs(store, { directory: folder }).jobs, store.clock, {})
   await watching.add(store.account, { path: data, kind: 'sessions' }, true)
   watching.begin()
   await idle()

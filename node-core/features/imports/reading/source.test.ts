@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import type { ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
 import { memoryAccess } from './access.ts'
@@ -170,11 +170,8 @@ describe('opening files as an import source', () => {
 
 describe('opening a folder as an import source', () => {
   let folder = ''
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'vivim-reading-'))
-  })
-  afterEach(async () => {
-    await rm(folder, { recursive: true })
+  beforeEach(() => {
+    folder = testFolder()
   })
   const put = async (path: string, content: Uint8Array | string): Promise<void> => {
     await mkdir(join(folder, path, '..'), { recursive: true })

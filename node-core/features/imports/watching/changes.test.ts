@@ -1,22 +1,21 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { leaveOut } from '../../../../tests/kit/requires.ts'
-import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { type ChangeWatcher, changeWatcherFactory } from './changes.ts'
 
-let folder: ReturnType<typeof temporaryFolder>
+let folder: string
 let changes: ChangeWatcher | undefined
 beforeEach(() => {
-  folder = temporaryFolder()
+  folder = testFolder()
 })
 afterEach(() => {
   changes?.close()
-  folder.remove()
 })
 
 it('calls the change listener when a file in a watched folder is created or appended to', async () => {
-  const inside = join(folder.path, 'inside')
+  const inside = join(folder, 'inside')
   mkdirSync(inside)
   let received = (): void => {}
   const next = () =>
@@ -24,7 +23,7 @@ it('calls the change listener when a file in a watched folder is created or appe
       received = resolve
     })
   changes = changeWatcherFactory(false)(() => received())
-  expect(changes.cover([folder.path, inside])).toBe(true)
+  expect(changes.cover([folder, inside])).toBe(true)
   let change = next()
   writeFileSync(join(inside, 's.jsonl'), '1')
   await change
@@ -32,7 +31,7 @@ it('calls the change listener when a file in a watched folder is created or appe
   writeFileSync(join(inside, 's.jsonl'), '2', { flag: 'a' })
   await change
   change = next()
-  writeFileSync(join(folder.path, 'new.zip'), '3')
+  writeFileSync(join(folder, 'new.zip'), '3')
   await change
 })
 
@@ -40,19 +39,19 @@ it('keeps watching a folder that was deleted and recreated between two scans', a
   if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
   let received = 0
   changes = changeWatcherFactory(false)(() => received++)
-  changes.cover([folder.path])
-  rmSync(folder.path, { recursive: true })
-  mkdirSync(folder.path)
+  changes.cover([folder])
+  rmSync(folder, { recursive: true })
+  mkdirSync(folder)
   await expect.poll(() => received).toBeGreaterThan(0)
-  expect(changes.cover([folder.path])).toBe(true)
+  expect(changes.cover([folder])).toBe(true)
   received = 0
-  writeFileSync(join(folder.path, 'new.zip'), '1')
+  writeFileSync(join(folder, 'new.zip'), '1')
   await expect.poll(() => received).toBeGreaterThan(0)
 })
 
 it('returns false instead of throwing when asked to watch a folder that does not exist', () => {
   changes = changeWatcherFactory(false)(() => {})
-  rmSync(folder.path, { recursive: true })
-  expect(changes.cover([folder.path])).toBe(false)
+  rmSync(folder, { recursive: true })
+  expect(changes.cover([folder])).toBe(false)
   expect(changes.cover([])).toBe(true)
 })

@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { testScheduler } from '../../../../tests/kit/clock.ts'
-import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedFolder } from './watched-folder.ts'
 
 it('scans the folder a second time when a file changes while a scan is running', async () => {
-  const place = temporaryFolder()
-  const path = join(place.path, 'downloads')
+  const place = testFolder()
+  const path = join(place, 'downloads')
   mkdirSync(path)
   const store = await testStore()
   const { scheduler, advance } = testScheduler()
@@ -39,5 +39,4 @@ it('scans the folder a second time when a file changes while a scan is running',
   expect(scans).toBe(2)
   await folder.close()
   await store[Symbol.asyncDispose]()
-  place.remove()
 })

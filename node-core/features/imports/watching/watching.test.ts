@@ -1,30 +1,27 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { folderKit, session, turn } from '../../../../tests/kit/store/folders.ts'
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
-import { temporaryFolder } from '../../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 
 describe('watched folders', () => {
-  let folder: ReturnType<typeof temporaryFolder>
+  let folder: string
   let store: TestStore
   let projects: string
   let downloads: string
   beforeEach(async () => {
-    folder = temporaryFolder()
-    projects = join(folder.path, 'projects')
-    downloads = join(folder.path, 'downloads')
+    folder = testFolder()
+    projects = join(folder, 'projects')
+    downloads = join(folder, 'downloads')
     mkdirSync(join(projects, '-home-ada-loom'), { recursive: true })
     mkdirSync(downloads)
     store = await testStore()
   })
-  afterEach(async () => {
-    await store[Symbol.asyncDispose]()
-    folder.remove()
-  })
+  afterEach(() => store[Symbol.asyncDispose]())
   const kit = (options: Parameters<typeof folderKit>[3] = {}) => {
-    const jobs = testJobs(store, { directory: folder.path, ...(options.gate ? { gate: options.gate } : {}) })
+    const jobs = testJobs(store, { directory: folder, ...(options.gate ? { gate: options.gate } : {}) })
     return folderKit(store, jobs.jobs, store.clock, options)
   }
   const put = (path: string, text: string) => writeFileSync(join(projects, '-home-ada-loom', path), text)
@@ -92,7 +89,7 @@ describe('watched folders', () => {
     await idle()
     await watching.close()
 
-    const other = folderKit(whole, testJobs(whole, { directory: folder.path }).jobs, whole.clock)
+    const other = folderKit(whole, testJobs(whole, { directory: folder }).jobs, whole.clock)
     await other.watching.add(whole.account, { path: projects, kind: 'sessions' }, true)
     other.watching.begin()
     await other.idle()
@@ -270,7 +267,7 @@ describe('watched folders', () => {
   })
 
   it('follow no symlink out of the folder, even one created between the scan and the import', async () => {
-    const secret = join(folder.path, 'secret')
+    const secret = join(folder, 'secret')
     mkdirSync(secret)
     writeFileSync(join(secret, 's7.jsonl'), session('s7', 'Not for you'))
     symlinkSync(secret, join(projects, 'linked'))
@@ -322,11 +319,11 @@ describe('watched folders', () => {
 
   it('cannot be added with a path that is missing, is a file or is already watched', async () => {
     const { watching } = kit()
-    await expect(watching.add(store.account, { path: join(folder.path, 'no'), kind: 'exports' }, false)).rejects.toMatchObject({
+    await expect(watching.add(store.account, { path: join(folder, 'no'), kind: 'exports' }, false)).rejects.toMatchObject({
       code: 'not-found',
     })
-    writeFileSync(join(folder.path, 'file'), 'x')
-    await expect(watching.add(store.account, { path: join(folder.path, 'file'), kind: 'exports' }, false)).rejects.toMatchObject({
+    writeFileSync(join(folder, 'file'), 'x')
+    await expect(watching.add(store.account, { path: join(folder, 'file'), kind: 'exports' }, false)).rejects.toMatchObject({
       code: 'bad-request',
     })
     await watching.add(store.account, { path: downloads, kind: 'exports' }, false)

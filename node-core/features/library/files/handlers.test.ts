@@ -1,5 +1,6 @@
 /** Whether a referenced file that is missing is reported as pending. */
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
+import { forTest } from '../../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import { fillOf, outboundOf, transportOf } from '../../../../tests/kit/sync/synced-stores.ts'
 import type { BlobId } from '../../../contract/ids.ts'
@@ -11,12 +12,8 @@ const signal = new AbortController().signal
 let first: TestStore
 let second: TestStore
 beforeEach(async () => {
-  first = await testStore()
-  second = await testStore({ replicaOf: first })
-})
-afterEach(async () => {
-  await first[Symbol.asyncDispose]()
-  await second[Symbol.asyncDispose]()
+  first = forTest(await testStore())
+  second = forTest(await testStore({ replicaOf: first }))
 })
 
 const ask = async (store: TestStore, blob: BlobId) => {

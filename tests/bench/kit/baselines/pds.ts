@@ -1,11 +1,10 @@
 /** Installs Bluesky's PDS outside the lockfile and starts it with one account. It has no crawlers, app view or telemetry. */
 import { type ChildProcess, execSync, fork } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdir, writeFile } from 'node:fs/promises'
-import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { freePort } from '../../../../resources/cluster/service.ts'
 import { exists } from '../exports.ts'
 import { say } from '../figures.ts'
 import { ended } from '../served.ts'
@@ -39,12 +38,6 @@ async function install(): Promise<void> {
   await writeFile(marker, '')
 }
 
-export async function freePort(): Promise<string> {
-  await using server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  return String((server.address() as AddressInfo).port)
-}
-
 /** The child inherits no environment, so it cannot pick up a proxy or a telemetry endpoint. */
 function start(which: 'pds' | 'plc', env: Record<string, string>): Promise<ChildProcess> {
   const child = fork(join(import.meta.dirname, 'pds.child.ts'), [installFolder, which], {
@@ -64,9 +57,9 @@ export async function startPds(folder: string): Promise<Pds> {
   await mkdir(join(folder, 'blobs'), { recursive: true })
   await using running = new AsyncDisposableStack()
   const secret = (): string => randomBytes(32).toString('hex')
-  const plcPort = await freePort()
+  const plcPort = String(await freePort())
   running.adopt(await start('plc', { PORT: plcPort }), ended)
-  const port = await freePort()
+  const port = String(await freePort())
   const pds = await start('pds', {
     PDS_PORT: port,
     PDS_HOSTNAME: 'pds.test',
