@@ -106,7 +106,7 @@ export default {
           ...within(['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']),
           // File helpers without a port, used for backups and account records.
           ...within([
-            'adapters/(durable-file|rename)',
+            'adapters/(durable-file|optional-file|rename)',
             'adapters/random-access-file',
             'adapters/storage-sqlite/(free-disk|lock)',
           ]),

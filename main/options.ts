@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { z } from 'zod'
+import { attempt } from '../node-core/contract/attempt.ts'
 import type { ToNode } from '../node-core/contract/desktop/desktop.ts'
 import type { LaunchRequest } from './lifetime/launch-queue.ts'
 
@@ -66,11 +67,7 @@ export function parseLaunchRequest(args: readonly string[], folder: string): Lau
 /** Accepts a path or a local file URL (`%U` in a desktop entry). Returns undefined for other schemes or hosts. */
 function pathOf(argument: string): string | undefined {
   if (!/^[a-z][a-z0-9+.-]+:/i.test(argument)) return argument
-  try {
-    return new URL(argument).host === '' ? fileURLToPath(argument) : undefined
-  } catch {
-    return undefined
-  }
+  return attempt(() => (new URL(argument).host === '' ? fileURLToPath(argument) : undefined))
 }
 
 const started = z.object({ args: z.array(z.string()), folder: z.string() })

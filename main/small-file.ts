@@ -1,5 +1,10 @@
-/** Writes the app's state files. */
-import { renameSync as renameOnce, writeFileSync } from 'node:fs'
+/** Reads and writes the app's state files. */
+import { readFileSync, renameSync as renameOnce, writeFileSync } from 'node:fs'
+import { attempt } from '../node-core/contract/attempt.ts'
+
+/** Returns undefined if the file is missing, as on the first run, or if it is damaged. */
+export const readJsonFile = <T>(path: string, schema: { parse(value: unknown): T }): T | undefined =>
+  attempt(() => schema.parse(JSON.parse(readFileSync(path, 'utf8'))))
 
 /** Replaces a file atomically, with mode 0600. */
 export function replaceFileSync(path: string, text: string): void {

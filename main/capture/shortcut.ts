@@ -1,8 +1,7 @@
 /** The global quick-capture shortcut. It is off until the user chooses one. */
-import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { accelerator, type CaptureShortcut } from '../../node-core/contract/desktop/shell-capture.ts'
-import { replaceFileSync } from '../small-file.ts'
+import { readJsonFile, replaceFileSync } from '../small-file.ts'
 
 const settingsSchema = z.object({ keys: accelerator.nullable() })
 
@@ -22,7 +21,7 @@ export interface Shortcut {
 }
 
 export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps): Shortcut {
-  let keys = read(file)
+  let keys = readJsonFile(file, settingsSchema)?.keys ?? null
   let works = false
   const take = () => {
     works = false
@@ -48,13 +47,5 @@ export function createShortcut({ file, system, wayland, pressed }: ShortcutDeps)
       replaceFileSync(file, JSON.stringify({ keys }))
       return state()
     },
-  }
-}
-
-function read(file: string): string | null {
-  try {
-    return settingsSchema.parse(JSON.parse(readFileSync(file, 'utf8'))).keys
-  } catch {
-    return null
   }
 }

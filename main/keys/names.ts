@@ -2,9 +2,8 @@
  * Caches each store's keychain entry names (no secrets). A missing name only costs an extra lookup at the next start, so a
  * corrupt file is treated as empty.
  */
-import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { writeSmallFile } from '../small-file.ts'
+import { readJsonFile, writeSmallFile } from '../small-file.ts'
 
 const shape = z.record(z.string(), z.array(z.string().min(1).max(300)).max(1000))
 
@@ -16,7 +15,7 @@ export interface EntryNames {
 
 /** Opens the cache at `path` for the store identified by `store`. */
 export function openEntryNames(path: string, store: string): EntryNames {
-  const stores = read(path)
+  const stores = readJsonFile(path, shape) ?? {}
   const names = new Set(stores[store] ?? [])
   const write = () => {
     stores[store] = [...names]
@@ -35,14 +34,5 @@ export function openEntryNames(path: string, store: string): EntryNames {
     remove(entry) {
       if (names.delete(entry)) write()
     },
-  }
-}
-
-function read(path: string): z.output<typeof shape> {
-  try {
-    return shape.parse(JSON.parse(readFileSync(path, 'utf8')))
-  } catch {
-    // The first run, or a damaged file.
-    return {}
   }
 }

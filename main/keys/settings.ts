@@ -1,7 +1,6 @@
 /** Persists the auto-lock settings. */
-import { readFileSync } from 'node:fs'
 import { type LockSettings, lockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
-import { replaceFileSync } from '../small-file.ts'
+import { readJsonFile, replaceFileSync } from '../small-file.ts'
 
 /** Locking with the screen is on by default, since unlocking the screen also unlocks the windows. */
 const defaultSettings: LockSettings = { idleMinutes: 0, withSystem: true }
@@ -12,7 +11,7 @@ export interface LockSettingsStore {
 }
 
 export function openLockSettings(path: string): LockSettingsStore {
-  let current = read(path)
+  let current = readJsonFile(path, lockSettings) ?? defaultSettings
   return {
     get current() {
       return current
@@ -21,14 +20,5 @@ export function openLockSettings(path: string): LockSettingsStore {
       replaceFileSync(path, JSON.stringify(next))
       current = next
     },
-  }
-}
-
-function read(path: string): LockSettings {
-  try {
-    return lockSettings.parse(JSON.parse(readFileSync(path, 'utf8')))
-  } catch {
-    // The first run, or a damaged file.
-    return defaultSettings
   }
 }

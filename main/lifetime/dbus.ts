@@ -9,6 +9,9 @@ export interface BusCall {
   readonly arguments: readonly string[]
 }
 
+/** The bus itself, as the target of a call. */
+export const busDaemon = { destination: 'org.freedesktop.DBus', path: '/org/freedesktop/DBus', interface: 'org.freedesktop.DBus' }
+
 /** Returns the first Unix socket (path or abstract name) in a D-Bus address list. */
 export function busSocket(addresses: string | undefined): string | undefined {
   for (const address of addresses?.split(';') ?? []) {
@@ -37,13 +40,7 @@ export function callBus(socketPath: string, call: BusCall, milliseconds: number)
 }
 
 function exchange(socket: Socket, call: BusCall, end: (value?: number | boolean) => void): void {
-  const hello: BusCall = {
-    destination: 'org.freedesktop.DBus',
-    path: '/org/freedesktop/DBus',
-    interface: 'org.freedesktop.DBus',
-    member: 'Hello',
-    arguments: [],
-  }
+  const hello: BusCall = { ...busDaemon, member: 'Hello', arguments: [] }
   let read = Buffer.alloc(0)
   let greeted = false
   socket.on('connect', () => {

@@ -1,7 +1,7 @@
 /** Linux specifics: AppImage handling and D-Bus queries. */
 import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
-import { busSocket, callBus } from './dbus.ts'
+import { busDaemon, busSocket, callBus } from './dbus.ts'
 
 /** D-Bus timeout in milliseconds. These calls never prompt the user. */
 const busTimeoutMs = 1500
@@ -11,13 +11,7 @@ const systemBus = 'unix:path=/run/dbus/system_bus_socket'
 export async function hasTrayHost(sessionBus: string | undefined): Promise<boolean> {
   const socket = busSocket(sessionBus)
   if (socket === undefined) return false
-  const call = {
-    destination: 'org.freedesktop.DBus',
-    path: '/org/freedesktop/DBus',
-    interface: 'org.freedesktop.DBus',
-    member: 'NameHasOwner',
-    arguments: ['org.kde.StatusNotifierWatcher'],
-  }
+  const call = { ...busDaemon, member: 'NameHasOwner', arguments: ['org.kde.StatusNotifierWatcher'] }
   return (await callBus(socket, call, busTimeoutMs)) === true
 }
 

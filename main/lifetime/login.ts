@@ -1,6 +1,7 @@
 /** Start at login: login items on macOS and Windows, an autostart entry on Linux. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
 
 export interface Login {
@@ -37,11 +38,7 @@ export function systemLogin(items: LoginItems, options: readonly string[], porta
  */
 export const entryLogin = (path: string, command: readonly string[]): Login => ({
   get on() {
-    try {
-      return startsAtLogin(readFileSync(path, 'utf8'))
-    } catch {
-      return false
-    }
+    return attempt(() => startsAtLogin(readFileSync(path, 'utf8'))) ?? false
   },
   set(on) {
     if (!on) return rmSync(path, { force: true })

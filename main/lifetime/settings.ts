@@ -1,8 +1,7 @@
 /** Persists the app settings specific to this computer. */
-import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { computerChoices } from '../../node-core/contract/desktop/computer.ts'
-import { writeSmallFile } from '../small-file.ts'
+import { readJsonFile, writeSmallFile } from '../small-file.ts'
 
 const { whenClosed, trayTitles, anyNetwork, meteredHere } = computerChoices.shape
 /** Each field has its own fallback, so one invalid value does not reset the others. */
@@ -27,7 +26,7 @@ export interface ComputerSettingsStore {
 /** @param path the settings file; defaults apply if it is unreadable */
 export function createComputerSettings(path: string): ComputerSettingsStore {
   const listeners: (() => void)[] = []
-  let now = read(path)
+  let now = readJsonFile(path, shape) ?? shape.parse({})
   return {
     get now() {
       return now
@@ -39,13 +38,5 @@ export function createComputerSettings(path: string): ComputerSettingsStore {
       return written
     },
     on: (listener) => void listeners.push(listener),
-  }
-}
-
-function read(path: string): StoredSettings {
-  try {
-    return shape.catch(shape.parse({})).parse(JSON.parse(readFileSync(path, 'utf8')))
-  } catch {
-    return shape.parse({})
   }
 }

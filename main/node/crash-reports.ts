@@ -1,8 +1,9 @@
 /** Local crash reports, never uploaded. Each has the time, process, exit code and stack frames, but no user data. */
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { type CrashReport, crashReport } from '../../node-core/contract/desktop/computer.ts'
-import { replaceFileSync } from '../small-file.ts'
+import { readJsonFile, replaceFileSync } from '../small-file.ts'
 import { scrub } from './scrub.ts'
 
 /** Number of most recent reports to keep. */
@@ -19,17 +20,12 @@ export interface CrashReports {
 
 /** @param folder the report folder, created on the first write */
 export function createCrashReports(folder: string, about: Pick<CrashReport, 'version' | 'system'>): CrashReports {
-  const names = (): string[] => {
-    try {
-      return readdirSync(folder)
-        .filter((name) => /^\d{13,15}-\d+\.json$/.test(name))
-        .sort()
-        .reverse()
-    } catch {
-      // The folder does not exist before the first crash.
-      return []
-    }
-  }
+  // The folder does not exist before the first crash.
+  const names = (): string[] =>
+    (attempt(() => readdirSync(folder)) ?? [])
+      .filter((name) => /^\d{13,15}-\d+\.json$/.test(name))
+      .sort()
+      .reverse()
   return {
     folder,
     write({ words, ...crash }) {
@@ -45,15 +41,7 @@ export function createCrashReports(folder: string, about: Pick<CrashReport, 'ver
         // Failing to save a report must not disrupt the app.
       }
     },
-    list: () =>
-      names().flatMap((name) => {
-        try {
-          return [crashReport.parse(JSON.parse(readFileSync(join(folder, name), 'utf8')))]
-        } catch {
-          // Skip unrelated or corrupt files.
-          return []
-        }
-      }),
+    list: () => names().flatMap((name) => readJsonFile(join(folder, name), crashReport) ?? []),
     clear() {
       for (const name of names()) rmSync(join(folder, name), { force: true })
     },

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod'
+import { attempt } from '../../node-core/contract/attempt.ts'
 
 /** Maximum lines per report and characters per line. */
 const limits = { lines: 40, signs: 200 } as const
@@ -39,7 +40,7 @@ export function scrub(words: string): string[] {
 
 /** Extracts the message, error name, code and stack frames from a JSON log line. */
 function ofLog(line: string): string[] {
-  const entry = logged.safeParse(jsonOf(line)).data
+  const entry = logged.safeParse(attempt(() => JSON.parse(line))).data
   if (!entry) return []
   const { msg, err } = entry
   const named = err && [err.type, err.code && `[${err.code}]`].filter(Boolean).join(' ')
@@ -61,12 +62,4 @@ function lineOf(line: string): string | undefined {
   const end = fatal.exec(line.trim())
   if (end) return end[0]
   return codes.length > 0 ? `… ${codes.join(' ')}` : undefined
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -1,7 +1,6 @@
 /** Persists the notification settings. */
-import { readFileSync } from 'node:fs'
 import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
-import { replaceFileSync } from '../small-file.ts'
+import { readJsonFile, replaceFileSync } from '../small-file.ts'
 
 const shape = shellMethods['notifications.set'].input
 export type NoticeSettings = ReturnType<typeof shape.parse>
@@ -15,12 +14,7 @@ export interface NoticeSettingsStore {
 }
 
 export function createNoticeSettings(file: string): NoticeSettingsStore {
-  let current = defaultSettings
-  try {
-    current = shape.parse(JSON.parse(readFileSync(file, 'utf8')))
-  } catch {
-    // The first run, or a damaged file.
-  }
+  let current = readJsonFile(file, shape) ?? defaultSettings
   return {
     get current() {
       return current

@@ -1,6 +1,7 @@
 /** Persists UI preferences to a file, because the renderer's own storage is in memory only. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
 import { replaceFileSync } from '../small-file.ts'
@@ -22,14 +23,8 @@ export interface Preferences {
  */
 export function createPreferences(path: string, tell: (kept: string) => void): Preferences {
   const listeners = new Set<() => void>()
-  const load = () => {
-    try {
-      return text.parse(readFileSync(path, 'utf8'))
-    } catch {
-      // First run or corrupt file: use the defaults.
-      return null
-    }
-  }
+  // First run or corrupt file: use the defaults.
+  const load = () => attempt(() => text.parse(readFileSync(path, 'utf8'))) ?? null
   let language = languageOf(load())
   return {
     handlers: {

@@ -1,9 +1,9 @@
 /** Spell check languages. Dictionaries are downloaded, so none is enabled until the user chooses it. */
-import { readFileSync } from 'node:fs'
 import { app, type Session } from 'electron'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { shellMethods } from '../../node-core/contract/desktop/shell.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
-import { writeSmallFile } from '../small-file.ts'
+import { readJsonFile, writeSmallFile } from '../small-file.ts'
 
 /** Stops Electron from downloading the system language's dictionary for every session. */
 export function disableDictionaryDownloads(): void {
@@ -18,11 +18,8 @@ export function createSpelling(file: string, session: Session): Pick<ShellHandle
     languages = wanted.filter((one) => available.includes(one))
     session.setSpellCheckerLanguages(languages)
   }
-  try {
-    check(shellMethods['spelling.set'].input.parse(JSON.parse(readFileSync(file, 'utf8'))).languages)
-  } catch {
-    // First run or corrupt file: leave spell checking off.
-  }
+  const saved = readJsonFile(file, shellMethods['spelling.set'].input)
+  if (saved) attempt(() => check(saved.languages))
   const state = () => ({ languages, available })
   return {
     'spelling.get': state,

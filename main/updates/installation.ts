@@ -1,5 +1,6 @@
 /** Detects how the app was installed, which determines how it is updated. */
 import { z } from 'zod'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import type { UpdatedBy } from '../../node-core/contract/desktop/updates.ts'
 
 /** The update configuration in the packaged manifest. See resources/package/updates.mjs. */
@@ -8,12 +9,8 @@ export type UpdateFeed = NonNullable<z.output<typeof manifest>['updates']>
 
 /** Returns the update URL and public key, or undefined if the package has none. */
 export function parseUpdateFeed(text: string): UpdateFeed | undefined {
-  try {
-    return manifest.parse(JSON.parse(text)).updates
-  } catch {
-    // An invalid configuration disables updates.
-    return undefined
-  }
+  // An invalid configuration disables updates.
+  return attempt(() => manifest.parse(JSON.parse(text)).updates)
 }
 
 /** Facts that identify the installation type. */

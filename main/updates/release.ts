@@ -1,6 +1,7 @@
 /** Signed release manifests: version, target and file hashes. Only a newer release with a valid signature is accepted. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { z } from 'zod'
+import { attempt } from '../../node-core/contract/attempt.ts'
 import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../node-core/contract/desktop/updates.ts'
 
 /** A failed or rejected update. `message` is for logs; the UI shows a translation of `why`. */
@@ -96,12 +97,12 @@ export async function releaseText(answer: Response): Promise<string> {
 
 function readRelease(text: string, key: KeyObject): Release {
   if (text.length > longestEnvelope) throw new UpdateRefused('untrusted', 'too long for a release')
-  const signed = envelope.safeParse(jsonOf(text))
+  const signed = envelope.safeParse(attempt(() => JSON.parse(text)))
   if (!signed.success) throw new UpdateRefused('untrusted', 'not a signed release')
   const bytes = Buffer.from(signedPrefix + signed.data.release)
   if (!verify(null, bytes, key, Buffer.from(signed.data.signature, 'base64')))
     throw new UpdateRefused('untrusted', 'signed by somebody else')
-  const parsed = release.safeParse(jsonOf(signed.data.release))
+  const parsed = release.safeParse(attempt(() => JSON.parse(signed.data.release)))
   if (!parsed.success) throw new UpdateRefused('untrusted', 'invalid release manifest')
   return parsed.data
 }
@@ -135,12 +136,4 @@ function comparePart(a: string | undefined, b: string | undefined): number {
   if (isNumber && isOtherNumber) return Number(a) - Number(b)
   if (isNumber !== isOtherNumber) return isNumber ? -1 : 1
   return a === b ? 0 : a < b ? -1 : 1
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

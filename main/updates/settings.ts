@@ -1,8 +1,7 @@
 /** Persists update settings, the time of the last check and the last installed update. */
-import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { updateChannels } from '../../node-core/contract/desktop/updates.ts'
-import { writeSmallFile } from '../small-file.ts'
+import { readJsonFile, writeSmallFile } from '../small-file.ts'
 import { versionPattern } from './release.ts'
 
 const shape = z.object({
@@ -21,12 +20,7 @@ export interface UpdateSettingsStore {
 
 /** Stores the settings at `path`. Automatic checks are off by default. */
 export function createUpdateSettings(path: string): UpdateSettingsStore {
-  let kept: StoredSettings = { on: false, channel: 'stable', looked: null }
-  try {
-    kept = shape.parse(JSON.parse(readFileSync(path, 'utf8')))
-  } catch {
-    // First run or corrupt file: leave automatic checks off.
-  }
+  let kept: StoredSettings = readJsonFile(path, shape) ?? { on: false, channel: 'stable', looked: null }
   return {
     kept: () => kept,
     keep(change) {

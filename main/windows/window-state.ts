@@ -1,7 +1,6 @@
 /** Persists window bounds, zoom and routes between runs. */
-import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { writeSmallFile } from '../small-file.ts'
+import { readJsonFile, writeSmallFile } from '../small-file.ts'
 
 const side = z.int().min(-100_000).max(100_000)
 /** A UI route with its query. It contains IDs and screen names, never library content. */
@@ -38,13 +37,8 @@ export const defaultWindowState: WindowState = { width: 1120, height: 760, mode:
 
 /** Reads the saved state. Defaults to one window if the file is missing or corrupt. */
 export function readWindows(file: string): SavedWindows {
-  try {
-    const found = kept.parse(JSON.parse(readFileSync(file, 'utf8')))
-    return found.windows.length > 0 ? found : { ...found, windows: [defaultWindowState] }
-  } catch {
-    // Lost window positions are not worth reporting.
-    return { zoom: 0, windows: [defaultWindowState] }
-  }
+  const found = readJsonFile(file, kept) ?? { zoom: 0, windows: [] }
+  return found.windows.length > 0 ? found : { ...found, windows: [defaultWindowState] }
 }
 
 /** Saves the state. On failure, the previous file remains. */

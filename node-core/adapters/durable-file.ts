@@ -6,11 +6,25 @@ import { rename } from './rename.ts'
 
 /** Atomically and durably replaces the file at `path`, with mode 0600. Error: `storage-full`. */
 export async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
-  const aside = `${path}.new`
+  await writeAndRename(`${path}.new`, [bytes], 'w', async () => path)
+}
+
+/**
+ * Writes the temporary file `aside`, then durably renames it to the path that `destination` returns. Removes it on failure.
+ * Returns its size in bytes. Error: `storage-full`.
+ */
+export async function writeAndRename(
+  aside: string,
+  pieces: Uint8Array[] | AsyncIterable<Uint8Array>,
+  flags: 'w' | 'wx',
+  destination: () => Promise<string>,
+): Promise<number> {
   try {
-    await writeFlushed(aside, [bytes], 'w')
+    const size = await writeFlushed(aside, pieces, flags)
+    const path = await destination()
     await rename(aside, path)
     await syncFolder(dirname(path))
+    return size
   } catch (error) {
     await rm(aside, { force: true }).catch(() => undefined)
     throw diskError(error)
@@ -61,7 +75,5 @@ export async function syncFolder(path: string): Promise<void> {
 /** Maps ENOSPC and EDQUOT to `storage-full`. Returns other errors unchanged. */
 export const diskError = (error: unknown): unknown =>
   codeOf(error) === 'ENOSPC' || codeOf(error) === 'EDQUOT' ? new VivimError('storage-full', undefined, { cause: error }) : error
-
-export const isMissing = (error: unknown): boolean => codeOf(error) === 'ENOENT'
 
 const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined)

@@ -1,5 +1,6 @@
 /** GET requests to a server that the operator configured, which may be on a private network. Follows no redirects. */
 import { isVivimError, VivimError } from '../contract/errors.ts'
+import { readAtMost } from '../util/bytes.ts'
 
 const TIMEOUT_MS = 30_000
 
@@ -13,14 +14,7 @@ export const originClient =
     stopped.addEventListener('abort', abort)
     try {
       const response = await fetch(origin + path, { redirect: 'manual', signal: request.signal })
-      const pieces: Uint8Array[] = []
-      let size = 0
-      for await (const piece of response.body ?? []) {
-        size += piece.length
-        if (size > limit) throw new VivimError('too-large')
-        pieces.push(piece)
-      }
-      return { status: response.status, body: Buffer.concat(pieces) }
+      return { status: response.status, body: await readAtMost(response.body ?? [], limit, () => new VivimError('too-large')) }
     } catch (cause) {
       throw isVivimError(cause) ? cause : new VivimError('peer-unreachable', undefined, { cause })
     } finally {

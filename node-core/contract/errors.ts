@@ -180,6 +180,17 @@ export class VivimError extends Error {
 export const isVivimError = (error: unknown, ...codes: ErrorCode[]): error is VivimError =>
   error instanceof VivimError && (codes.length === 0 || codes.includes(error.code))
 
+/** A `catch` handler that turns the errors that {@link isVivimError} matches into undefined, and rethrows the others. */
+export const ignoreErrors =
+  (...codes: ErrorCode[]) =>
+  (error: unknown): undefined => {
+    if (!isVivimError(error, ...codes)) throw error
+  }
+
+export function throwIfCancelled(signal?: AbortSignal): void {
+  if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+}
+
 /** RFC 9457 problem document. */
 export interface Problem {
   type: string

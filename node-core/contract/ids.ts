@@ -29,6 +29,8 @@ export type BlobId = Brand<string, 'BlobId'>
 export type Cursor = Brand<string, 'Cursor'>
 
 export const didPattern = /^did:key:z6Mk[1-9A-HJ-NP-Za-km-z]{44}$/
+export const asDid = (value: unknown): Did | undefined =>
+  typeof value === 'string' && didPattern.test(value) ? (value as Did) : undefined
 export const chainPattern = /^did:key:z6Mk[1-9A-HJ-NP-Za-km-z]{44}(#bafyrei[a-z2-7]{51}[aeimquy4])?$/
 // The last base32 character has unused bits. Only the canonical spelling, with those bits zero, is accepted.
 export const entityPattern = /^[a-z2-7]{25}[aeimquy4]$/

@@ -72,6 +72,12 @@ export class Encoded {
   }
 }
 
+/** A handler's answer as a value, for callers inside the node. */
+export const decoded = <T>(answer: T | Encoded): T =>
+  answer instanceof Encoded
+    ? JSON.parse(typeof answer.json === 'string' ? answer.json : new TextDecoder().decode(answer.json))
+    : answer
+
 /** The body of an `upload`. */
 export interface UploadBody {
   readonly bytes: AsyncIterable<Uint8Array>

@@ -8,7 +8,7 @@
  * Length and `place` are verified on open.
  */
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto'
-import { VivimError } from '../contract/errors.ts'
+import { throwIfCancelled, VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 import type { SealerKeys } from './seal.ts'
 
@@ -124,7 +124,7 @@ export class FrameReader implements RandomAccess {
       const frames =
         number === this.#recent?.number ? [this.#recent.bytes] : await this.#frames(number, Math.min(AHEAD, until - number))
       for (const bytes of frames) {
-        if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+        throwIfCancelled(signal)
         const from = start - number * FRAME
         yield bytes.slice(from, Math.min(FRAME, end - number * FRAME))
         start = ++number * FRAME

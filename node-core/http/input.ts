@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Method } from '../contract/method.ts'
+import { isObject } from '../util/is-object.ts'
 
 export interface InputDeps {
   readonly params: unknown
@@ -36,8 +37,6 @@ export function inputReader(method: Method): (parts: InputDeps) => Record<string
   }
 }
 
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 const entriesOf = (value: unknown): [string, unknown][] => (isObject(value) ? Object.entries(value) : [])
 
 /** Converts query strings to numbers, booleans or arrays according to the schema. */

@@ -1,6 +1,5 @@
 /** Routes outside the API contract: docs, DID documents, health checks, metrics and the UI. */
 
-import { createHash, timingSafeEqual } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest, RouteHandlerMethod } from 'fastify'
 import { webDocument } from '../contract/did-document.ts'
 import { VivimError } from '../contract/errors.ts'
@@ -9,6 +8,7 @@ import { openApi } from '../contract/http/openapi.ts'
 import { openApiPage, pageStyle } from '../contract/http/openapi-page.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Method } from '../contract/method.ts'
+import { isSameSecret } from '../util/bytes.ts'
 import { stylePolicy } from './headers.ts'
 import type { Metrics } from './metrics.ts'
 import { sendPage } from './page.ts'
@@ -103,9 +103,7 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
 
 function mayReadMetrics(request: FastifyRequest, { metricsToken, isDirect }: PublicRouteDeps): boolean {
   const { authorization } = request.headers
-  if (metricsToken !== undefined && authorization !== undefined && equal(authorization, `Bearer ${metricsToken}`)) return true
+  if (metricsToken !== undefined && authorization !== undefined && isSameSecret(authorization, `Bearer ${metricsToken}`))
+    return true
   return isDirect(request)
 }
-
-const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest()
-const equal = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b))

@@ -3,6 +3,7 @@ import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'
 import { verifyGrant, verifySuccession } from '../crypto/grants.ts'
+import { hexOf } from '../util/bytes.ts'
 import {
   type Authority,
   announcementOf,
@@ -52,7 +53,6 @@ export const emptyChains = (owner: Did): Chains => ({
   events: new Map(),
   authority: newAuthority(owner),
 })
-export const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
 
 /**
  * Throws unless the event validly extends its chain. Returns its device's grant. `first` is the value of its first part.

@@ -1,5 +1,5 @@
 /** Remaps references to events that were re-signed. */
-import { hexOf } from './chain.ts'
+import { hexOf } from '../util/bytes.ts'
 
 /** Maps an old event id (hex) to its new id and part indexes. Deleted parts are undefined. */
 export type EventRemap = Map<string, { id: Uint8Array; parts: readonly (number | undefined)[] }>

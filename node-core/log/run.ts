@@ -4,8 +4,9 @@
  * Invariant: a device's last event in each {@link endOfPeriod period} keeps its signature, so a log truncated there is still
  * verifiable.
  */
+
+import { hexOf } from '../util/bytes.ts'
 import type { ReadyEvent } from './accept/check.ts'
-import { hexOf } from './chain.ts'
 import { limits, verifyEnvelopeAsync } from './encoding/envelope.ts'
 import { isAuthority } from './stored-authority.ts'
 

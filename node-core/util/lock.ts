@@ -21,16 +21,25 @@ export function createLock(): Lock {
   return Object.assign(run, { idle })
 }
 
-/** One lock per key. A key takes memory only while it has work. */
-export function createLocks(): <T>(key: string | number, work: () => Promise<T> | T) => Promise<T> {
+/**
+ * One lock per key. Work without a key runs alone, and nothing overtakes work that it must wait for. A key takes memory only
+ * while it has work.
+ */
+export function createLocks(): <T>(key: string | number | undefined, work: () => Promise<T> | T) => Promise<T> {
+  let lastAlone = Promise.resolve()
+  /** The last work of each key since `lastAlone`. */
   const tails = new Map<string | number, Promise<void>>()
   return (key, work) => {
-    const result = (tails.get(key) ?? Promise.resolve()).then(() => work())
+    const earlier = key === undefined ? Promise.all([lastAlone, ...tails.values()]) : (tails.get(key) ?? lastAlone)
+    const result = earlier.then(() => work())
     const release = (): void => {
-      if (tails.get(key) === tail) tails.delete(key)
+      if (key !== undefined && tails.get(key) === tail) tails.delete(key)
     }
     const tail = result.then(release, release)
-    tails.set(key, tail)
+    if (key === undefined) {
+      lastAlone = tail
+      tails.clear()
+    } else tails.set(key, tail)
     return result
   }
 }

@@ -7,7 +7,7 @@
 import { createHash, type Hash } from 'node:crypto'
 import { readdir, rm, stat, utimes } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf, digestOfBlob } from '../../crypto/blob-id.ts'
 import { FrameReader, sealedSize, sealFrames } from '../../crypto/frames.ts'
@@ -16,10 +16,11 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { LeaseCheck } from '../../ports/cluster.ts'
 import type { KeyedHash } from '../../ports/sealer.ts'
+import { hexOf } from '../../util/bytes.ts'
 import { abortable } from '../abortable.ts'
-import { diskError, isMissing, makeFolder, syncFolder, writeFlushed } from '../durable-file.ts'
+import { makeFolder, syncFolder, writeAndRename } from '../durable-file.ts'
+import { fileSize, isMissing, namesIn, unlessMissing } from '../optional-file.ts'
 import { openRandomAccess } from '../random-access-file.ts'
-import { rename } from '../rename.ts'
 import { gather } from './gather.ts'
 import { fencedRemoval, type Removal, removeFolder, unfencedRemoval } from './removal.ts'
 
@@ -104,33 +105,29 @@ class FsBlobs implements Blobs {
     bytes: AsyncIterable<Uint8Array>,
     hash: Hash,
   ): Promise<{ id: BlobId; added: number }> {
-    const aside = join(this.#incoming, hex(this.#random(16)))
-    try {
-      const place = () => associatedData(nameOf(keys, hash.copy().digest()))
-      await writeFlushed(aside, sealFrames(bytes, { keys: keys.seal, random: this.#random, place }), 'wx')
-      const id = blobIdOf(hash.digest())
-      const path = this.#path(account, id)
-      await makeFolder(dirname(path))
-      // Replaces any existing copy, which may be corrupt.
-      const added = (await sizeOf(aside)) - (await sizeOf(path))
-      await rename(aside, path)
-      await syncFolder(dirname(path))
-      return { id, added }
-    } catch (error) {
-      await rm(aside, { force: true })
-      throw diskError(error)
-    }
+    const aside = join(this.#incoming, hexOf(this.#random(16)))
+    const place = () => associatedData(nameOf(keys, hash.copy().digest()))
+    const id = () => blobIdOf(hash.copy().digest())
+    let replaced = 0
+    const written = await writeAndRename(
+      aside,
+      sealFrames(bytes, { keys: keys.seal, random: this.#random, place }),
+      'wx',
+      async () => {
+        const path = this.#path(account, id())
+        await makeFolder(dirname(path))
+        // Replaces any existing copy, which may be corrupt.
+        replaced = (await fileSize(path)) ?? 0
+        return path
+      },
+    )
+    return { id: id(), added: written - replaced }
   }
 
   async size(account: Did, id: BlobId): Promise<number | undefined> {
-    try {
-      const reader = await this.#open(account, id)
-      await reader.close()
-      return reader.size
-    } catch (error) {
-      if (isVivimError(error, 'blob-not-found')) return undefined
-      throw error
-    }
+    const reader = await this.#open(account, id).catch(ignoreErrors('blob-not-found'))
+    await reader?.close()
+    return reader?.size
   }
 
   async *read(
@@ -139,7 +136,7 @@ class FsBlobs implements Blobs {
     range?: { start: number; end: number },
     signal?: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+    throwIfCancelled(signal)
     const reader = await this.#open(account, id)
     try {
       yield* reader.stream(range?.start ?? 0, range?.end ?? reader.size, signal)
@@ -153,12 +150,7 @@ class FsBlobs implements Blobs {
   async delete(account: Did, id: BlobId): Promise<void> {
     const path = this.#path(account, id)
     await using removal = await this.#removal(account)
-    try {
-      await removal.remove(path)
-      await syncFolder(dirname(path))
-    } catch (error) {
-      if (!isMissing(error)) throw error
-    }
+    await unlessMissing(removal.remove(path).then(() => syncFolder(dirname(path))))
   }
 
   async sweep(account: Did, keep: ReadonlySet<BlobId>, before: number, shouldContinue = () => true): Promise<number> {
@@ -173,7 +165,7 @@ class FsBlobs implements Blobs {
       for (const name of await namesIn(join(folder, part))) {
         if (kept.has(name)) continue
         const path = join(folder, part, name)
-        const put = await stat(path).catch(unlessMissing)
+        const put = await unlessMissing(stat(path))
         if (!put || put.mtimeMs >= before) continue
         if (!shouldContinue()) return removed
         await removal.remove(path)
@@ -193,7 +185,7 @@ class FsBlobs implements Blobs {
     const folder = this.#folder(account)
     let sum = 0
     for (const part of await namesIn(folder)) {
-      for (const name of await namesIn(join(folder, part))) sum += await sizeOf(join(folder, part, name))
+      for (const name of await namesIn(join(folder, part))) sum += (await fileSize(join(folder, part, name))) ?? 0
     }
     return sum
   }
@@ -214,7 +206,7 @@ class FsBlobs implements Blobs {
 
   /** Whether the stored copy decrypts to `expected`. A corrupt copy must not prevent a rewrite. */
   async #intact(account: Did, id: BlobId, expected: Uint8Array): Promise<boolean> {
-    if ((await sizeOf(this.#path(account, id))) !== sealedSize(expected.length)) return false
+    if ((await fileSize(this.#path(account, id))) !== sealedSize(expected.length)) return false
     try {
       const reader = await this.#open(account, id)
       try {
@@ -236,14 +228,14 @@ class FsBlobs implements Blobs {
 
   async #removal(account: Did): Promise<Removal> {
     const lease = this.#lease
-    return lease ? await fencedRemoval(join(this.#bins(account), hex(this.#random(16))), () => lease(account)) : unfencedRemoval
+    return lease ? await fencedRemoval(join(this.#bins(account), hexOf(this.#random(16))), () => lease(account)) : unfencedRemoval
   }
 
   #bins(account: Did): string {
     return join(this.#directory, 'deleting', basename(this.#folder(account)))
   }
   #folder(account: Did): string {
-    return join(this.#directory, hex(this.#keys(account).name('blobs', account)).slice(0, 16))
+    return join(this.#directory, hexOf(this.#keys(account).name('blobs', account)).slice(0, 16))
   }
   #path(account: Did, id: BlobId): string {
     const name = nameOf(this.#keys(account), digestOfBlob(id))
@@ -251,30 +243,8 @@ class FsBlobs implements Blobs {
   }
 }
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
-export const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hex(keys.name('blob', digest))
+export const nameOf = (keys: BlobKeys, digest: Uint8Array): string => hexOf(keys.name('blob', digest))
 export const associatedData = (name: string): string => `blob/${name}`
 
 export const damaged = (error: unknown): unknown =>
   isVivimError(error, 'seal-broken') ? new VivimError('storage-corrupt', 'A stored file is damaged.', { cause: error }) : error
-
-const unlessMissing = (error: unknown): undefined => {
-  if (!isMissing(error)) throw error
-}
-const namesIn = async (folder: string): Promise<string[]> => {
-  try {
-    return await readdir(folder)
-  } catch (error) {
-    if (isMissing(error)) return []
-    throw error
-  }
-}
-/** File size in bytes, or 0 if the file is missing. */
-const sizeOf = async (path: string): Promise<number> => {
-  try {
-    return (await stat(path)).size
-  } catch (error) {
-    if (isMissing(error)) return 0
-    throw error
-  }
-}

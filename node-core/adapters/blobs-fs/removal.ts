@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
-import { isMissing, makeFolder } from '../durable-file.ts'
+import { makeFolder } from '../durable-file.ts'
+import { isMissing } from '../optional-file.ts'
 import { rename } from '../rename.ts'
 
 export interface Removal extends AsyncDisposable {

@@ -1,6 +1,6 @@
 /** Unencrypted in-memory blob store for tests. */
 import { createHash } from 'node:crypto'
-import { VivimError } from '../../contract/errors.ts'
+import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -42,7 +42,7 @@ export class MemoryBlobs implements Blobs {
     range?: { start: number; end: number },
     signal?: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+    throwIfCancelled(signal)
     const whole = this.#accounts.get(account)?.get(id)
     if (!whole) throw new VivimError('blob-not-found')
     const { start, end } = range ?? { start: 0, end: whole.length }

@@ -1,7 +1,7 @@
 /** The S3 requests that the blob store needs. Errors: `unavailable` if the service fails or refuses, `cancelled`. */
 import { AwsClient } from 'aws4fetch'
 import { DomUtils, parseDocument } from 'htmlparser2'
-import { VivimError } from '../../contract/errors.ts'
+import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { RandomAccess } from '../../crypto/frames.ts'
 
 export interface BucketOptions {
@@ -60,7 +60,7 @@ export function openBucket({ url, pageSize = 1000, ...credentials }: BucketOptio
       if (response.ok || expected.includes(response.status)) return { status: response.status, headers: response.headers, bytes }
       throw new Error(`S3 answered ${method} with ${response.status} ${textOf('Code', xmlOf(bytes))}`)
     } catch (cause) {
-      if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+      throwIfCancelled(signal)
       throw new VivimError('unavailable', 'The file store cannot be reached.', { cause })
     }
   }

@@ -5,7 +5,6 @@
  */
 
 import type { KeyObject } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
@@ -13,7 +12,8 @@ import { type Kdf, type KdfCost, newKdf, openFile, parseSealedFile, passphraseKe
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import { createLock } from '../../util/lock.ts'
-import { isMissing, makeFolder, replaceFile } from '../durable-file.ts'
+import { makeFolder, replaceFile } from '../durable-file.ts'
+import { readIfThere } from '../optional-file.ts'
 
 const LIMIT = 2048
 const schema = z.record(z.string(), z.base64())
@@ -29,13 +29,13 @@ export interface FileKeychainOptions {
 }
 
 /** Whether a keychain file exists, so the user must enter its passphrase instead of choosing one. */
-export const hasFileKeychain = async (directory: string): Promise<boolean> => (await readIfThere(pathIn(directory))) !== undefined
+export const hasFileKeychain = async (directory: string): Promise<boolean> => (await readKeyFile(pathIn(directory))) !== undefined
 
 /** Opens the file, or prepares a new one. Errors: `keychain-wrong-passphrase`, `keychain-corrupt`, `keychain-unavailable`. */
 export async function openFileKeychain({ directory, passphrase, random, cost }: FileKeychainOptions): Promise<FileKeychain> {
   try {
     const path = pathIn(directory)
-    const text = await readIfThere(path)
+    const text = await readKeyFile(path)
     if (text !== undefined) return new FileKeychain({ path, random, text, ...(await unlock(text, passphrase)) })
     if (passphrase.length === 0) throw new VivimError('bad-request', 'The passphrase is empty.')
     await makeFolder(directory)
@@ -128,7 +128,7 @@ export class FileKeychain implements Keychain {
 
   async #write(state: Unlocked): Promise<void> {
     // Overwriting a change by another process, such as the CLI, would lose keys.
-    if ((await readIfThere(this.#path)) !== this.#text)
+    if ((await readKeyFile(this.#path)) !== this.#text)
       throw new VivimError('conflict', 'The key file was changed by another process.')
     const plain = Buffer.from(
       JSON.stringify(
@@ -163,11 +163,7 @@ async function unlock(text: string, passphrase: Uint8Array): Promise<Unlocked> {
   }
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (cause) {
-    if (isMissing(cause)) return undefined
+const readKeyFile = (path: string): Promise<string | undefined> =>
+  readIfThere(path).catch((cause: unknown) => {
     throw new VivimError('keychain-unavailable', 'The key file cannot be read.', { cause })
-  }
-}
+  })

@@ -3,9 +3,10 @@ import { open, readdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { syncFolder } from '../durable-file.ts'
+import { fileSize, pathExists } from '../optional-file.ts'
 import { rename } from '../rename.ts'
 import { toStorageError } from './errors.ts'
-import { makePrivateDirectory, sizeOf, storeFiles } from './files.ts'
+import { makePrivateDirectory, storeFiles } from './files.ts'
 import { ensureFree } from './free-disk.ts'
 import { copyPages } from './job.ts'
 
@@ -23,7 +24,7 @@ export async function makeCopy(path: string, bytes: number, fill: (unfinished: s
   const directory = dirname(path)
   const unfinished = `${path}.part`
   try {
-    if ((await sizeOf(path)) !== undefined) throw new VivimError('bad-request', 'A file with that name already exists.')
+    if (await pathExists(path)) throw new VivimError('bad-request', 'A file with that name already exists.')
     await ensureFree(directory, Math.ceil(bytes * 1.05))
     await removeStore(unfinished)
     await (await open(unfinished, 'wx', 0o600)).close()
@@ -38,7 +39,7 @@ export async function makeCopy(path: string, bytes: number, fill: (unfinished: s
 
 /** Copies the store file `store`, which may be in use, to the new file `path`. Errors: as {@link makeCopy}, `cancelled`. */
 export async function copyStore(store: string, path: string, signal?: AbortSignal): Promise<void> {
-  const sizes = await Promise.all([store, `${store}-wal`].map(sizeOf))
+  const sizes = await Promise.all([store, `${store}-wal`].map(fileSize))
   const bytes = sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0)
   await makeCopy(path, bytes, (unfinished) => copyPages(store, unfinished, signal))
 }

@@ -1,7 +1,8 @@
 /** Diagnoses a database file that fails to open. */
 import { open } from 'node:fs/promises'
 import { isVivimError } from '../../contract/errors.ts'
-import { sizeOf, storeFiles } from './files.ts'
+import { fileSize } from '../optional-file.ts'
+import { storeFiles } from './files.ts'
 import { integrityErrors } from './integrity.ts'
 import { applicationId, openReadOnly } from './open.ts'
 
@@ -13,7 +14,7 @@ const shownDamages = 5
 /** Returns the file path and its problems, each phrased to follow the file name. */
 export async function examineStore(directory: string): Promise<{ file: string; damages: string[] }> {
   const file = storeFiles(directory).store
-  const size = await sizeOf(file)
+  const size = await fileSize(file)
   if (size === undefined) return { file, damages: ['is missing.'] }
   if (size === 0) return { file, damages: ['is empty.'] }
   const head = await beginning(file)
@@ -31,7 +32,7 @@ export async function examineStore(directory: string): Promise<{ file: string; d
   const whole =
     (head.readUInt16BE(header.pageSize) === 1 ? 65_536 : head.readUInt16BE(header.pageSize)) * head.readUInt32BE(header.pages)
   // A write-ahead log left by a crash may hold the missing pages.
-  const unfinished = ((await sizeOf(`${file}-wal`)) ?? 0) > 0
+  const unfinished = ((await fileSize(`${file}-wal`)) ?? 0) > 0
   if (size < whole && !unfinished) return { file, damages: [cutOff(size, whole)] }
   return { file, damages: pageDamages(file, directory) }
 }

@@ -1,7 +1,7 @@
 /** Database file paths, and helpers to create them privately and durably. */
-import { chmod, mkdir, open, stat } from 'node:fs/promises'
+import { chmod, mkdir, open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isMissing } from '../durable-file.ts'
+import { pathExists } from '../optional-file.ts'
 
 /** Paths within `directory`. An open `store` also has `-wal` and `-shm` files. */
 export const storeFiles = (directory: string) => ({
@@ -20,7 +20,7 @@ export async function makePrivateDirectory(directory: string): Promise<void> {
 
 /** Ensures that the file exists with mode 0600, which SQLite copies to its side files. Returns whether it already existed. */
 export async function makePrivateFile(path: string): Promise<boolean> {
-  const existed = (await sizeOf(path)) !== undefined
+  const existed = await pathExists(path)
   const file = await open(path, 'a', 0o600)
   try {
     if (existed) await file.chmod(0o600)
@@ -28,14 +28,4 @@ export async function makePrivateFile(path: string): Promise<boolean> {
     await file.close()
   }
   return existed
-}
-
-/** File size in bytes, or undefined if the file is missing. */
-export async function sizeOf(path: string): Promise<number | undefined> {
-  try {
-    return (await stat(path)).size
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
 }

@@ -4,10 +4,11 @@
  * Invariant: nothing else in this process opens `lock.db` or `store.db` directly. On POSIX, closing any descriptor of a file
  * drops all of the process's locks on it.
  */
-import { open, readFile, rm } from 'node:fs/promises'
+import { open, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
-import { isMissing, syncFolder } from '../durable-file.ts'
+import { syncFolder } from '../durable-file.ts'
+import { readIfThere } from '../optional-file.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateFile, storeFiles } from './files.ts'
 import { isDiskFull, releaseReserve } from './reserve.ts'
@@ -65,15 +66,6 @@ function takeLock(path: string): Database.Database | undefined {
 async function refuse(running: string): Promise<never> {
   const pid = Number.parseInt((await readIfThere(running)) ?? '', 10)
   throw new VivimError('store-locked', Number.isInteger(pid) ? `It is locked by process ${pid}.` : undefined)
-}
-
-async function readIfThere(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
 }
 
 /** Synced before the database is touched, so that a power loss is always detected as unclean. */

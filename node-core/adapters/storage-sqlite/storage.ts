@@ -4,10 +4,11 @@
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Migration, Storage, StorageStats, Transaction, Value } from '../../ports/storage.ts'
+import { fileSize } from '../optional-file.ts'
 import type { Connection } from './connection.ts'
 import { copyBeforeMigration, copyStore } from './copy.ts'
 import { toStorageError } from './errors.ts'
-import { makePrivateDirectory, makePrivateFile, sizeOf, storeFiles } from './files.ts'
+import { makePrivateDirectory, makePrivateFile, storeFiles } from './files.ts'
 import { freeBytes } from './free-disk.ts'
 import { type CheckStage, checkStore } from './job.ts'
 import { type DirectoryLock, lockDirectory } from './lock.ts'
@@ -120,7 +121,7 @@ export class SqliteStorage implements Storage {
   }
 
   async facts(): Promise<StorageStats> {
-    const sizes = await Promise.all(['', '-wal', '-shm'].map((end) => sizeOf(this.#store + end)))
+    const sizes = await Promise.all(['', '-wal', '-shm'].map((end) => fileSize(this.#store + end)))
     return {
       bytes: sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0),
       free: await freeBytes(this.#directory),

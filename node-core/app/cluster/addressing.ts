@@ -1,7 +1,7 @@
 /** Finds the account that a request addresses, so that it can run where that account is held. Grants nothing. */
 import { hash } from 'node:crypto'
 import { isVivimError } from '../../contract/errors.ts'
-import { type Did, didPattern, fromBase32 } from '../../contract/ids.ts'
+import { asDid, type Did, fromBase32 } from '../../contract/ids.ts'
 import type { NodeKey } from '../../features/sessions/index.ts'
 import { createTokens } from '../../features/sessions/tokens.ts'
 import { TOKEN_PREFIX } from '../../features/tokens/tokens.ts'
@@ -10,8 +10,6 @@ import { parseObject } from '../../network/delivery/wire/encoding.ts'
 import type { StoreWith } from '../storage/store.ts'
 import type { Aliases } from './aliases.ts'
 
-const asDid = (value: unknown): Did | undefined =>
-  typeof value === 'string' && didPattern.test(value) ? (value as Did) : undefined
 const fieldsOf = (value: unknown): Record<string, unknown> => (typeof value === 'object' && value ? { ...value } : {})
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
 const didIn = (url: string): Did | undefined => asDid(/\/actor\/(did:key:\w+)/.exec(url.replaceAll(/%3A/gi, ':'))?.[1])

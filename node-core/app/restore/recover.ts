@@ -1,11 +1,11 @@
 /** Recovers a store's keys from the recovery phrase. No node is running, so this file wires up its own dependencies. */
 import { join } from 'node:path'
+import { pathExists } from '../../adapters/optional-file.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
 import { storeMember } from '../../features/backup/format.ts'
-import { pathExists } from '../../features/backup/members.ts'
 import { type AccountDeps, createAccount } from '../../features/identity/accounts.ts'
 import { recoverAccount } from '../../features/identity/recover-account.ts'
 import { markRestoredQueries } from '../../features/reconcile/tables.ts'

@@ -5,7 +5,8 @@
  */
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { diskError, isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { diskError, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { pathExists } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
@@ -151,14 +152,4 @@ async function moveIntoPlace(stage: string, dataDirectory: string): Promise<void
     throw error
   }
   await syncFolder(dataDirectory)
-}
-
-async function pathExists(path: string): Promise<boolean> {
-  try {
-    await stat(path)
-    return true
-  } catch (error) {
-    if (isMissing(error)) return false
-    throw error
-  }
 }

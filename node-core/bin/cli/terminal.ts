@@ -27,6 +27,8 @@ export interface Terminal {
   printJson(value: unknown): void
   /** Writes a line to stderr. */
   say(line: string): void
+  /** Reports what a command did: `value` with `--json`, otherwise `line` on stderr. */
+  report(value: unknown, line: string): void
   bold(text: string): string
   dim(text: string): string
   /** Creates a progress indicator, which is silent when piped with `--json`. */
@@ -55,7 +57,7 @@ export function createTerminal(
   const styled = shown && !plain
   const animated = errors.isTTY === true && environment['TERM'] !== 'dumb'
   const keyboard = { input, errors }
-  return {
+  const terminal: Terminal = {
     streams,
     json,
     shown,
@@ -64,12 +66,14 @@ export function createTerminal(
     print: (line) => void output.write(`${line}\n`),
     printJson: (value) => void output.write(`${escapeBidi(JSON.stringify(value, null, shown ? 2 : undefined))}\n`),
     say: (line) => void errors.write(`${line.replaceAll(bidiControls, '')}\n`),
+    report: (value, line) => (json ? terminal.printJson(value) : terminal.say(line)),
     bold: (text) => (styled ? `\x1b[1m${text}\x1b[22m` : text),
     dim: (text) => (styled ? `\x1b[2m${text}\x1b[22m` : text),
     progress: () => createProgress(errors, { animated, silent: json && !animated, monotonic }),
     ask: (question, signal) => askLine(keyboard, question, signal),
     askHidden: (question, signal) => askHidden(keyboard, question, signal),
   }
+  return terminal
 }
 
 /** Uses JSON escapes, so that the parsed value is unchanged. */

@@ -3,7 +3,7 @@
  * address. Every step can be repeated, so running a move again resumes it.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { NodeClient } from './client.ts'
 import type { HostedClient } from './hosted.ts'
 
@@ -33,10 +33,8 @@ export async function moveAccount(move: Move): Promise<Moved> {
   const node = await pair(move)
   await converge(move, node)
   const destination = move.direction === 'to-host' ? move.host : move.local
-  await destination.call('delivery.set-home', {}, move.signal).catch((error: unknown) => {
-    // An account without a profile has no home node.
-    if (!isVivimError(error, 'profile-needed')) throw error
-  })
+  // An account without a profile has no home node.
+  await destination.call('delivery.set-home', {}, move.signal).catch(ignoreErrors('profile-needed'))
   return { node, ...(await converge(move, node)) }
 }
 

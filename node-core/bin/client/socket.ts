@@ -8,6 +8,7 @@ import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type PlainRequest, readEvents, toRequest } from '../../contract/http/request.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Method } from '../../contract/method.ts'
+import { readAtMost } from '../../util/bytes.ts'
 import { type NodeClient, parseOutput } from './client.ts'
 
 const problem = z.object({ code: z.string(), title: z.string(), detail: z.string().optional() })
@@ -96,14 +97,8 @@ async function awaitResponse(
 }
 
 async function json(response: IncomingMessage, signal: AbortSignal | undefined): Promise<unknown> {
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const chunk of readBody(response, signal)) {
-    size += chunk.length
-    if (size > maxResponseBytes) throw new VivimError('internal', 'The node’s response is too large.')
-    chunks.push(chunk)
-  }
-  return JSON.parse(Buffer.concat(chunks).toString())
+  const tooLarge = () => new VivimError('internal', 'The node’s response is too large.')
+  return JSON.parse((await readAtMost(readBody(response, signal), maxResponseBytes, tooLarge)).toString())
 }
 
 async function* readBody(

@@ -1,6 +1,7 @@
 /** Lowers the node's CPU priority to keep the desktop responsive. */
 import { readdirSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
+import { attempt } from '../../contract/attempt.ts'
 
 const { PRIORITY_BELOW_NORMAL: belowNormal } = constants.priority
 
@@ -21,10 +22,6 @@ export function lowerPriority(): void {
 }
 
 function threads(): number[] {
-  try {
-    return readdirSync('/proc/self/task').map(Number)
-  } catch {
-    // A sandbox may hide /proc. Importer threads still inherit the main thread's priority.
-    return [process.pid]
-  }
+  // A sandbox may hide /proc. Importer threads still inherit the main thread's priority.
+  return attempt(() => readdirSync('/proc/self/task').map(Number)) ?? [process.pid]
 }

@@ -3,9 +3,10 @@
  * so a copy of the data directory alone cannot be decrypted.
  */
 import { createHash } from 'node:crypto'
-import { readFile, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { isMissing, makeFolder, replaceFile } from '../../adapters/durable-file.ts'
+import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
+import { readIfThere } from '../../adapters/optional-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
@@ -18,12 +19,9 @@ export function generatedPath(configDirectory: string, dataDirectory: string): s
 
 /** Returns the generated passphrase, or undefined if there is none. */
 export async function readGenerated(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (cause) {
-    if (isMissing(cause)) return undefined
+  return await readIfThere(path).catch((cause: unknown) => {
     throw new VivimError('keychain-unavailable', `The passphrase file ${path} cannot be read.`, { cause })
-  }
+  })
 }
 
 /** Returns the existing passphrase or generates one. */

@@ -2,9 +2,9 @@
  * `keychain.txt` in the data directory records which backend holds the keys, so that a missing backend can be reported.
  * Invariant: it is written only after a node has opened with that backend.
  */
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isMissing, replaceFile } from '../../adapters/durable-file.ts'
+import { replaceFile } from '../../adapters/durable-file.ts'
+import { readIfThere } from '../../adapters/optional-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 
 /** `os`: the OS keychain. `file`: `keychain.json`, encrypted with a passphrase. */
@@ -14,8 +14,7 @@ const pathIn = (directory: string): string => join(directory, 'keychain.txt')
 
 /** Returns undefined if there is no marker. Error: `keychain-corrupt` for an unknown value. */
 export async function readMarker(directory: string): Promise<Backend | undefined> {
-  const text = await readFile(pathIn(directory), 'utf8').catch((error: unknown) => {
-    if (isMissing(error)) return undefined
+  const text = await readIfThere(pathIn(directory)).catch((error: unknown) => {
     throw new VivimError('keychain-unavailable', 'The file keychain.txt of the data directory cannot be read.', { cause: error })
   })
   const word = text?.trim()

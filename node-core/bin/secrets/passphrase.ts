@@ -1,7 +1,7 @@
 /** Reads the key file's passphrase from a file, a systemd credential or a prompt, never from argv or the environment. */
-import { readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isMissing } from '../../adapters/durable-file.ts'
+import { readIfThere } from '../../adapters/optional-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { Terminal } from '../cli/terminal.ts'
@@ -28,12 +28,9 @@ export async function givenPassphrase(
 }
 
 async function read(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (cause) {
-    if (isMissing(cause)) return undefined
+  return await readIfThere(path).catch((cause: unknown) => {
     throw new VivimError('bad-request', `The passphrase file ${path} cannot be read.`, { cause })
-  }
+  })
 }
 
 function bytesOf(text: string, path: string): Uint8Array {

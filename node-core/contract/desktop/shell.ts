@@ -1,6 +1,7 @@
 /** IPC methods and events between the renderer and the main process. Both sides validate them. */
 import { z } from 'zod'
 import { importId } from '../api/fields.ts'
+import { attempt } from '../attempt.ts'
 import { appCommandIds, pageCommandIds } from './commands.ts'
 import { computerEvent, computerMethods } from './computer.ts'
 import { captureMethods } from './shell-capture.ts'
@@ -12,16 +13,8 @@ import { updatesChoice, updatesState } from './updates.ts'
 const preferencesText = z
   .string()
   .max(4000)
-  .refine((text) => flat.safeParse(jsonOf(text)).success, 'Preferences are one flat JSON object.')
+  .refine((text) => flat.safeParse(attempt(() => JSON.parse(text))).success, 'Preferences are one flat JSON object.')
 const flat = z.record(z.string().max(40), z.union([z.string().max(2000), z.boolean(), z.number()]))
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
 
 /** Maximum characters in a draft. Larger than any text that the library accepts. */
 export const MAX_DRAFT_LENGTH = 200_000

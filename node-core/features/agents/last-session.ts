@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { attempt } from '../../contract/attempt.ts'
 import { parseOrUndefined, textAt } from '../../contract/capture.ts'
 import type { AgentHost } from './host.ts'
 
@@ -13,17 +14,8 @@ export interface SessionFile {
 export const claudeProjectOf = ({ agentFolders }: AgentHost, folder: string): string =>
   join(agentFolders.claudeCode, 'projects', folder.replace(/[^a-zA-Z0-9]/g, '-'))
 
-/** A file may be missing or unreadable, and then counts as absent. */
-function unlessFailed<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
-}
-
 function newestFirst(folder: string, name: RegExp, recursive = false): SessionFile[] {
-  return (unlessFailed(() => readdirSync(folder, { recursive, withFileTypes: true })) ?? [])
+  return (attempt(() => readdirSync(folder, { recursive, withFileTypes: true })) ?? [])
     .filter((entry) => entry.isFile() && name.test(entry.name))
     .map((entry) => `${entry.parentPath}/${entry.name}`)
     .map((path) => ({ path, updated: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
@@ -32,7 +24,7 @@ function newestFirst(folder: string, name: RegExp, recursive = false): SessionFi
 
 const buffer = Buffer.alloc(256 * 1024)
 const headOf = (path: string, bytes: number): string =>
-  unlessFailed(() => {
+  attempt(() => {
     const file = openSync(path, 'r')
     try {
       return buffer.toString('utf8', 0, readSync(file, buffer, 0, bytes, 0))
@@ -59,7 +51,7 @@ function startedIn(host: AgentHost, { path }: SessionFile, folder: string): bool
 /** Gemini CLI names a project's folder by a short name in `projects.json`, or by the path's hash. */
 function geminiChats(host: AgentHost, folder: string): SessionFile | undefined {
   const { gemini } = host.agentFolders
-  const projects = parseOrUndefined(unlessFailed(() => readFileSync(join(gemini, 'projects.json'), 'utf8')))
+  const projects = parseOrUndefined(attempt(() => readFileSync(join(gemini, 'projects.json'), 'utf8')))
   return newestFirst(
     join(gemini, 'tmp', textAt(projects, 'projects', normalized(host, folder)) ?? hash('sha256', folder), 'chats'),
     /^session-.*\.jsonl?$/,

@@ -12,6 +12,7 @@ import {
 } from 'jsonc-parser'
 import { parse as parseToml, stringify as stringifyToml } from 'smol-toml'
 import { valueAt } from '../../contract/capture.ts'
+import { isObject } from '../../util/is-object.ts'
 
 /** Texts are undefined for a file that does not exist. Each function throws if the file is malformed or the entry is the user's. */
 export interface Edit {
@@ -22,8 +23,6 @@ export interface Edit {
   has(text: string | undefined): boolean
   apply(text: string | undefined, on: boolean): string | undefined
 }
-
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Only `vivim setup` writes `--client`. Another entry may have limits such as `--tag`, which replacing it would lift. */
 function hasOwnEntry(settings: unknown, section: string): boolean {

@@ -1,5 +1,5 @@
 /** Streams the backup of one account while it is in use. */
-import { VivimError } from '../../contract/errors.ts'
+import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sealFrames } from '../../crypto/frames.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -43,7 +43,7 @@ export async function* accountBackupBytes(
       yield* blobs.read(did, file, undefined, signal)
     }
     for (let position = 0, more = true; more; ) {
-      if (signal.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+      throwIfCancelled(signal)
       const page = await readMissingEvents(reader, { id, sealer: keysOf(id).sealer }, snapshot, undefined, position)
       yield encodeRecord({ type: 'events', events: page.events })
       ;({ position, more } = page)

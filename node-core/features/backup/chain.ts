@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto'
 import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { isMissing } from '../../adapters/durable-file.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { unlessMissing } from '../../adapters/optional-file.ts'
+import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
+import { hexOf } from '../../util/bytes.ts'
 import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
 import { BLOCK, blocksIn, damaged, type Manifest, storeMember } from './format.ts'
 import { type BackupProgress, fileIdAt, type OpenBackup, openBackup } from './open.ts'
@@ -17,14 +18,15 @@ export interface BackupChain extends AsyncDisposable {
 }
 
 const ending = '.backup'
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 /**
  * Opens the backup at `path` (the newest, if it is a folder) and its base backups from the same folder.
  * Errors: `backup-incomplete` if a base is missing, and those of {@link openBackup}.
  */
 export async function openChain(path: string, phrase: string): Promise<BackupChain> {
-  const last = await ((await isFolder(path)) ? openNewestBackup(path, phrase) : openBackup(path, phrase))
+  const found = await unlessMissing(stat(path))
+  if (!found) throw new VivimError('not-found', 'There is no such file.')
+  const last = await (found.isDirectory() ? openNewestBackup(path, phrase) : openBackup(path, phrase))
   const backups = [last]
   const close = async (): Promise<void> => {
     for (const one of backups) await one[Symbol.asyncDispose]()
@@ -33,7 +35,7 @@ export async function openChain(path: string, phrase: string): Promise<BackupCha
     let beside: Map<string, string> | undefined
     for (let base = last.manifest.base; base; base = backups[0]?.manifest.base) {
       beside ??= await backupsIn(dirname(last.path))
-      const found = beside.get(hex(base.file))
+      const found = beside.get(hexOf(base.file))
       // Each backup refers to an older one by hash, so no file appears twice.
       if (!found)
         throw new VivimError(
@@ -56,21 +58,12 @@ function rethrowWithPath(error: unknown, path: string): never {
   throw error
 }
 
-async function isFolder(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isDirectory()
-  } catch (error) {
-    if (isMissing(error)) throw new VivimError('not-found', 'There is no such file.')
-    throw error
-  }
-}
-
 /** Maps hex backup IDs to paths. Needs no recovery phrase. */
 async function backupsIn(folder: string): Promise<Map<string, string>> {
   const found = new Map<string, string>()
   for (const name of (await readdir(folder)).filter((one) => one.endsWith(ending)).sort()) {
     const file = await fileIdAt(join(folder, name))
-    if (file) found.set(hex(file), join(folder, name))
+    if (file) found.set(hexOf(file), join(folder, name))
   }
   return found
 }
@@ -89,7 +82,7 @@ async function openNewestBackup(folder: string, phrase: string): Promise<OpenBac
       await using one = await openBackup(path, phrase)
       const { created, base } = one.manifest
       opened.push({ file, path, created })
-      if (base) bases.add(hex(base.file))
+      if (base) bases.add(hexOf(base.file))
     } catch (error) {
       if (isVivimError(error, 'phrase-invalid')) throw error
       fault = error
@@ -162,7 +155,7 @@ async function checkStore({ backups, newest }: BackupChain, signal: AbortSignal 
   }
   const hash = createHash('sha256')
   for (let number = 0; number * BLOCK < wanted.size; number++) {
-    if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+    throwIfCancelled(signal)
     const found = from.get(number)
     if (!found) throw new VivimError('backup-incomplete', `Database block ${number} is missing from these backups.`)
     hash.update(await found.backup.readStore(found.at, Math.min(BLOCK, wanted.size - number * BLOCK)))

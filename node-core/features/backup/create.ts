@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto'
 import { open, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
-import { diskError, isMissing, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
-import { rename } from '../../adapters/rename.ts'
+import { writeAndRename } from '../../adapters/durable-file.ts'
+import { isMissing, pathExists } from '../../adapters/optional-file.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sealedSize, sealFrames } from '../../crypto/frames.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { Reader, StorageStats } from '../../ports/storage.ts'
 import { type BlockFilter, blockFilter } from './blocks.ts'
 import { BLOCK, encodeManifest, type Manifest, newHeader, storeMember, TRAILER } from './format.ts'
-import { blobMembers, type Member, pathExists, totalSize } from './members.ts'
+import { blobMembers, type Member, totalSize } from './members.ts'
 
 export interface BackupDeps {
   dataDirectory: string
@@ -91,18 +91,8 @@ export async function writeBackup(
   const folder = dirname(path)
   const unfinished = `${path}.${Buffer.from(parts.random(4)).toString('hex')}.part`
   const before = (bytes: number): Promise<void> => ensureFree(folder, bytes)
-  try {
-    const content = backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal)
-    const bytes = await writeFlushed(unfinished, content, 'wx')
-    await refuseExisting(path)
-    await rename(unfinished, path)
-    await syncFolder(folder)
-    return bytes
-  } catch (error) {
-    throw diskError(error)
-  } finally {
-    await rm(unfinished, { force: true })
-  }
+  const content = backupBytes(parts, { ...options, copy: 'backing-up.db', spare: folder, before }, signal)
+  return await writeAndRename(unfinished, content, 'wx', () => refuseExisting(path).then(() => path))
 }
 
 /**
@@ -215,7 +205,7 @@ async function* piecesOf(path: string, size: number, signal: AbortSignal | undef
   try {
     const buffer = new Uint8Array(PIECE)
     for (let filled = PIECE; filled === PIECE; ) {
-      if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+      throwIfCancelled(signal)
       filled = 0
       for (let read = -1; read !== 0 && filled < PIECE; filled += read)
         read = (await file.read(buffer, filled, PIECE - filled)).bytesRead

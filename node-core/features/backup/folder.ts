@@ -9,9 +9,9 @@ import { isAbsolute, join, resolve } from 'node:path'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { diskError, makeFolder, replaceFile } from '../../adapters/durable-file.ts'
+import { pathExists } from '../../adapters/optional-file.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type BackupDeps, type BackupResult, type Base, writeBackup } from './create.ts'
-import { pathExists } from './members.ts'
 import { fileIdAt } from './open.ts'
 
 /** Maximum increments per chain. A chain also ends when its increments total the size of the full backup. */

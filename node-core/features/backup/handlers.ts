@@ -1,6 +1,6 @@
 /** Handlers for `contract/api/backups.ts`, and scheduled backups. */
 
-import { stat } from 'node:fs/promises'
+import { isFolder } from '../../adapters/optional-file.ts'
 import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -129,5 +129,3 @@ export async function createBackups(
     },
   }
 }
-
-const isFolder = async (path: string): Promise<boolean> => (await stat(path).catch(() => undefined))?.isDirectory() === true

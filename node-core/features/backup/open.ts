@@ -1,6 +1,6 @@
 /** Opening and checking a backup with an account's phrase. */
 import { createHash } from 'node:crypto'
-import { isMissing } from '../../adapters/durable-file.ts'
+import { isMissing } from '../../adapters/optional-file.ts'
 import { openRandomAccess } from '../../adapters/random-access-file.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { FrameReader, type RandomAccess } from '../../crypto/frames.ts'

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { replaceFile } from '../../adapters/durable-file.ts'
 import { backupEvery, backupKeep } from '../../contract/api/backups.ts'
+import { attempt } from '../../contract/attempt.ts'
 import type { BackupPlan, BackupStatus } from './schedule.ts'
 
 const stored = z.object({
@@ -20,17 +21,9 @@ const fileIn = (dataDirectory: string): string => join(dataDirectory, 'backups.j
 
 /** Returns the defaults if the file is missing or unreadable. */
 export async function readPlan(dataDirectory: string): Promise<{ plan: BackupPlan; last: BackupStatus['last'] }> {
-  const text = await readFile(fileIn(dataDirectory), 'utf8').catch(() => undefined)
-  const { last, ...plan } = text === undefined ? defaultPlan : parse(text)
+  const text = await readFile(fileIn(dataDirectory), 'utf8').catch(() => '')
+  const { last, ...plan } = attempt(() => stored.parse(JSON.parse(text))) ?? defaultPlan
   return { plan, last }
-}
-
-function parse(text: string): Stored {
-  try {
-    return stored.parse(JSON.parse(text))
-  } catch {
-    return defaultPlan
-  }
 }
 
 /** Error: `storage-full`. */

@@ -5,9 +5,10 @@
  */
 import { copyFile, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isMissing, makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { pathExists, readIfThere, unlessMissing } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
-import { pathExists, storeParts } from './members.ts'
+import { storeParts } from './members.ts'
 
 /** The staging folder's successive names. */
 export const restoreStages = (dataDirectory: string) => ({
@@ -71,12 +72,8 @@ export async function applyStagedRestore(
 
 /** The previous store's folder, if the user has not yet been notified of a restore. */
 export async function readRestoreNotice(dataDirectory: string): Promise<string | undefined> {
-  try {
-    return join(dataDirectory, await readFile(join(dataDirectory, restoreNoticeFile), 'utf8'))
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
+  const name = await readIfThere(join(dataDirectory, restoreNoticeFile))
+  return name === undefined ? undefined : join(dataDirectory, name)
 }
 
 /** Marks the restore notice as shown. */
@@ -84,11 +81,3 @@ export const clearRestoreNotice = (dataDirectory: string): Promise<void> =>
   rm(join(dataDirectory, restoreNoticeFile), { force: true })
 
 const move = (from: string, to: string): Promise<void> => unlessMissing(rename(from, to))
-
-async function unlessMissing(work: Promise<void>): Promise<void> {
-  try {
-    await work
-  } catch (error) {
-    if (!isMissing(error)) throw error
-  }
-}

@@ -6,6 +6,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import { tagOf } from '../../crypto/seal.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Statement, Value } from '../../ports/storage.ts'
+import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
 import type { ContextWith } from '../feature.ts'
@@ -99,7 +100,7 @@ export function createCache<T>(
     )
     const rows = found.slice(0, limit).map((row) => ({
       sort: row.sort,
-      cursor: `${row.sort}_${hex(row.name)}`,
+      cursor: `${row.sort}_${hexOf(row.name)}`,
       version: tagOf(row.sealed),
       open: () => open(account, row)[0],
     }))
@@ -203,8 +204,7 @@ export function openCached<T>({ sealer }: AccountKeys, account: Did, { name, sea
   }
 }
 
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
-const associatedData = (account: Did, name: Uint8Array): string => `cached/${account}/${hex(name)}`
+const associatedData = (account: Did, name: Uint8Array): string => `cached/${account}/${hexOf(name)}`
 
 function parseCursor(cursor: string): Value[] {
   const [, sort, name] = /^(\d{1,16})_([0-9a-f]{32})$/.exec(cursor) ?? []

@@ -1,5 +1,5 @@
 /** A member's side of a circle. Each handler derives the circle's id from the sender, so only the owner can affect it. */
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { storeMembership } from '../allowance.ts'
@@ -54,10 +54,7 @@ export function receiveFromOwners(
 
   delivery.on(circleCards, async ({ account, from, body }) => {
     if (!(await hasAccepted(context.records(account), circleIdOf(from, body.nonce)))) return
-    for (const card of body.cards)
-      await delivery.learn(account, card).catch((error: unknown) => {
-        if (!isVivimError(error, 'record-invalid', 'record-expired')) throw error
-      })
+    for (const card of body.cards) await delivery.learn(account, card).catch(ignoreErrors('record-invalid', 'record-expired'))
   })
 
   delivery.on(circleUpdate, async ({ account, from, body: { key, complete, signed, ...state } }) => {

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { replaceFile } from '../../adapters/durable-file.ts'
 import { recordLifetime } from '../../contract/account-record.ts'
 import type { records } from '../../contract/api/records.ts'
+import { attempt } from '../../contract/attempt.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -144,9 +145,5 @@ export const publishedTable = ({
 async function readPublished(file: string): Promise<z.output<typeof published>> {
   const text = await readFile(file, 'utf8').catch(() => undefined)
   if (text === undefined) return {}
-  try {
-    return published.parse(JSON.parse(text))
-  } catch {
-    return {}
-  }
+  return attempt(() => published.parse(JSON.parse(text))) ?? {}
 }

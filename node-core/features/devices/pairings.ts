@@ -3,7 +3,6 @@
  * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
  * fingerprint the user saw. A code stops working after too many wrong guesses.
  */
-import { createHash, timingSafeEqual } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
@@ -11,6 +10,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { fingerprintOf } from '../../contract/pairing.ts'
 import { verifyFor } from '../../crypto/signing.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
+import { isSameSecret } from '../../util/bytes.ts'
 
 export const pairingLifetime = 10 * 60_000
 /** Wrong guesses allowed per pairing. Keeps the chance of guessing the 40-bit code below 10^-11. */
@@ -92,7 +92,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
   const meant = (secret: string): Entry | undefined => {
     const byCode = secret.length < 43
     const fits = ({ misses, ...entry }: Entry) =>
-      equal(byCode ? entry.code : entry.secret, secret) &&
+      isSameSecret(byCode ? entry.code : entry.secret, secret) &&
       (!byCode || misses < MAX_WRONG_CODES || entry.claimed?.secret === secret)
     const found = current().filter(fits)[0]
     if (!found && byCode) for (const entry of entries) if (!entry.claimed) entry.misses++
@@ -153,7 +153,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
 
     /** The state of a ticket's pairing. Error: `pairing-invalid`. */
     progress(ticket: string): Outcome & { expires: number } {
-      const found = current().filter(({ claimed }) => claimed && equal(claimed.ticket, ticket))[0]
+      const found = current().filter(({ claimed }) => claimed && isSameSecret(claimed.ticket, ticket))[0]
       if (!found) throw new VivimError('pairing-invalid')
       return { ...found.outcome, expires: found.expires }
     },
@@ -195,7 +195,5 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
   }
 }
 
-const digest = (text: string): Uint8Array => createHash('sha256').update(text).digest()
-const equal = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b))
 const same = (a: Claim, b: Claim): boolean =>
   a.device === b.device && a.encryption === b.encryption && a.name === b.name && a.kind === b.kind

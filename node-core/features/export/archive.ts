@@ -2,7 +2,7 @@
 import { type PassThrough, Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { ZipFile } from 'yazl'
-import { VivimError } from '../../contract/errors.ts'
+import { throwIfCancelled } from '../../contract/errors.ts'
 
 export interface ArchiveEntry {
   path: string
@@ -29,7 +29,7 @@ export async function* archiveOf(entries: AsyncIterable<ArchiveEntry>, signal?: 
   const adding = addEntries(zip, entries, stop.signal).catch((error: Error) => output.destroy(error))
   try {
     for await (const piece of output) {
-      if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
+      throwIfCancelled(signal)
       yield piece as Uint8Array
     }
   } finally {

@@ -1,11 +1,12 @@
 /** Reads conversations for export in small batches, skipping corrupt data. */
 import type { Conversation, Message } from '../../contract/content.ts'
-import { isVivimError } from '../../contract/errors.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import type { ExportedPersonal } from '../../contract/library/export.ts'
+import { hexOf } from '../../util/bytes.ts'
 import type { AccountRef, ConversationTree, Library, TreeEntry } from '../library/index.ts'
-import { hexOf, loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
+import { loadStamps, openNote, taggingsIn, textIn } from '../library/index.ts'
 
 /** Messages per batch. */
 const STEP = 32
@@ -66,14 +67,8 @@ async function readOrEach(
 }
 
 /** Returns undefined for corrupt or missing data. Rethrows other errors. */
-export async function ignoreCorrupt<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading
-  } catch (error) {
-    if (isVivimError(error, 'seal-broken', 'storage-corrupt', 'event-chunks', 'event-schema', 'blob-not-found')) return undefined
-    throw error
-  }
-}
+export const ignoreCorrupt = <T>(reading: Promise<T>): Promise<T | undefined> =>
+  reading.catch(ignoreErrors('seal-broken', 'storage-corrupt', 'event-chunks', 'event-schema', 'blob-not-found'))
 
 /** The imported fields of a {@link Conversation}, without its messages. */
 export async function fieldsOf(

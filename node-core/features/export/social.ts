@@ -5,15 +5,12 @@ import type { circles } from '../../contract/api/social/circles.ts'
 import type { people } from '../../contract/api/social/people.ts'
 import type { shares } from '../../contract/api/social/shares.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import { Encoded, type Handlers } from '../../contract/method.ts'
+import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
 import type { Feed } from '../feed/index.ts'
 import type { ArchiveEntry } from './archive.ts'
 import { ignoreCorrupt } from './read.ts'
 
 type SocialHandlers = Handlers<typeof people & typeof circles & typeof shares>
-
-const decoded = <T>(answer: T | Encoded): T =>
-  answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
 
 async function all<T>(
   list: (page: { cursor: Cursor | undefined; limit: number }) => Promise<{ items: T[]; next: Cursor | null } | Encoded>,

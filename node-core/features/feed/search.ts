@@ -1,6 +1,6 @@
 /** Makes posts and replies searchable. */
 
-import { isVivimError } from '../../contract/errors.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type PostContent, type StoredPost, textOf } from '../../contract/social/post.ts'
 import type { SearchSource } from '../social-search/index.ts'
@@ -13,12 +13,7 @@ export function feedSearchSources({ context, people, sharing, timeline, response
   async function wholeContent(account: Did, post: StoredPost): Promise<PostContent | undefined> {
     if (!post.truncated || post.limited || !post.package) return post.content
     if ((await context.blobs.size(account, post.package.blob)) !== post.package.size) return undefined
-    try {
-      return (await sharing.open(account, post)).content
-    } catch (error) {
-      if (isVivimError(error)) return post.content
-      throw error
-    }
+    return ((await sharing.open(account, post).catch(ignoreErrors())) ?? post).content
   }
   async function visiblePost(account: Did, id: string): Promise<StoredPost | undefined> {
     const post = await timeline.find(account, id)

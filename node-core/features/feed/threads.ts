@@ -3,7 +3,7 @@
  * thread asks the author for any that are missing. Repliers never learn who else is in the audience.
  */
 
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
@@ -147,11 +147,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   }
 
   async function unwrap(account: Did, post: StoredPost, relayed: Relayed): Promise<StoredReply | undefined> {
-    if ('proof' in relayed)
-      return await verified(account, relayed.proof).catch((error: unknown) => {
-        if (isVivimError(error, 'proof-invalid')) return undefined
-        throw error
-      })
+    if ('proof' in relayed) return await verified(account, relayed.proof).catch(ignoreErrors('proof-invalid'))
     if (isDid(relayed.from) || post.audience !== 'public') return undefined
     return { ...replyOf(relayed.from, relayed.time, relayed.body), unverified: true }
   }

@@ -1,7 +1,8 @@
 /** Lists folders for a browser, which has no dialog that returns a path. */
-import { readdir, stat } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { isFolder } from '../../adapters/optional-file.ts'
 import { VivimError } from '../../contract/errors.ts'
 
 const MAX_FOLDERS = 500
@@ -10,8 +11,6 @@ interface Folder {
   name: string
   path: string
 }
-
-const isFolder = async (path: string): Promise<boolean> => (await stat(path).catch(() => undefined))?.isDirectory() === true
 
 export function absolute(path: string): string {
   if (!isAbsolute(path) || path.includes('\0')) throw new VivimError('bad-request', 'path: must be absolute.')

@@ -6,7 +6,7 @@
 
 import { LRUCache } from 'lru-cache'
 import type { HostedAccount } from '../../contract/api/hosting.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLock } from '../../util/lock.ts'
 import { atMost } from '../../util/lru-limit.ts'
@@ -80,9 +80,7 @@ export function createStates(
     })
   }
   async function poll(): Promise<void> {
-    await applyPending().catch((error: unknown) => {
-      if (!isVivimError(error, 'unavailable', 'storage-busy')) throw error
-    })
+    await applyPending().catch(ignoreErrors('unavailable', 'storage-busy'))
   }
 
   return {

@@ -1,5 +1,6 @@
 /** Resolves did:key locally and did:web over HTTPS. */
 
+import { attempt } from '../../contract/attempt.ts'
 import { didDocument, keyDocument, type ReadDocument } from '../../contract/did-document.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, didPattern } from '../../contract/ids.ts'
@@ -13,19 +14,11 @@ const host = /^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(?::[0-9]{1,5})?$/
 export function addressOfDidWeb(did: string): string | undefined {
   const [scheme, method, first, ...path] = did.split(':')
   if (scheme !== 'did' || method !== 'web' || !first || did.length > 2048) return undefined
-  const parts = [first, ...path].map(decoded)
+  const parts = [first, ...path].map((part) => attempt(() => decodeURIComponent(part)))
   const [name, ...folders] = parts
   if (!name || !host.test(name) || folders.some((one) => !one || /^\.\.?$/.test(one))) return undefined
   const behind = folders.length === 0 ? '/.well-known' : folders.map((one) => `/${encodeURIComponent(one ?? '')}`).join('')
   return URL.parse(`https://${name}${behind}/did.json`)?.href
-}
-
-function decoded(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return undefined
-  }
 }
 
 /**
@@ -41,17 +34,9 @@ export async function resolveDid(web: Web, did: string, signal: AbortSignal): Pr
   const address = addressOfDidWeb(did)
   if (!address) throw new VivimError('bad-request', 'Expected an Ed25519 did:key or a did:web.')
   const { body } = await web.get(address, { accept: 'application/did+json, application/json', limit: LIMIT, signal })
-  const read = didDocument.safeParse(jsonIn(body))
+  const read = didDocument.safeParse(attempt(() => JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body))))
   // Reject a document that describes a different DID.
   if (!read.success || read.data.id !== did)
     throw new VivimError('not-found', 'The DID’s URL did not return a matching DID document.')
   return read.data
-}
-
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))
-  } catch {
-    return undefined
-  }
 }

@@ -4,6 +4,7 @@
  * visible content. A job whose outcome could not be saved counts as interrupted and can resume.
  */
 import { VivimError } from '../../contract/errors.ts'
+import { hexOf } from '../../util/bytes.ts'
 import { finishRecord } from './final-report.ts'
 import { type ImportJobsDeps, type Job, type LiveProgress, notifyListeners, saveJob } from './job.ts'
 import { createJobRun } from './job-run.ts'
@@ -41,7 +42,6 @@ export interface ImportJobs {
 const activeStates: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
 /** Imports of different accounts that run at once. Each has a thread and its own heap. */
 const MAX_RUNNING = 3
-const hex = (id: Uint8Array): string => Buffer.from(id).toString('hex')
 
 export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   const { reader, keysOf, write, append, clock, random } = parts
@@ -67,7 +67,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       listeners: new Set(),
       progress: { phase: record.state, bytes: 0, totalBytes: null, conversations: 0, messages: 0, since: clock.monotonic() },
     }
-    live.set(hex(record.id), job)
+    live.set(hexOf(record.id), job)
     return job
   }
   const newRecord = (name: string, state: ImportRecord['state']): ImportRecord => ({
@@ -94,7 +94,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       release(job)
       throw error
     }
-    loose.delete(hex(job.record.id))
+    loose.delete(hexOf(job.record.id))
     const behind = job.record.watched ? -1 : queue.findIndex(({ record }) => record.watched)
     queue.splice(behind === -1 ? queue.length : behind, 0, job)
     const running = current.get(job.account.id)?.job
@@ -120,7 +120,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
 
   /** Removes a job from the active set and notifies its listeners. */
   function release(job: Job): void {
-    live.delete(hex(job.record.id))
+    live.delete(hexOf(job.record.id))
     notifyListeners(job)
   }
 
@@ -138,7 +138,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     const left = await runOne(job)
     if (left === 'gave-way') await putBack(job)
     else {
-      if (left === 'loose') loose.set(hex(job.record.id), { account: id, record: job.record })
+      if (left === 'loose') loose.set(hexOf(job.record.id), { account: id, record: job.record })
       release(job)
       if (!closing) parts.onEnd(id)
     }
@@ -153,9 +153,9 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   }
 
   const get: ImportJobs['get'] = async (account, id) => {
-    const job = live.get(hex(id))
+    const job = live.get(hexOf(id))
     if (job && job.account.id === account.id) return { record: job.record, progress: job.progress }
-    const apart = loose.get(hex(id))
+    const apart = loose.get(hexOf(id))
     if (apart?.account === account.id) return { record: apart.record, progress: null }
     const record = await findImport(reader, account.id, keysOf(account.id), id)
     if (!record) throw new VivimError('not-found')
@@ -191,12 +191,12 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     },
     async cancel(account, id) {
       const { record } = await get(account, id)
-      const job = live.get(hex(id))
+      const job = live.get(hexOf(id))
       if (!job) {
         if (record.state !== 'interrupted') return record
         const cancelled: ImportRecord = { ...record, state: 'cancelled' }
         await write([putQuery(account.id, keysOf(account.id), cancelled)])
-        loose.delete(hex(id))
+        loose.delete(hexOf(id))
         return cancelled
       }
       job.cancelled = true
@@ -215,7 +215,7 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
         await save(job)
         release(job)
       }
-      while (live.has(hex(id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
+      while (live.has(hexOf(id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
       return (await get(account, id)).record
     },
     async resume(account, id) {
@@ -233,12 +233,12 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       const undone: ImportRecord = { ...record, state: 'undone', staged: '' }
       await append(account.id, [{ type: 'imports.undone', parts: [{ import: id }] }])
       await write([putQuery(account.id, keysOf(account.id), undone)])
-      loose.delete(hex(id))
+      loose.delete(hexOf(id))
       if (record.staged) await parts.staged.remove(account, record.staged)
       return undone
     },
     async changed(id, signal) {
-      const job = live.get(hex(id))
+      const job = live.get(hexOf(id))
       if (!job || signal.aborted) return false
       await new Promise<void>((resolve) => {
         const go = (): void => {

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { type FriendConnection, inviteFailures, type invites } from '../../contract/api/social/invites.ts'
 import { backoff } from '../../contract/backoff.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
@@ -99,9 +99,7 @@ export function acceptInvites(
           tasks.run(`${account} ${key}`, () => attempt(account, key as Did, entry))
         next = Math.min(next, Math.max(state?.next ?? 0, clock.now() + RETRY_DELAYS.first))
       } else if (entry.circle) {
-        const joined = await acceptCircle(account, entry.circle).catch((error: unknown) => {
-          if (!isVivimError(error, 'not-found')) throw error
-        })
+        const joined = await acceptCircle(account, entry.circle).catch(ignoreErrors('not-found'))
         if (joined) await change(account, key, entry, { circle: null })
         else next = Math.min(next, clock.now() + RETRY_DELAYS.most)
       }

@@ -1,6 +1,6 @@
 /** Snippets: single-message conversations that the user writes directly. */
 import type { snippets } from '../../contract/api/library/snippets.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import { snippet, snippetPart } from '../../contract/library/snippet.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -37,12 +37,9 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
       const own = given ?? toBase32(random(16))
       const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
       const id = toBase32(name) as ConversationId
-      try {
-        // Idempotent: a retry returns the existing snippet.
-        return await summary(account, id)
-      } catch (error) {
-        if (!isVivimError(error, 'not-found')) throw error
-      }
+      // Idempotent: a retry returns the existing snippet.
+      const existing = await summary(account, id).catch(ignoreErrors('not-found'))
+      if (existing) return existing
       const target = { conversation: name }
       await append(account.id, [
         { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title }, clock.now())] },

@@ -13,6 +13,7 @@ import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/social/share-package.ts'
 import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
+import { readAtMost } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { withAllowance } from '../allowance.ts'
 import { stripImage } from '../files/index.ts'
@@ -125,14 +126,8 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     /** Ends the back-off for a sender who is evidently online. */
     heardFrom: (account: Did, from: Did): void => void backoffs.delete(`${account} ${from}`),
     async upload(account: Did, body: UploadBody): Promise<{ blob: BlobId; size: number; mime: string }> {
-      const parts: Uint8Array[] = []
-      let received = 0
-      for await (const part of body.bytes) {
-        received += part.length
-        if (received > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
-        parts.push(part)
-      }
-      const given = Buffer.concat(parts)
+      const tooLarge = () => new VivimError('too-large', 'An attachment can be at most 32 MiB.')
+      const given = await readAtMost(body.bytes, chatLimits.fileBytes, tooLarge)
       const { bytes, mime } = stripImage(given) ?? { bytes: given, mime: OPAQUE }
       const { id: blob, size } = await blobs.put(account, Readable.from([bytes]))
       return { blob, size, mime }

@@ -1,7 +1,7 @@
 /** Handles other members' messages. A refused message changes no keys, so it cannot break the chat. */
 
 import { chatLimits } from '../../contract/api/social/chats.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
@@ -110,9 +110,7 @@ export function receiveMessages(
     const mls = await loadMls()
     const group = await mls
       .join(turn.authority, groupName(turn.chat.id, at.era), session.asked, welcome)
-      .catch((error: unknown) => {
-        if (!isVivimError(error, 'message-invalid')) throw error
-      })
+      .catch(ignoreErrors('message-invalid'))
     // The welcome may answer an earlier key package. The answer to the latest one is then still to come.
     if (!group) return
     const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era
@@ -253,9 +251,7 @@ export function receiveMessages(
     const mls = await loadMls()
     const opened =
       group?.era === data.at.era &&
-      (await mls.decrypt(turn.authority, group, from, data.mls).catch((error: unknown) => {
-        if (!isVivimError(error, 'message-invalid')) throw error
-      }))
+      (await mls.decrypt(turn.authority, group, from, data.mls).catch(ignoreErrors('message-invalid')))
     if (!group || !opened) {
       if (await history.message(account, chat, data.id)) throw new VivimError('envelope-replayed')
       if (order === 0) turn.refusal = new VivimError('message-invalid')

@@ -1,6 +1,6 @@
 /** A turn is one locked unit of work on a chat. It collects changes, and stores them only if the work succeeds. */
 
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MessageKind, SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -60,13 +60,8 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
     account,
     vouch: (key) => delivery.sign(account, leafStatement, { chat, key }),
     async signerOf(statement, key) {
-      try {
-        const { from, body } = await delivery.verify(account, leafStatement, statement)
-        return body.chat === chat && Buffer.compare(body.key, key) === 0 ? from : undefined
-      } catch (error) {
-        if (isVivimError(error, 'proof-invalid')) return undefined
-        throw error
-      }
+      const signed = await delivery.verify(account, leafStatement, statement).catch(ignoreErrors('proof-invalid'))
+      return signed?.body.chat === chat && Buffer.compare(signed.body.key, key) === 0 ? signed.from : undefined
     },
   })
 

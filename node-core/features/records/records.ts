@@ -4,12 +4,12 @@ import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import type { Change, ChangedRecord } from '../../log/append.ts'
 import type { Query } from '../../ports/storage.ts'
+import { createLocks } from '../../util/lock.ts'
 import { currentAllowance } from '../allowance.ts'
 import { type Collection, recordName } from './collection.ts'
 import { createCommits } from './commit.ts'
 import { createMemo, type Memo } from './memo.ts'
 import { loadRecord, type RecordReader, type RecordSource, recordReader } from './read.ts'
-import { createUpdateLock } from './update-lock.ts'
 
 /** `get` sees this batch's own writes; `list`, `all` and `count` see committed records only. */
 export interface RecordBatch extends RecordReader {
@@ -58,7 +58,7 @@ const currentUpdate = new AsyncLocalStorage<{ account: number; active: boolean }
 
 export function createRecords(deps: RecordsDeps): Records {
   const committed = recordReader(deps)
-  const inTurn = createUpdateLock()
+  const inTurn = createLocks()
   const commits = createCommits((changes, queries) => deps.append(deps.account, changes, undefined, queries))
   let queued = 0
 

@@ -2,7 +2,7 @@
 import type { KeyObject } from 'node:crypto'
 import type { AccessToken, DeviceToken, PublicKey } from '../../contract/api/auth.ts'
 import type { SignedEvent } from '../../contract/api/sync.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Capability, SessionId } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
@@ -331,7 +331,4 @@ export async function createSessions({
 }
 
 /** Awaits a best-effort write, ignoring a full disk or busy database. */
-const ignoreStorageFull = (written: Promise<void>): Promise<void> =>
-  written.catch((error: unknown) => {
-    if (!isVivimError(error, 'storage-full', 'storage-busy')) throw error
-  })
+const ignoreStorageFull = (written: Promise<void>): Promise<void> => written.catch(ignoreErrors('storage-full', 'storage-busy'))

@@ -1,6 +1,6 @@
 /** Turns the names in a request into a policy and a list of stakeholders. May use the network. */
 import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions, type Policy } from '../../contract/social/policy.ts'
 import { type PostContent, textOf } from '../../contract/social/post.ts'
@@ -83,11 +83,7 @@ export async function findStakeholders(
 ): Promise<SharePreview['stakeholders']> {
   const mentions = [...new Set(textOf(content).match(mentionPattern))]
   if (mentions.length > MAX_MENTIONS) throw new VivimError('too-large', `A share can mention ${MAX_MENTIONS} people.`)
-  const lookUp = (mention: string): Promise<string | undefined> =>
-    people.resolve(account, mention.slice(1)).catch((error: unknown) => {
-      if (isVivimError(error)) return undefined
-      throw error
-    })
+  const lookUp = (mention: string): Promise<string | undefined> => people.resolve(account, mention.slice(1)).catch(ignoreErrors())
   const found = await Promise.all([
     ...(source.stakeholders ?? []).map(async (who) => ({
       who,

@@ -1,7 +1,7 @@
 /** Creates and changes the account's shares. What is sent, and when, is up to the publisher. */
 import { isDeepStrictEqual } from 'node:util'
 import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ConsentRule, Policy } from '../../contract/social/policy.ts'
 import type { PostContent } from '../../contract/social/post.ts'
@@ -143,9 +143,7 @@ export async function previewOf(
   const old = share?.snapshot
   if (!old || Object.keys(definedFields(given)).length > 0) return prepareEdit(deps, open, call, given, share)
   // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
-  const rebuilt = await prepare(deps, call, given, old).catch((error: unknown) => {
-    if (!isVivimError(error, 'not-found', 'conflict', 'too-large')) throw error
-  })
+  const rebuilt = await prepare(deps, call, given, old).catch(ignoreErrors('not-found', 'conflict', 'too-large'))
   if (rebuilt?.digest === old.digest) return rebuilt
   const { content } = old.truncated ? await open(call.account, { id: share.id, author: call.account }, old.package) : old
   const parts = { shared: content.units.length, total: content.units.length }

@@ -9,7 +9,7 @@ import { json } from 'node:stream/consumers'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { tokenProtocol } from '../../contract/http/live.ts'
-import { type Did, didPattern } from '../../contract/ids.ts'
+import { asDid, type Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import { commonHeaders } from '../headers.ts'
 import type { Forwarding, Link } from './link.ts'
@@ -59,8 +59,6 @@ const publicReads = /^\/(actor\/|@|\.well-known\/webfinger)/
 
 const bearerOf = ({ headers }: IncomingMessage): string | undefined =>
   /^Bearer ([\w.-]+)$/i.exec(headers.authorization ?? '')?.[1]
-const asDid = (value: unknown): Did | undefined =>
-  typeof value === 'string' && didPattern.test(value) ? (value as Did) : undefined
 const routeOf = ({ method, routeOptions }: FastifyRequest): string => `${method === 'HEAD' ? 'GET' : method} ${routeOptions.url}`
 
 export function createRouter(deps: RouterDeps): Router {

@@ -1,5 +1,6 @@
 /** The protocol of `/ws`: routes messages to channels, and events from topics to the client. */
 import { decode, encode } from '@ipld/dag-cbor'
+import { attempt } from '../../contract/attempt.ts'
 import { isVivimError, type Problem, toProblem, VivimError } from '../../contract/errors.ts'
 import { liveMessage, liveSubscription } from '../../contract/http/live.ts'
 import { type Dispatch, parseInput } from '../../dispatch.ts'
@@ -129,9 +130,7 @@ function encodeEvent(encoding: Encoding, topic: string, sent: TopicEvent): strin
 
 /** Returns undefined if the bytes cannot be decoded. */
 function read(encoding: Encoding, bytes: Uint8Array): unknown {
-  try {
-    return encoding === 'cbor' ? decode(bytes) : JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
-  } catch {
-    return undefined
-  }
+  return attempt(() =>
+    encoding === 'cbor' ? decode(bytes) : JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()),
+  )
 }

@@ -1,6 +1,7 @@
 /** Signed statements, proofs and key wrapping for features. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
+import { attempt } from '../../contract/attempt.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -39,11 +40,7 @@ export function createCryptography(clock: Clock, identities: Identities, contact
       }
     },
     claimedSigner(bytes) {
-      try {
-        return parseCard(fromCbor(statementSchema, fromCbor(signedSchema, bytes)[0]).card).account
-      } catch {
-        return undefined
-      }
+      return attempt(() => parseCard(fromCbor(statementSchema, fromCbor(signedSchema, bytes)[0]).card).account)
     },
     async seal(account, to, associatedData, plain) {
       const card = await contacts.get(account, to)

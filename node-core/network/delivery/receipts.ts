@@ -3,7 +3,7 @@
  * A lost receipt costs only time: the sender tries again, and is told that the message was already received.
  */
 import { z } from 'zod'
-import { isVivimError } from '../../contract/errors.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ContextWith } from '../../features/feature.ts'
 import type { Scheduler } from '../../features/scheduler.ts'
@@ -32,9 +32,7 @@ export function createReceipts(
     while (all.length > 0) {
       const body = toCbor({ results: all.splice(0, RESULTS_PER_RECEIPT) })
       const payload = { id: toBase32(random(16)), type: receiptMessage.type, time: clock.now(), body }
-      await transmit(account, to, payload, tasks.signal).catch((error: unknown) => {
-        if (!isVivimError(error)) throw error
-      })
+      await transmit(account, to, payload, tasks.signal).catch(ignoreErrors())
     }
   }
 

@@ -103,8 +103,7 @@ const confirm = command({
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connectToExisting(context)
     await node.call('account.confirm-phrase', { phrase: text }, signal)
-    if (terminal.json) terminal.printJson({})
-    else terminal.say('Recovery phrase confirmed. The node no longer stores it.')
+    terminal.report({}, 'Recovery phrase confirmed. The node no longer stores it.')
     return 0
   },
 })
@@ -184,8 +183,7 @@ const quota = command({
     const size = text === 'none' ? null : sizeOf(text)
     await using node = await connect()
     await node.call('account.set-quota', { quota: size }, signal)
-    if (terminal.json) terminal.printJson({ quota: size })
-    else terminal.say(size === null ? 'No limit.' : `At most ${bytes(size)}.`)
+    terminal.report({ quota: size }, size === null ? 'No limit.' : `At most ${bytes(size)}.`)
     return 0
   },
 })
@@ -200,8 +198,7 @@ const signOut = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     await node.call('sessions.end-all', {}, signal)
-    if (terminal.json) terminal.printJson({})
-    else terminal.say('All sessions were signed out. “vivim link” makes a new link.')
+    terminal.report({}, 'All sessions were signed out. “vivim link” makes a new link.')
     return 0
   },
 })
@@ -219,8 +216,7 @@ const publish = command({
     await using node = await connect()
     const on = !values.off
     await node.call('account.publish', { on, ...(on && values.name !== undefined ? { name: values.name } : {}) }, signal)
-    if (terminal.json) terminal.printJson({ on })
-    else terminal.say(on ? 'Published, to those who can reach this node and know the account’s DID.' : 'Unpublished.')
+    terminal.report({ on }, on ? 'Published, to those who can reach this node and know the account’s DID.' : 'Unpublished.')
     return 0
   },
 })

@@ -73,8 +73,7 @@ const revoke = command({
       const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
       await node.call('account.revoke-device', { device: did, phrase }, signal)
     }
-    if (terminal.json) terminal.printJson({ did })
-    else terminal.say('Revoked. Its sessions have ended; anything it signs from now on is rejected.')
+    terminal.report({ did }, 'Revoked. Its sessions have ended; anything it signs from now on is rejected.')
     return 0
   },
 })
@@ -93,8 +92,7 @@ const rename = command({
     const { items } = await node.call('devices.list', {}, signal)
     const { did } = findDevice(items, text)
     await node.call('devices.rename', { device: did, name }, signal)
-    if (terminal.json) terminal.printJson({ did, name })
-    else terminal.say('Renamed.')
+    terminal.report({ did, name }, 'Renamed.')
     return 0
   },
 })

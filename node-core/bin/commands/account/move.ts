@@ -100,8 +100,10 @@ const backup = command({
     await refuseExisting(path)
     await using node = await connect()
     const size = await toFile((await node.download('backups.get', { accountOnly: true }, signal)).bytes, path)
-    if (terminal.json) terminal.printJson({ path, bytes: size })
-    else terminal.say(`Written: ${path} (${bytes(size)}). Restoring it requires the account’s recovery phrase.`)
+    terminal.report(
+      { path, bytes: size },
+      `Written: ${path} (${bytes(size)}). Restoring it requires the account’s recovery phrase.`,
+    )
     return 0
   },
 })

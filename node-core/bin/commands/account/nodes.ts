@@ -51,20 +51,18 @@ const add = command({
     const request = { url, code: values.code, authority: values.authority }
     const joined = await join(context, request, values['generate-passphrase'])
     if (joined) {
-      if (terminal.json) terminal.printJson(joined)
-      else
-        terminal.say(
-          `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” starts the node and keeps it in sync.`,
-        )
+      terminal.report(
+        joined,
+        `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” starts the node and keeps it in sync.`,
+      )
       return 0
     }
     await using node = await context.connect()
     const added = await addNode(context, node, request, values.changes)
-    if (terminal.json) terminal.printJson(added)
-    else
-      terminal.say(
-        `This node now syncs with ${added.url}${node.remote ? '' : ', as soon as it runs (“vivim serve”)'}. “vivim device nodes” shows the status.`,
-      )
+    terminal.report(
+      added,
+      `This node now syncs with ${added.url}${node.remote ? '' : ', as soon as it runs (“vivim serve”)'}. “vivim device nodes” shows the status.`,
+    )
     return 0
   },
 })
@@ -206,8 +204,7 @@ const remove = command({
     await using node = await connect()
     const found = await findNode(node, text, signal)
     await node.call('nodes.remove', { node: found.id }, signal)
-    if (terminal.json) terminal.printJson({ id: found.id })
-    else terminal.say('Sync stopped. If you no longer own that node, revoke its device as well.')
+    terminal.report({ id: found.id }, 'Sync stopped. If you no longer own that node, revoke its device as well.')
     return 0
   },
 })

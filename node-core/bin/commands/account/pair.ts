@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { encodeQR } from 'qr'
 import type { Pairing } from '../../../contract/api/pairings.ts'
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { canHaveFullAccess, showCode } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
@@ -96,9 +96,7 @@ async function decide(terminal: Terminal, node: NodeClient, { pairing, device }:
   terminal.say(`\n“${oneLine(device.name)}” wants to pair. It must show this fingerprint: ${terminal.bold(device.fingerprint)}`)
   const answer = await terminal.ask('Does the fingerprint match? [y/N] ', signal)
   if (!/^y(es)?$/i.test(answer.trim())) {
-    await node.call('pairings.cancel', { pairing }, signal).catch((error: unknown) => {
-      if (!isVivimError(error, 'not-found')) throw error
-    })
+    await node.call('pairings.cancel', { pairing }, signal).catch(ignoreErrors('not-found'))
     terminal.say('Rejected. No device was paired.')
     return 1
   }

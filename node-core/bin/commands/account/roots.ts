@@ -32,13 +32,10 @@ const root = command({
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     await using node = await connect()
     await node.call('account.set-root', { cold, phrase }, signal)
-    if (terminal.json) terminal.printJson({ cold })
-    else
-      terminal.say(
-        cold
-          ? 'The root key was removed from the keychain. Your recovery phrase restores it.'
-          : 'The root key is in the keychain.',
-      )
+    terminal.report(
+      { cold },
+      cold ? 'The root key was removed from the keychain. Your recovery phrase restores it.' : 'The root key is in the keychain.',
+    )
     return 0
   },
 })

@@ -44,8 +44,7 @@ const setup = command({
       if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was changed.')
     }
     const done = await applySetup(config(), target, account, !values.undo)
-    if (terminal.json) terminal.printJson(done)
-    else terminal.say(values.undo ? 'Removed.' : `Added. Restart the program. “vivim setup ${target} --undo” removes it.`)
+    terminal.report(done, values.undo ? 'Removed.' : `Added. Restart the program. “vivim setup ${target} --undo” removes it.`)
     return 0
   },
 })

@@ -54,8 +54,10 @@ export const exportCommand = command({
       const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
       progress.end()
       if (piped) return 0
-      if (terminal.json) terminal.printJson({ path, bytes: size })
-      else terminal.say(`Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`)
+      terminal.report(
+        { path, bytes: size },
+        `Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`,
+      )
       return 0
     } finally {
       progress.end()

@@ -90,8 +90,7 @@ async function change(
   const parsed = parseImport(id)
   await using node = await connect()
   const run = await node.call(method, { import: parsed }, signal)
-  if (terminal.json) terminal.printJson(run)
-  else terminal.say(heading)
+  terminal.report(run, heading)
   return 0 as const
 }
 

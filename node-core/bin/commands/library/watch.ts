@@ -63,8 +63,7 @@ const add = command({
     if (!named && !known) throw new VivimError('not-found', `No folder: ${resolve(text)}`)
     const folder = known ?? { path: resolve(text), kind: values.exports ? ('exports' as const) : ('sessions' as const) }
     const added = await node.call('watching.set', { path: folder.path, kind: folder.kind, given: values.given ?? false }, signal)
-    if (terminal.json) terminal.printJson(added)
-    else terminal.say(`${oneLine(added.path)} is watched${node.remote ? '' : ' while the node runs (“vivim serve”)'}.`)
+    terminal.report(added, `${oneLine(added.path)} is watched${node.remote ? '' : ' while the node runs (“vivim serve”)'}.`)
     return 0
   },
 })
@@ -88,8 +87,7 @@ const remove = command({
     const program = (await node.call('watching.suggest', {}, signal)).items.find((one) => one.program === text && one.watched)
     const path = program?.path ?? resolve(text)
     await node.call('watching.remove', { path }, signal)
-    if (terminal.json) terminal.printJson({ path })
-    else terminal.say(`${oneLine(path)} is no longer watched.`)
+    terminal.report({ path }, `${oneLine(path)} is no longer watched.`)
     return 0
   },
 })

@@ -1,12 +1,13 @@
 /** `vivim backup` creates or verifies an encrypted backup. `vivim backups` manages scheduled backups. */
 import { resolve } from 'node:path'
+import { isFolder } from '../../../adapters/optional-file.ts'
 import type { backups } from '../../../contract/api/backups.ts'
 import { catalogue } from '../../../contract/errors.ts'
 import type { Output } from '../../../contract/method.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, duration, formatDateTime } from '../../cli/format.ts'
-import { isFolder, refuseExisting } from '../../cli/new-file.ts'
+import { refuseExisting } from '../../cli/new-file.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { validators } from '../../cli/values/validators.ts'
 
@@ -54,11 +55,10 @@ async function verify(path: string, phraseFile: string | undefined, { terminal, 
     const { manifest, backups: files, bytes: size } = await verifyBackup(path, phrase, show, signal)
     const { created, accounts } = manifest
     progress.end()
-    if (terminal.json) terminal.printJson({ created, accounts, files, bytes: size })
-    else
-      terminal.say(
-        `Verified: everything as of ${formatDateTime(created)} can be restored (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
-      )
+    terminal.report(
+      { created, accounts, files, bytes: size },
+      `Verified: everything as of ${formatDateTime(created)} can be restored (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
+    )
     return 0
   } finally {
     progress.end()

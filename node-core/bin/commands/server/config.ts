@@ -70,8 +70,7 @@ const set = command({
     const given =
       text ?? (terminal.interactive ? await terminal.askHidden(`${key}: `, context.signal) : await piped(terminal.streams.input))
     await changeSettings(context.dataDirectory, { [key]: settingFromText(key, given) })
-    if (!terminal.json) terminal.say('Saved. The change takes effect at the node’s next start.')
-    else terminal.printJson({})
+    terminal.report({}, 'Saved. The change takes effect at the node’s next start.')
     return 0
   },
 })

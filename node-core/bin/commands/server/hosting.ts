@@ -84,8 +84,7 @@ const revoke = command({
   async run({ words: [id = ''], context: { terminal, signal, connect } }) {
     await using node = await connect()
     await node.call('hosting.revoke-invite', { id }, signal)
-    if (terminal.json) terminal.printJson({ id })
-    else terminal.say('Revoked.')
+    terminal.report({ id }, 'Revoked.')
     return 0
   },
 })
@@ -162,8 +161,7 @@ const remove = command({
     }
     await using node = await connect()
     const { deleted } = await node.call('hosting.delete', { did }, signal)
-    if (terminal.json) terminal.printJson({ did, deleted })
-    else terminal.say(deleted ? 'Deleted.' : 'The account is locked, but not yet deleted. The node keeps trying.')
+    terminal.report({ did, deleted }, deleted ? 'Deleted.' : 'The account is locked, but not yet deleted. The node keeps trying.')
     return 0
   },
 })

@@ -29,11 +29,10 @@ const setup = command({
     await using node = await runningNode(context.config(), context.account)
     const found = node && (await fetchTlsStatus(node, signal))
     if (found?.certificate) return show(terminal, found)
-    if (terminal.json) terminal.printJson({ addresses: [], certificate: null })
-    else
-      terminal.say(
-        `Saved. ${node ? 'Restart the node' : 'Start the node'}, then run “vivim tls status” for the address to open on your phone.`,
-      )
+    terminal.report(
+      { addresses: [], certificate: null },
+      `Saved. ${node ? 'Restart the node' : 'Start the node'}, then run “vivim tls status” for the address to open on your phone.`,
+    )
     return 0
   },
 })
@@ -56,11 +55,10 @@ const off = command({
   examples: [['tls off', 'allows access from this machine only']],
   async run({ context: { terminal, dataDirectory } }) {
     await closeToNetwork(dataDirectory)
-    if (terminal.json) terminal.printJson({})
-    else
-      terminal.say(
-        'Saved. The change takes effect at the node’s next start. Phones keep the root certificate until you remove it there.',
-      )
+    terminal.report(
+      {},
+      'Saved. The change takes effect at the node’s next start. Phones keep the root certificate until you remove it there.',
+    )
     return 0
   },
 })

@@ -146,8 +146,7 @@ const down = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const status = await node.call('tunnel.down', {}, signal)
-    if (terminal.json) terminal.printJson(status)
-    else terminal.say('The tunnel is off.')
+    terminal.report(status, 'The tunnel is off.')
     return 0
   },
 })

@@ -27,8 +27,7 @@ const setHome = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('delivery.set-home', {}, signal)
-    if (terminal.json) terminal.printJson(result)
-    else terminal.say('This node is now the home node. It tells your contacts while it is running.')
+    terminal.report(result, 'This node is now the home node. It tells your contacts while it is running.')
     return 0
   },
 })
@@ -71,8 +70,7 @@ const retry = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('delivery.retry', {}, signal)
-    if (terminal.json) terminal.printJson(result)
-    else terminal.say(node.remote ? 'Retrying.' : 'Messages are sent while the node runs (“vivim serve”).')
+    terminal.report(result, node.remote ? 'Retrying.' : 'Messages are sent while the node runs (“vivim serve”).')
     return 0
   },
 })

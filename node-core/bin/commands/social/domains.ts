@@ -33,8 +33,7 @@ const set = (rule: 'block' | 'allow'): Command =>
     async run({ values: { comment }, words: [domain = ''], context: { terminal, signal, connect } }) {
       await using node = await connect()
       const result = await node.call('domains.set', { domain, rule, comment }, signal)
-      if (terminal.json) terminal.printJson(result)
-      else terminal.say(rule === 'block' ? `Blocked ${result.domain}.` : `Allowed ${result.domain}. ${ALLOW_LIST_NOTE}`)
+      terminal.report(result, rule === 'block' ? `Blocked ${result.domain}.` : `Allowed ${result.domain}. ${ALLOW_LIST_NOTE}`)
       return 0
     },
   })
@@ -48,8 +47,7 @@ const remove = command({
   async run({ words: [domain = ''], context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('domains.remove', { domain }, signal)
-    if (terminal.json) terminal.printJson(result)
-    else terminal.say('Removed.')
+    terminal.report(result, 'Removed.')
     return 0
   },
 })

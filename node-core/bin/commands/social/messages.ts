@@ -5,7 +5,7 @@ import { basename, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { did, targetId } from '../../../contract/api/fields.ts'
 import { type Chat, type ChatMessage, chatId, reactionEmoji } from '../../../contract/api/social/chats.ts'
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
@@ -75,12 +75,7 @@ async function allChats(node: NodeClient, signal: AbortSignal): Promise<Chat[]> 
 /** The contact who has this name or handle. A name is never looked up on the network. */
 async function contactNamed(node: NodeClient, who: string, signal: AbortSignal): Promise<string | undefined> {
   if (!/^@?[^@:/.]{1,100}$/.test(who)) return undefined
-  try {
-    return (await node.call('people.lookup', { who }, signal)).id
-  } catch (error) {
-    if (isVivimError(error, 'not-found', 'profile-needed')) return undefined
-    throw error
-  }
+  return (await node.call('people.lookup', { who }, signal).catch(ignoreErrors('not-found', 'profile-needed')))?.id
 }
 
 /** Resolves a chat id, a person, or a group's name. No group can pose as a person: an address wins, and a name must be unique. */

@@ -50,8 +50,7 @@ const resume = command({
   async run({ words: [group = ''], context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('reconcile.resume', { group }, signal)
-    if (terminal.json) terminal.printJson(result)
-    else terminal.say('Sending resumes with the members that this node lists.')
+    terminal.report(result, 'Sending resumes with the members that this node lists.')
     return 0
   },
 })

@@ -1,7 +1,7 @@
 /** `vivim share` and `vivim consent`. */
 import { setTimeout } from 'node:timers/promises'
 import type { Share, SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'
 import { textOf } from '../../../contract/social/post.ts'
@@ -33,10 +33,8 @@ function describeNotTold({ total, people }: NonNullable<Share['notTold']>): stri
 /** Gives recipients who are online a moment to confirm a revocation, and returns those who have not. */
 async function waitUntilTold(node: NodeClient, share: string, signal: AbortSignal): Promise<Share['notTold']> {
   for (let polls = node.remote ? CONFIRMATION_POLLS : 0; ; polls--) {
-    const found = await node.call('shares.get', { share }, signal).catch((error: unknown) => {
-      // A revoked draft is gone.
-      if (!isVivimError(error, 'not-found')) throw error
-    })
+    // A revoked draft is gone.
+    const found = await node.call('shares.get', { share }, signal).catch(ignoreErrors('not-found'))
     if (!found?.notTold || polls === 0) return found?.notTold
     await setTimeout(CONFIRMATION_POLL_MS, undefined, { signal })
   }

@@ -1,5 +1,6 @@
 /** Builds attachments from inline base64, files in the export, or external references. */
 import { hash } from 'node:crypto'
+import { attempt } from '../../../contract/attempt.ts'
 import type { Attachment } from '../../../contract/content.ts'
 import { memoryFile } from '../reading/export-file.ts'
 import { baseName } from './detect.ts'
@@ -67,14 +68,8 @@ export async function attachmentAt(
   if (!match) return await attachment(url, facts, files.get(baseName(url)) ?? files.get(facts.name ?? ''), context)
   const mime = match[1] ?? facts.mime ?? 'text/plain'
   const data = url.slice(match[0].length)
-  const base64 = match[0].includes(';base64') ? data : Buffer.from(unescaped(data)).toString('base64')
+  const base64 = match[0].includes(';base64')
+    ? data
+    : Buffer.from(attempt(() => decodeURIComponent(data)) ?? data).toString('base64')
   return await embedded(base64, { ...facts, mime }, context)
-}
-
-function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
 }

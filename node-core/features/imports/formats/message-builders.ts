@@ -1,4 +1,6 @@
 /** Shared helpers for building messages. */
+
+import { attempt } from '../../../contract/attempt.ts'
 import type { Conversation, Json, JsonObject, Message, Part, Role } from '../../../contract/content.ts'
 import { type Fields, micros, str } from './fields.ts'
 
@@ -70,12 +72,7 @@ export function parsedJson(value: Json | undefined): Json {
   if (typeof value !== 'string') return value ?? null
   const start = value.trimStart()[0]
   if (start !== '{' && start !== '[') return value
-  try {
-    const parsed: Json = JSON.parse(value)
-    return parsed
-  } catch {
-    return value
-  }
+  return attempt((): Json => JSON.parse(value)) ?? value
 }
 
 const thoughts = [

@@ -4,11 +4,11 @@
  */
 import type { Conversation, Message } from '../../../contract/content.ts'
 import { findInjected } from '../../../text/injected.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import {
   conversationHash,
   conversationIdFor,
   findRow,
-  hexOf,
   messageKeyFor,
   openNote,
   taggingsIn,

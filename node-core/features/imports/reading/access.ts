@@ -1,6 +1,6 @@
 /** Random access to a file, a byte range, an extracted archive or a buffer. */
 
-import { VivimError } from '../../../contract/errors.ts'
+import { throwIfCancelled } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { importError } from './errors.ts'
 
@@ -30,11 +30,6 @@ export const sliceAccess = (access: RandomAccess, start: number, size: number): 
   read: (position, length) => access.read(start + position, Math.max(0, Math.min(length, size - position))),
   close: async () => {},
 })
-
-/** Throws `cancelled` if `signal` is aborted. */
-export function throwIfCancelled(signal?: AbortSignal): void {
-  if (signal?.aborted) throw new VivimError('cancelled', undefined, { cause: signal.reason })
-}
 
 /** Streams a byte range, reading one chunk ahead. Throws `import-damaged` for `path` if the data ends before `end`. */
 export async function* readChunks(

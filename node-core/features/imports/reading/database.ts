@@ -1,5 +1,6 @@
 /** Reads another program's SQLite database from one consistent snapshot, without changing it. */
 import Database from 'better-sqlite3'
+import { attempt } from '../../../contract/attempt.ts'
 import type { Json, JsonObject } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
@@ -152,9 +153,5 @@ export const fieldsOf = (row: Row): JsonObject =>
 
 /** Parses a column that holds JSON as text or as a blob. Undefined if it does not. */
 export function jsonIn(value: Row[string]): Json | undefined {
-  try {
-    return JSON.parse(String(value))
-  } catch {
-    return undefined
-  }
+  return attempt(() => JSON.parse(String(value)))
 }

@@ -3,6 +3,7 @@
  * nested values with {@link JsonSkim}.
  */
 
+import { attempt } from '../../../contract/attempt.ts'
 import type { VivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { type ErrorLocation, importError } from './errors.ts'
@@ -233,12 +234,8 @@ export class JsonScanner {
   #wanted(key: Uint8Array | undefined): boolean {
     if (!key) return false
     const { at } = this.#options
-    try {
-      const name: unknown = JSON.parse(Buffer.from(key).toString())
-      return typeof name === 'string' && (at?.length ? at[this.#open - 1] === name : usualKeys.has(name))
-    } catch {
-      return false
-    }
+    const name: unknown = attempt(() => JSON.parse(Buffer.from(key).toString()))
+    return typeof name === 'string' && (at?.length ? at[this.#open - 1] === name : usualKeys.has(name))
   }
 
   #damaged(index: number, what: Damage): VivimError {

@@ -1,8 +1,10 @@
 /** The elements of a JSON file of any size, one at a time. */
+
+import { attempt } from '../../../contract/attempt.ts'
 import type { Json } from '../../../contract/content.ts'
+import { throwIfCancelled } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
-import { throwIfCancelled } from './access.ts'
 import type { Scanned } from './json-scanner.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { elementLimit, levelLimit } from './limits.ts'
@@ -41,12 +43,7 @@ export async function* jsonElements(file: ExportFile, options: JsonOptions = {})
 /** Parses a small in-memory document. Returns undefined for invalid JSON or UTF-8. */
 export function jsonOf(bytes: Uint8Array): Json | undefined {
   if (firstNotUtf8(bytes) !== undefined) return undefined
-  try {
-    const value: Json = JSON.parse(decode(bytes))
-    return value
-  } catch {
-    return undefined
-  }
+  return attempt<Json>(() => JSON.parse(decode(bytes)))
 }
 
 function parse(found: Scanned): JsonElement {

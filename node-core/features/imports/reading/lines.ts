@@ -1,7 +1,8 @@
 /** The lines of a text file of any size (JSON Lines and the like), one at a time. */
+
+import { throwIfCancelled } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile } from '../formats/format.ts'
-import { throwIfCancelled } from './access.ts'
 import { importError } from './errors.ts'
 import { elementLimit } from './limits.ts'
 import { SpanBuffer } from './span-buffer.ts'

@@ -1,10 +1,10 @@
 /** Opens the selected files and folders as one export. */
 
 import { basename } from 'node:path'
+import { throwIfCancelled } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import type { ExportFile, ExportSource } from '../formats/format.ts'
 import type { RandomAccess } from './access.ts'
-import { throwIfCancelled } from './access.ts'
 import { looksPacked, openArchive, openPacked, prefixed } from './archives/archive.ts'
 import type { OpenContext, Spool } from './archives/spool.ts'
 import { TAR_HEADER_BYTES } from './archives/tar.ts'

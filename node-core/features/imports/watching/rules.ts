@@ -1,6 +1,6 @@
 /** Pure rules for selecting and grouping watched files, and for deciding when writing has finished. */
 
-import { databaseOwner } from '../reading/names.ts'
+import { baseName, databaseOwner } from '../reading/names.ts'
 
 export type FolderKind = 'sessions' | 'exports'
 
@@ -14,8 +14,6 @@ export interface ScannedFile {
   /** Change fingerprint: size, modification time and inode. */
   readonly state: string
 }
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 /** Temporary names that browsers and copy tools use for incomplete files. */
 const unfinished = /\.(?:crdownload|part|partial|download|opdownload|tmp|temp|filepart|!ut)$|^~\$|^Unconfirmed /i

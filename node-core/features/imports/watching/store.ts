@@ -7,6 +7,7 @@ import type { ErrorCode } from '../../../contract/errors.ts'
 import { catalogue } from '../../../contract/errors.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import type { FolderKind } from './rules.ts'
 
 /** `name`, `file` and `state` are keyed hashes of the folder path, the relative file path and the file's metadata. */
@@ -54,20 +55,19 @@ export interface Owner {
 
 const folderContent = z.object({ path: z.string(), kind: z.enum(['sessions', 'exports']) })
 const fault = z.object({ path: z.string(), code: z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]]) })
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const nameOf = ({ keys }: Owner, path: string): Uint8Array => keys.keyed('watched-folder', path)
-const folderAssociatedData = (account: number, name: Uint8Array): string => `watched_folder/${account}/${hex(name)}/sealed`
+const folderAssociatedData = (account: number, name: Uint8Array): string => `watched_folder/${account}/${hexOf(name)}/sealed`
 const failureAssociatedData = (account: number, folder: Uint8Array, file: Uint8Array): string =>
-  `watched_file/${account}/${hex(folder)}/${hex(file)}/sealed`
+  `watched_file/${account}/${hexOf(folder)}/${hexOf(file)}/sealed`
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 const parse = (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString())
 
 /** Returns the hex-encoded keyed hash of a file's path. */
 export const filePathHash = ({ keys }: Owner, folder: string, path: string): string =>
-  hex(keys.keyed('watched-file', `${folder}\0${path}`))
+  hexOf(keys.keyed('watched-file', `${folder}\0${path}`))
 /** Returns the hex-encoded keyed hash of a file's metadata. */
 export const fileStateHash = ({ keys }: Owner, name: string, state: string): string =>
-  hex(keys.keyed('watched-state', `${name}/${state}`))
+  hexOf(keys.keyed('watched-state', `${name}/${state}`))
 
 /** Oldest first. Error: `seal-broken`. */
 export async function readFolders(reader: Reader, owner: Owner): Promise<StoredFolder[]> {
@@ -107,8 +107,8 @@ export async function readFiles(reader: Reader, owner: Owner, folder: string): P
     [owner.id, name],
   )
   for await (const { file, state, outcome, sealed } of rows)
-    files.set(hex(file), {
-      state: hex(state),
+    files.set(hexOf(file), {
+      state: hexOf(state),
       outcome: outcomes[outcome] ?? 'passed',
       ...(sealed && { fault: fault.parse(parse(owner.keys.sealer.open(failureAssociatedData(owner.id, name, file), sealed))) }),
     })

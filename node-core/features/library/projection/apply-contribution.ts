@@ -3,10 +3,10 @@
 import { decode } from '@ipld/dag-cbor'
 import type { Message } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
-import { isVivimError } from '../../../contract/errors.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
 import { type Did, isBlobId } from '../../../contract/ids.ts'
-import { hexOf } from '../../../log/chain.ts'
 import type { StoredEvent, StoredPart } from '../../../log/projection.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { awaitBlob } from '../../files/index.ts'
 import { importedFacets, writeFacets } from '../facets/facets.ts'
 import { addBlobUses, blobsIn } from '../files/blob-uses.ts'
@@ -199,10 +199,6 @@ export async function spilledMessage(
   id: string,
 ): Promise<Message | undefined> {
   if (!isBlobId(id)) return undefined
-  try {
-    return decode<Message>(await readBlob(owner, id))
-  } catch (error) {
-    if (isVivimError(error, 'blob-not-found')) return undefined
-    throw error
-  }
+  const bytes = await readBlob(owner, id).catch(ignoreErrors('blob-not-found'))
+  return bytes && decode<Message>(bytes)
 }

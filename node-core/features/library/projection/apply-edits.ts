@@ -1,9 +1,9 @@
 /** Applies conversation edits and deletions. */
 import { VivimError } from '../../../contract/errors.ts'
 import { eventTypes, type PartOf } from '../../../contract/events.ts'
-import { hexOf } from '../../../log/chain.ts'
 import { chunksByDigest } from '../../../log/digest-index.ts'
 import type { StoredPart } from '../../../log/projection.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { emptyState, mergeEdit } from '../rules.ts'
 import { findRow, loadState } from '../store/load.ts'
 import { conversationHash, rowOf } from '../store/rows.ts'

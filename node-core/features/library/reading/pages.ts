@@ -1,8 +1,9 @@
 /** Paginates units along a path and messages in a tree. */
 import { VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { unitsOf } from '../text/units.ts'
-import { hexOf, type PathPosition } from './paths.ts'
+import type { PathPosition } from './paths.ts'
 import type { IndexedConversation, Library } from './read.ts'
 import type { NodeList } from './tree-index.ts'
 import { idOfEntry, siblingsOf, type UnitView, unitView } from './views.ts'

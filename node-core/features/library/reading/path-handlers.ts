@@ -3,10 +3,11 @@ import type { conversations } from '../../../contract/api/library/conversations.
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { splitMessageId } from '../../../contract/ids.ts'
 import type { Encoded, Handlers } from '../../../contract/method.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
 import { atUnit, leafOf, unitsBetween } from './pages.ts'
-import { cursorAt, endOf, hexOf, isFirst, move, pathOf, positionOfCursor, unitsBefore } from './paths.ts'
+import { cursorAt, endOf, isFirst, move, pathOf, positionOfCursor, unitsBefore } from './paths.ts'
 import type { AccountRef, IndexedConversation, Library } from './read.ts'
 
 export interface PathHandlerDeps {

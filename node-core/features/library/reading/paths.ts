@@ -52,5 +52,4 @@ export const unitsBefore = (path: NodeList, { at, unit }: PathPosition): number 
 /** The position after a path's last unit. */
 export const endOf = (path: NodeList): PathPosition => ({ at: path.length, unit: 0 })
 
-export const hexOf = (message: Uint8Array): string => Buffer.from(message).toString('hex')
 export const isFirst = (place: PathPosition): boolean => place.at === 0 && place.unit === 0

@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
 import { sources } from '../../../contract/content.ts'
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
 import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import { decode } from '../../../log/encoding/dag-cbor-read.ts'
@@ -215,7 +215,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
 
   /** Loads a message from its blob. Returns placeholder content if the blob has not synced yet. */
   async function spilledMessage(owner: Did, stored: Spilled): Promise<Message> {
-    const bytes = await ignoreMissingBlob(readBlob(owner, stored.spilled))
+    const bytes = await readBlob(owner, stored.spilled).catch(ignoreErrors('blob-not-found'))
     if (bytes) return decode<Message>(bytes)
     const { spilled: _spilled, hash: _hash, units, ...rest } = stored
     return { ...rest, parts: Array.from({ length: Math.max(1, units) }, () => ({ type: 'unknown', kind: 'awaited', raw: null })) }
@@ -285,7 +285,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
       const stored = register && (await contribution(account.id, row.id, register[1]))
       const extra = stored && storedContributionOf(decodeChunk(stored.chunk)).extra
       if (typeof extra?.spilled !== 'string') return extra
-      const bytes = await ignoreMissingBlob(readBlob(account.did, extra.spilled))
+      const bytes = await readBlob(account.did, extra.spilled).catch(ignoreErrors('blob-not-found'))
       return bytes && decode(bytes)
     },
     release() {
@@ -297,16 +297,6 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes }: LibraryR
     },
   }
   return library
-}
-
-/** Maps `blob-not-found` to undefined. */
-async function ignoreMissingBlob(reading: Promise<Uint8Array>): Promise<Uint8Array | undefined> {
-  try {
-    return await reading
-  } catch (error) {
-    if (isVivimError(error, 'blob-not-found')) return undefined
-    throw error
-  }
 }
 
 function withBlobs(message: Message, blobs: Readonly<Record<string, string>>): Message {

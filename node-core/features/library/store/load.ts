@@ -1,7 +1,7 @@
 /** Loads conversation state from its rows, inside or outside a transaction. */
-import { hexOf } from '../../../log/chain.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import type { ConversationState, Stamp } from '../rules.ts'
 import { type ConversationRow, type Head, openHead, openTree, stateOf } from './rows.ts'
 

@@ -3,12 +3,12 @@ import { type MemoryStorage, openMemoryStorage } from '../../../adapters/storage
 import { VivimError } from '../../../contract/errors.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Reader, Transactor } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { account, append, random, remove, sealer } from '../index.fixture.ts'
 import { searchIndex } from '../matching/search.ts'
 import { clearAccount } from '../projection.ts'
 import { BlockCache } from '../segments/cache.ts'
 import { blockAad } from '../segments/format.ts'
-import { toHex } from '../segments/prepare.ts'
 import { searchMigration } from '../tables.ts'
 import { parseQuery } from '../text/query.ts'
 import { mergeOnce } from './merge.ts'
@@ -171,7 +171,7 @@ describe('a merge of index segments', () => {
       )
       return rows
         .map(({ segment, n, sealed }) =>
-          Buffer.from(sealer.open(blockAad(account, toHex(segment), n), sealed)).toString('latin1'),
+          Buffer.from(sealer.open(blockAad(account, hexOf(segment), n), sealed)).toString('latin1'),
         )
         .join('\n')
     }

@@ -8,10 +8,10 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Transaction, Transactor } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { type Deletion, markDeleted, noneDeleted, readDeletions } from '../segments/deletions.ts'
 import { blockAad, blockNumber, headerBlock } from '../segments/format.ts'
 import { blockLoader, openSegment } from '../segments/open-segment.ts'
-import { toHex } from '../segments/prepare.ts'
 import { SegmentBuffers } from '../segments/segment-buffers.ts'
 import { SegmentWriter } from '../segments/segment-writer.ts'
 import {
@@ -176,7 +176,7 @@ class Output {
   constructor(merger: Merger, id: Uint8Array) {
     this.#merger = merger
     this.#id = id
-    this.#hex = toHex(id)
+    this.#hex = hexOf(id)
   }
 
   add(number: number, bytes: Uint8Array): void {

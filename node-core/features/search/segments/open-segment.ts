@@ -6,6 +6,7 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { type LiveSegment, selectBlock } from '../tables.ts'
 import { DocumentBlock, documentsPerBlock } from './columns.ts'
 import { blockFor, findInBlock, type TermEntry } from './dictionary.ts'
@@ -19,14 +20,13 @@ import {
   type Stream,
   streamBlockBytes,
 } from './format.ts'
-import { toHex } from './prepare.ts'
 
 /** Loads and decrypts a block. Errors: `conflict` if a merge removed the segment, `seal-broken`. */
 export type LoadBlock = (number: number) => Uint8Array | Promise<Uint8Array>
 
 /** Creates a loader that reads a segment's blocks from storage. */
 export function blockLoader(reader: Reader, sealer: Sealer, account: number, id: Uint8Array): LoadBlock {
-  const hex = toHex(id)
+  const hex = hexOf(id)
   return async (number) => {
     const row = await reader.get<{ sealed: Uint8Array }>(selectBlock, [account, id, number])
     if (!row) throw new VivimError('conflict', 'The segment was merged.')

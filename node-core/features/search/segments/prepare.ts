@@ -2,6 +2,7 @@
 import type { RandomBytes } from '../../../ports/clock.ts'
 import type { SearchDocument } from '../../../ports/documents.ts'
 import type { Sealer } from '../../../ports/sealer.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { Tokenizer } from '../text/tokenize.ts'
 import { blockAad, blockNumber, headerBlock } from './format.ts'
 import { SegmentBuilder } from './segment.ts'
@@ -19,8 +20,6 @@ const tokenizer = new Tokenizer()
 const smallBuilder = new SegmentBuilder(tokenizer, 4096)
 /** Batches up to this many characters use the shared builder. */
 const smallCharacters = 16 * 1024
-
-export const toHex = (id: Uint8Array): string => Buffer.from(id.buffer, id.byteOffset, id.length).toString('hex')
 
 /** Builds successive segments from a stream of documents. */
 export interface Indexer {
@@ -63,7 +62,7 @@ export function prepareSegment(
 
 function seal(builder: SegmentBuilder, sealer: Sealer, random: RandomBytes, account: number): PreparedSegment {
   const id = random(16)
-  const hex = toHex(id)
+  const hex = hexOf(id)
   const blocks: PreparedSegment['blocks'] = []
   const add = (number: number, bytes: Uint8Array) => {
     blocks.push({ number, sealed: sealer.seal(blockAad(account, hex, number), bytes) })

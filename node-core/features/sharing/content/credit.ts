@@ -1,9 +1,10 @@
 /** A share of a continued conversation credits the post that it came from, by quoting it. */
 import { textAt } from '../../../contract/capture.ts'
-import { isVivimError } from '../../../contract/errors.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
+import { decoded } from '../../../contract/method.ts'
 import type { SharingDeps } from '../deps.ts'
-import { type AccountCall, decoded } from './select.ts'
+import type { AccountCall } from './select.ts'
 
 const MAX_STEPS = 8
 
@@ -15,9 +16,9 @@ export async function creditedPost(
 ): Promise<string | undefined> {
   let id = item?.slice(0, 26)
   for (let step = 0; id && step < MAX_STEPS; step++) {
-    const found = await library['conversations.get']({ conversation: id as ConversationId }, call).catch((error: unknown) => {
-      if (!isVivimError(error, 'not-found')) throw error
-    })
+    const found = await library['conversations.get']({ conversation: id as ConversationId }, call).catch(
+      ignoreErrors('not-found'),
+    )
     const extra = found && decoded(found).extra
     const saved = step > 0 && textAt(extra, 'savedFrom', 'post')
     if (saved) {

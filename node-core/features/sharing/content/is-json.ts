@@ -1,8 +1,5 @@
 /** Whether `text` is a JSON object, array or string. */
+import { attempt } from '../../../contract/attempt.ts'
 export function isJson(text: string): boolean {
-  try {
-    return /^\s*[[{"]/.test(text) && JSON.parse(text) !== undefined
-  } catch {
-    return false
-  }
+  return attempt(() => /^\s*[[{"]/.test(text) && JSON.parse(text) !== undefined) ?? false
 }

@@ -8,7 +8,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
 import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
-import { type Call, Encoded, type Handlers, type Output } from '../../../contract/method.ts'
+import { type Call, decoded, type Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
 import { requiredChoices } from '../../../text/share-choices.ts'
 import { rolledBack, separate } from './own-words.ts'
@@ -21,8 +21,6 @@ export type LibraryReads = Pick<
 export type AccountCall = Call<Api['units.get']>
 type Note = Output<Api['notes.list']>['items'][number]
 
-export const decoded = <T>(answer: T | Encoded): T =>
-  answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
 const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
 
 async function* pages<T>(

@@ -2,8 +2,10 @@
 import { hash } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
+import { attempt } from '../../../contract/attempt.ts'
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
 import { encodable } from '../../../features/records/index.ts'
+import { isObject } from '../../../util/is-object.ts'
 
 export const MINUTE = 60_000
 export const HOUR = 60 * MINUTE
@@ -39,16 +41,9 @@ const utf8 = new TextDecoder('utf-8', { fatal: true })
 
 /** The JSON object in `bytes`, or undefined if they hold anything else or nest too deeply. */
 export function parseObject(bytes: Uint8Array): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(utf8.decode(bytes))
-    return isObject(value) && isShallow(value, MAX_JSON_DEPTH) ? value : undefined
-  } catch {
-    return undefined
-  }
+  const value = attempt<unknown>(() => JSON.parse(utf8.decode(bytes)))
+  return isObject(value) && isShallow(value, MAX_JSON_DEPTH) ? value : undefined
 }
-
-export const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const isShallow = (value: unknown, depth: number): boolean =>
   typeof value !== 'object' || value === null || (depth > 0 && Object.values(value).every((item) => isShallow(item, depth - 1)))

@@ -2,13 +2,15 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { z } from 'zod'
 import { did, time } from '../../../contract/api/fields.ts'
+import { attempt } from '../../../contract/attempt.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { hpkeOpen, hpkeSeal } from '../../../crypto/hpke.ts'
 import type { X25519KeyPair } from '../../../crypto/x25519.ts'
+import { isObject } from '../../../util/is-object.ts'
 import type { Contact } from '../types.ts'
 import type { Card } from './card.ts'
-import { anyBytes, bytesOf, CLOCK_SKEW_MS, DAY, fromCbor, fromText, isObject, sha256, toCbor, toText } from './encoding.ts'
+import { anyBytes, bytesOf, CLOCK_SKEW_MS, DAY, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
 import { addProof, type Signer, verifyDocument } from './proof.ts'
 
 export const MAX_ENVELOPE_BYTES = 1 << 20
@@ -112,12 +114,8 @@ export interface VerifiedEnvelope {
 /** The sender and date of an envelope that is authentic by its own date, whatever this node's clock says. */
 export function dateOf(json: unknown): { sender: Card; to: Did; time: number } | undefined {
   const time = Date.parse(activitySchema.safeParse(json).data?.published ?? '')
-  try {
-    const { sender, to } = verifyEnvelope(json, time)
-    return { sender, to, time }
-  } catch {
-    return undefined
-  }
+  const verified = attempt(() => verifyEnvelope(json, time))
+  return verified && { sender: verified.sender, to: verified.to, time }
 }
 
 /** Errors: `envelope-invalid`, `envelope-expired`, `proof-invalid`, `record-expired`. */

@@ -6,9 +6,10 @@ import { z } from 'zod'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { sign, verify } from '../../../crypto/ed25519.ts'
+import { isObject } from '../../../util/is-object.ts'
 import type { Contact } from '../types.ts'
 import { type Card, verifyCard } from './card.ts'
-import { fromText, isObject, sha256, toText } from './encoding.ts'
+import { fromText, sha256, toText } from './encoding.ts'
 
 /** A device key with the card that chains it to its account. */
 export interface Signer {

@@ -1,4 +1,6 @@
 /** Reads the conversation that ChatGPT embeds in a share page, in React Router's turbo-stream encoding. */
+
+import { attempt } from '../../../../contract/attempt.ts'
 import { captureLimits, listAt, parseOrUndefined, valueAt } from '../../../../contract/capture.ts'
 
 const MAX_DEPTH = 100
@@ -34,11 +36,7 @@ function expand(table: readonly unknown[]): unknown {
       Object.entries(value).map(([key, one]) => [at(Number(key.slice(1)), depth + 1), at(one, depth + 1)]),
     )
   }
-  try {
-    return at(0, 0)
-  } catch {
-    return undefined
-  }
+  return attempt(() => at(0, 0))
 }
 
 export function chatgptShareIn(html: string): unknown {

@@ -1,5 +1,6 @@
 /** Converts ChatGPT content to message parts. Unmapped fields are preserved in `extra.content`. */
 
+import { attempt } from '../../../../contract/attempt.ts'
 import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import {
   arr,
@@ -172,12 +173,7 @@ function readThoughts(thoughts: readonly JsonObject[], left: Fields): Part[] {
 function canvas(recipient: string, body: string, metadata: JsonObject): Part | undefined {
   if (recipient === 'canmore.update_textdoc') return canvasUpdate(body, metadata)
   if (recipient !== 'canmore.create_textdoc') return undefined
-  let input: JsonObject | undefined
-  try {
-    input = obj(JSON.parse(body))
-  } catch {
-    return undefined
-  }
+  const input = attempt(() => obj(JSON.parse(body)))
   const content = input && str(input['content'])
   if (!input || content === undefined) return undefined
   const kind = text(input['type']) ?? 'document'

@@ -1,5 +1,6 @@
 /** Cells of the HTML form of Gemini's activity log. */
 import { Parser } from 'htmlparser2'
+import { attempt } from '../../../../contract/attempt.ts'
 import { baseName } from '../detect.ts'
 import { parseActivityTime } from './times.ts'
 
@@ -102,9 +103,5 @@ const isLocal = (url: string) =>
   !/^[a-z][a-z\d+.-]{0,20}:/i.test(url) && !url.startsWith('//') && !url.startsWith('#') && url.includes('.')
 
 function fileOf(url: string): string {
-  try {
-    return baseName(decodeURIComponent(url))
-  } catch {
-    return baseName(url)
-  }
+  return baseName(attempt(() => decodeURIComponent(url)) ?? url)
 }

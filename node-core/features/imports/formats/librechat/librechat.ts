@@ -5,12 +5,12 @@
 
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
-import { documents } from '../documents.ts'
-import { type FilesByName, filesByName } from '../embedded.ts'
+import type { FilesByName } from '../embedded.ts'
 import { arr, ident, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
-import type { Format, FormatContext } from '../format.ts'
-import { anyHead, candidates, shapeOf } from '../heads.ts'
+import type { FormatContext } from '../format.ts'
+import { shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../message-builders.ts'
+import { jsonFormat } from '../shared/json-format.ts'
 import { orderTree, repaired } from '../tree.ts'
 import { readMessage } from './message.ts'
 
@@ -25,36 +25,22 @@ const isChat = (head: string) => {
   )
 }
 
-export const librechat: Format = {
-  source: 'librechat',
-  name: 'librechat',
-  detect: async (source) => ((await anyHead(candidates(source, '.json'), isChat)) ? 1 : 0),
-
-  async *read(source, context) {
-    const files = filesByName(source)
-    for await (const found of documents(candidates(source, '.json'), context.signal)) {
-      if ('type' in found) {
-        yield found
-        continue
-      }
-      const raw = obj(found.value)
-      const ref = refOf(found.file.path, found.index, text(raw?.['title']))
-      const nested = arr(raw?.['messagesTree'])
-      const flat = nested
-        ? flatten(nested.map((entry) => obj(entry) ?? {}))
-        : arr(raw?.['messages']) && flatten(objects(raw?.['messages']))
-      if (!raw || !flat) {
-        // Unrelated JSON files are reported by the caller.
-        if (raw?.['conversationId'] !== undefined || source.files.length === 1)
-          yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
-        continue
-      }
-      const conversation = await readChat(raw, flat, files, context)
-      if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
-      else yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
-    }
-  },
-}
+export const librechat = jsonFormat('librechat', isChat, async function* ({ raw, file, index, files, isAlone }, context) {
+  const ref = refOf(file.path, index, text(raw?.['title']))
+  const nested = arr(raw?.['messagesTree'])
+  const flat = nested
+    ? flatten(nested.map((entry) => obj(entry) ?? {}))
+    : arr(raw?.['messages']) && flatten(objects(raw?.['messages']))
+  if (!raw || !flat) {
+    // Unrelated JSON files are reported by the caller.
+    if (raw?.['conversationId'] !== undefined || isAlone)
+      yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
+    return
+  }
+  const conversation = await readChat(raw, flat, files, context)
+  if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
+  else yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
+})
 
 interface Entry {
   raw: JsonObject

@@ -5,13 +5,13 @@
 
 import type { Conversation, Json, JsonObject, Message } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
-import { documents } from '../documents.ts'
-import { type FilesByName, filesByName } from '../embedded.ts'
+import type { FilesByName } from '../embedded.ts'
 import { arr, bool, num, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
-import type { ExportFile, Format, FormatContext } from '../format.ts'
-import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
+import type { ExportFile, FormatContext } from '../format.ts'
+import { fileStem, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
 import { emptyMessage, put, roleOf } from '../message-builders.ts'
+import { jsonFormat } from '../shared/json-format.ts'
 import { versionParts } from './parts.ts'
 
 const isChat = (head: string) => {
@@ -20,28 +20,14 @@ const isChat = (head: string) => {
 }
 const named = /\.conversation\.json$/i
 
-export const lmstudio: Format = {
-  source: 'lmstudio',
-  name: 'lmstudio',
-  detect: async (source) => ((await anyHead(candidates(source, '.json'), isChat)) ? 1 : 0),
-
-  async *read(source, context) {
-    const files = filesByName(source)
-    for await (const found of documents(candidates(source, '.json'), context.signal)) {
-      if ('type' in found) {
-        yield found
-        continue
-      }
-      const raw = obj(found.value)
-      const ref = refOf(found.file.path, found.index, text(raw?.['name']))
-      if (raw && arr(raw['messages'])?.every((message) => arr(obj(message)?.['versions']) !== undefined)) {
-        yield { type: 'conversation', ref, conversation: await readChat(raw, found.file, files, context) }
-      } else if (named.test(found.file.path) || source.files.length === 1) {
-        yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages.versions' }) }
-      }
-    }
-  },
-}
+export const lmstudio = jsonFormat('lmstudio', isChat, async function* ({ raw, file, index, files, isAlone }, context) {
+  const ref = refOf(file.path, index, text(raw?.['name']))
+  if (raw && arr(raw['messages'])?.every((message) => arr(obj(message)?.['versions']) !== undefined)) {
+    yield { type: 'conversation', ref, conversation: await readChat(raw, file, files, context) }
+  } else if (named.test(file.path) || isAlone) {
+    yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages.versions' }) }
+  }
+})
 
 const chatFields = new Set([
   'name',

@@ -2,6 +2,8 @@
  * Answers in which Open WebUI writes reasoning, tool calls and programs as HTML blocks between the text:
  * `<details type="reasoning" done="true" duration="3"><summary>…</summary> > quoted lines </details>`.
  */
+
+import { attempt } from '../../../../contract/attempt.ts'
 import type { JsonObject, Part } from '../../../../contract/content.ts'
 import { answerParts, parsedJson } from '../message-builders.ts'
 
@@ -92,12 +94,8 @@ function others(attributes: ReadonlyMap<string, string>): JsonObject | undefined
 function parsedTwice(value: string | undefined) {
   if (value === undefined) return ''
   if (!value.startsWith('"')) return parsedJson(value)
-  try {
-    const inner: unknown = JSON.parse(value)
-    return typeof inner === 'string' ? parsedJson(inner) : value
-  } catch {
-    return value
-  }
+  const inner: unknown = attempt(() => JSON.parse(value))
+  return typeof inner === 'string' ? parsedJson(inner) : value
 }
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'", '#x27': "'", apos: "'" }

@@ -5,12 +5,12 @@
 
 import type { Conversation, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
-import { documents } from '../documents.ts'
-import { type FilesByName, filesByName } from '../embedded.ts'
+import type { FilesByName } from '../embedded.ts'
 import { arr, bool, ident, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
-import type { Format, FormatContext } from '../format.ts'
-import { anyHead, candidates, shapeOf } from '../heads.ts'
+import type { FormatContext } from '../format.ts'
+import { shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../message-builders.ts'
+import { jsonFormat } from '../shared/json-format.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 import { readMessage } from './message.ts'
 
@@ -22,32 +22,18 @@ const isChats = (head: string) => {
   )
 }
 
-export const openwebui: Format = {
-  source: 'openwebui',
-  name: 'openwebui',
-  detect: async (source) => ((await anyHead(candidates(source, '.json'), isChats)) ? 1 : 0),
-
-  async *read(source, context) {
-    const files = filesByName(source)
-    for await (const found of documents(candidates(source, '.json'), context.signal)) {
-      if ('type' in found) {
-        yield found
-        continue
-      }
-      const raw = obj(found.value)
-      const chat = obj(raw?.['chat']) ?? raw
-      const ref = refOf(found.file.path, found.index, text(raw?.['title']) ?? text(chat?.['title']))
-      if (!raw || !chat || !(obj(obj(chat['history'])?.['messages']) ?? arr(chat['messages']))) {
-        if (raw?.['chat'] !== undefined || source.files.length === 1)
-          yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
-        continue
-      }
-      const conversation = await readChat(raw, chat, files, context)
-      if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
-      else yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
-    }
-  },
-}
+export const openwebui = jsonFormat('openwebui', isChats, async function* ({ raw, file, index, files, isAlone }, context) {
+  const chat = obj(raw?.['chat']) ?? raw
+  const ref = refOf(file.path, index, text(raw?.['title']) ?? text(chat?.['title']))
+  if (!raw || !chat || !(obj(obj(chat['history'])?.['messages']) ?? arr(chat['messages']))) {
+    if (raw?.['chat'] !== undefined || isAlone)
+      yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
+    return
+  }
+  const conversation = await readChat(raw, chat, files, context)
+  if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
+  else yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
+})
 
 const recordFields = new Set([
   'id',

@@ -3,6 +3,7 @@
  * `{Agent}` objects, or `{role, segments}` before thread version 0.3.
  */
 import { zstdDecompressSync } from 'node:zlib'
+import { attempt } from '../../../../contract/attempt.ts'
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { fieldsOf, jsonIn, type Row } from '../../reading/database.ts'
 import { elementLimit } from '../../reading/limits.ts'
@@ -46,11 +47,7 @@ export const zed: Format = databaseFormat({
 
 function threadIn({ data, data_type }: Row): JsonObject | undefined {
   if (data_type !== 'zstd' || !Buffer.isBuffer(data)) return obj(jsonIn(data))
-  try {
-    return obj(jsonIn(zstdDecompressSync(data, { maxOutputLength: elementLimit })))
-  } catch {
-    return undefined
-  }
+  return attempt(() => obj(jsonIn(zstdDecompressSync(data, { maxOutputLength: elementLimit }))))
 }
 
 async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {

@@ -2,10 +2,10 @@
 
 import { Readable } from 'node:stream'
 import { constants, crc32, createInflateRaw, inflateRawSync } from 'node:zlib'
-import { VivimError } from '../../../../contract/errors.ts'
+import { throwIfCancelled, VivimError } from '../../../../contract/errors.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import type { RandomAccess } from '../access.ts'
-import { readChunks, throwIfCancelled } from '../access.ts'
+import { readChunks } from '../access.ts'
 import { importError } from '../errors.ts'
 
 /** An entry's location and sizes. */
