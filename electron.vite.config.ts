@@ -6,6 +6,7 @@ import { natives } from './resources/package/product.mjs'
 import { withoutNodeCrypto } from './resources/scripts/without-node-crypto.mjs'
 
 const root = import.meta.dirname
+type Emitter = { emitFile(file: { type: 'asset'; fileName: string; source: Uint8Array }): string }
 
 /** KaTeX brings each font three times; every browser that the page runs in takes the smallest. */
 const smallestFonts = {
@@ -18,10 +19,19 @@ const smallestFonts = {
 /** The tray's pictures stand beside the app's bundle. */
 const trayPictures = {
   name: 'tray-pictures',
-  generateBundle(this: { emitFile(file: { type: 'asset'; fileName: string; source: Uint8Array }): string }) {
+  generateBundle(this: Emitter) {
     const folder = join(root, 'resources/tray')
     for (const name of readdirSync(folder).filter((one) => one.endsWith('.png')))
       this.emitFile({ type: 'asset', fileName: `tray/${name}`, source: readFileSync(join(folder, name)) })
+  },
+}
+
+/** One page has two addresses, which get different content policies. */
+const liveArtifactPage = {
+  name: 'live-artifact-page',
+  generateBundle(this: Emitter) {
+    const source = readFileSync(join(root, 'renderer/public/artifact-still.html'))
+    this.emitFile({ type: 'asset', fileName: 'artifact-live.html', source })
   },
 }
 
@@ -58,6 +68,7 @@ export default defineConfig({
     plugins: [
       react(),
       smallestFonts,
+      liveArtifactPage,
       withoutNodeCrypto,
       { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) },
     ],

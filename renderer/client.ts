@@ -19,9 +19,9 @@ export interface TokenProvider {
 export type Call = <M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal) => Promise<Output<M>>
 
 export interface Upload {
-  readonly signal: AbortSignal
+  readonly signal?: AbortSignal
   /** Progress callback. `at` is the event timestamp in milliseconds. */
-  readonly onSent: (bytes: number, at: number) => void
+  readonly onSent?: (bytes: number, at: number) => void
 }
 
 /** All methods throw `VivimError`, or the signal's reason when aborted. */
@@ -40,7 +40,7 @@ export interface Client {
   /** The bytes of a `download` method. */
   download<M extends Method>(method: M, input: z.input<M['input']>, signal?: AbortSignal): Promise<Response>
   /** Sends a file to an `upload` method, or a form of files to a `files` method. */
-  upload<M extends Method>(method: M, input: z.input<M['input']>, body: Blob | FormData, upload: Upload): Promise<Output<M>>
+  upload<M extends Method>(method: M, input: z.input<M['input']>, body: Blob | FormData, upload?: Upload): Promise<Output<M>>
 }
 
 /**
@@ -75,7 +75,7 @@ export function createClient(fetch: Fetch, access: TokenProvider, newRequest: ()
       }
     },
     download: (method, input, signal) => renewing(() => send(fetch, method, input, '*/*', access.token(), signal), signal),
-    upload: (method, input, body, upload) =>
+    upload: (method, input, body, upload = {}) =>
       renewing(async () => {
         const request = newRequest()
         if (request) return await uploadWithProgress(request, method, input, body, access.token(), upload)
@@ -140,16 +140,16 @@ function uploadWithProgress<M extends Method>(
     const { verb, target } = toRequest(method, input)
     const stop = () => request.abort()
     const settle = (work: () => void) => () => {
-      signal.removeEventListener('abort', stop)
+      signal?.removeEventListener('abort', stop)
       work()
     }
-    if (signal.aborted) return reject(signal.reason)
+    if (signal?.aborted) return reject(signal.reason)
     request.open(verb, target)
     request.responseType = 'json'
     // For forms, the browser sets the content type and multipart boundary.
     if (body instanceof Blob) request.setRequestHeader('content-type', 'application/octet-stream')
     if (token !== undefined) request.setRequestHeader('authorization', `Bearer ${token}`)
-    request.upload.onprogress = (event) => onSent(event.loaded, event.timeStamp)
+    request.upload.onprogress = (event) => onSent?.(event.loaded, event.timeStamp)
     request.onload = settle(() => {
       const answer: unknown = request.response
       if (request.status < 200 || request.status > 299) return reject(problemOf(answer, request.status))
@@ -160,8 +160,8 @@ function uploadWithProgress<M extends Method>(
       }
     })
     request.onerror = settle(() => reject(new VivimError('unavailable', 'The node does not answer.')))
-    request.onabort = settle(() => reject(signal.reason))
-    signal.addEventListener('abort', stop, { once: true })
+    request.onabort = settle(() => reject(signal?.reason))
+    signal?.addEventListener('abort', stop, { once: true })
     request.send(body)
   })
 }

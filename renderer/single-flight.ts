@@ -1,3 +1,5 @@
+import { unlessAborted } from './waiting.ts'
+
 /**
  * Shares one in-flight call among concurrent callers. The call is aborted only when every caller has aborted; the next
  * caller starts a new one.
@@ -14,7 +16,7 @@ export function singleFlight<T>(work: (signal: AbortSignal) => Promise<T>): (sig
     const one = current
     one.waiting += 1
     try {
-      return await (signal ? unlessAborted(one.result, signal) : one.result)
+      return await unlessAborted(one.result, signal)
     } finally {
       one.waiting -= 1
       if (one.waiting === 0) {
@@ -23,12 +25,4 @@ export function singleFlight<T>(work: (signal: AbortSignal) => Promise<T>): (sig
       }
     }
   }
-}
-
-function unlessAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const stop = () => reject(signal.reason)
-    signal.addEventListener('abort', stop, { once: true })
-    void result.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop))
-  })
 }

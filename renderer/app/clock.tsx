@@ -1,16 +1,10 @@
-import { createContext, useContext, useEffect, useState } from 'react'
+import { useEffect, useState } from 'react'
+import { requiredContext } from './required-context.ts'
 
 /** Returns the current Unix time in milliseconds. */
 export type Now = () => number
 
-const Context = createContext<Now | undefined>(undefined)
-export const ClockProvider = Context
-
-export function useClock(): Now {
-  const now = useContext(Context)
-  if (!now) throw new Error('There is no clock above this component.')
-  return now
-}
+export const [ClockProvider, useClock] = requiredContext<Now>('clock')
 
 /** The current time, refreshed each `every` ms, for labels such as “3 minutes ago”. */
 export function useNow(every: number): number {

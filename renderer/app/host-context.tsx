@@ -1,12 +1,5 @@
-import { createContext, useContext } from 'react'
 import type { Host } from './host.ts'
-
-const Context = createContext<Host | undefined>(undefined)
-export const HostProvider = Context
+import { requiredContext } from './required-context.ts'
 
 /** The desktop or browser host. */
-export function useHost(): Host {
-  const host = useContext(Context)
-  if (!host) throw new Error('There is no host above this component.')
-  return host
-}
+export const [HostProvider, useHost] = requiredContext<Host>('host')

@@ -1,14 +1,8 @@
-import { createContext, useContext, useSyncExternalStore } from 'react'
+import { useSyncExternalStore } from 'react'
 import type { Live } from './live.ts'
+import { requiredContext } from './required-context.ts'
 
-const Context = createContext<Live | undefined>(undefined)
-export const LiveProvider = Context
-
-export function useLive(): Live {
-  const live = useContext(Context)
-  if (!live) throw new Error('Nothing follows the node above this component.')
-  return live
-}
+export const [LiveProvider, useLive] = requiredContext<Live>('live stream')
 
 export function useReachable(): boolean {
   const live = useLive()

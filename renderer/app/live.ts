@@ -6,6 +6,7 @@ import { backoff } from '../../node-core/contract/backoff.ts'
 import { errorOf, isVivimError, VivimError } from '../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../node-core/contract/method.ts'
 import { type Client, parseResponse } from '../client.ts'
+import { pause } from '../waiting.ts'
 import type { Now } from './clock.tsx'
 import type { TabGroup } from './tabs.ts'
 
@@ -60,21 +61,10 @@ export function connectLive(
   let connection = new AbortController()
   /** Emits `state` when the state is announced, and `retry` to skip the backoff. */
   const events = new EventTarget()
+  const announced = { events, type: 'state' }
   const inboxes = new Map<string, (event: LiveEvent) => void>()
   const known = new Set<string>()
 
-  const pause = (milliseconds: number, until: string, stop: AbortSignal): Promise<void> =>
-    new Promise((resolve) => {
-      const done = (): void => {
-        clearTimeout(timer)
-        events.removeEventListener(until, done)
-        stop.removeEventListener('abort', done)
-        resolve()
-      }
-      const timer = setTimeout(done, stop.aborted ? 0 : milliseconds)
-      events.addEventListener(until, done)
-      stop.addEventListener('abort', done)
-    })
   const unsubscribe = (stream: string | undefined, subscription: string): void => {
     // Closing the stream is the other way to end a subscription.
     if (stream) client.call(methods['live.unsubscribe'], { stream, subscription }).catch(() => send({ say: 'drop', stream }))
@@ -138,14 +128,14 @@ export function connectLive(
         reachable = !isVivimError(error, 'unavailable')
       }
       send({ say: 'state', reachable })
-      await pause(backoff(retryDelays, failures), 'retry', signal)
+      await pause(backoff(retryDelays, failures), signal, { events, type: 'retry' })
     }
   }
 
   const listen: Live['listen'] = async function* (method, input, stop, opened) {
     if (!state.stream) {
       send({ say: 'retry' })
-      await pause(patienceMs, 'state', stop)
+      await pause(patienceMs, stop, announced)
     }
     stop.throwIfAborted()
     const { stream } = state
@@ -200,7 +190,7 @@ export function connectLive(
     listen,
     async follow(method, input, receive, stop, opened) {
       for (let failures = 1; !stop.aborted && !signal.aborted; failures++) {
-        while (!state.stream && !stop.aborted && !signal.aborted) await pause(retryDelays.most, 'state', stop)
+        while (!state.stream && !stop.aborted && !signal.aborted) await pause(retryDelays.most, stop, announced)
         try {
           for await (const item of listen(method, input(), stop, opened)) {
             failures = 1
@@ -209,7 +199,7 @@ export function connectLive(
         } catch (error) {
           if (!isVivimError(error) || !error.retryable) return
         }
-        await pause(backoff(retryDelays, failures), 'state', stop)
+        await pause(backoff(retryDelays, failures), stop, announced)
       }
     },
   }

@@ -100,7 +100,7 @@ export function SignedIn({ client }: { client: Client }) {
 
   if (!live || !shared) return null
   return (
-    <ClientProvider client={shared}>
+    <ClientProvider value={shared}>
       <QueryClientProvider client={queries}>
         <LiveProvider value={live}>
           <ToastProvider>

@@ -1,11 +1,8 @@
-/** Continues a conversation in a web chat or an agent program. */
-import { useMutation } from '@tanstack/react-query'
-import { agents, type ContinuingProgram, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
+import { agents, continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
 import type { MessageId } from '../../node-core/contract/ids.ts'
-import { useClient } from '../app/client-context.tsx'
 import { useText } from '../app/language/language.tsx'
 import { useAgentSetups } from '../queries/agents.ts'
-import { useSnapshot } from '../queries/api.ts'
+import { useSnapshot, useWrite } from '../queries/api.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
 import { CopyButton } from './copy-button.tsx'
@@ -17,11 +14,8 @@ import { Modal, Pending } from './social/controls.tsx'
 
 export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: MessageId | undefined; close: () => void }) {
   const text = useText()
-  const { call } = useClient()
   const prompt = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf })
-  const session = useMutation({
-    mutationFn: (program: ContinuingProgram) => call(agents['agents.continue'], { id, leaf, program }),
-  })
+  const session = useWrite(agents['agents.continue'])
   // Hosted users and limited devices may not write to the node's computer.
   const canWrite = useAgentSetups().isSuccess
   return (
@@ -42,7 +36,7 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
           <p>{text('agents.continue.agents')}</p>
           <Actions>
             {continuingPrograms.map((program) => (
-              <Button key={program} disabled={session.isPending} onClick={() => session.mutate(program)}>
+              <Button key={program} disabled={session.isPending} onClick={() => session.mutate({ id, leaf, program })}>
                 {agentNames[program]}
               </Button>
             ))}
@@ -55,7 +49,9 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
           <p role="status">{text('agents.continue.command')}</p>
           <CodeLine line={session.data.command} />
           <Cut {...session.data} />
-          {session.variables !== 'codex' && <HelpText>{text(`agents.continue.note.${session.variables}`)}</HelpText>}
+          {session.variables.program !== 'codex' && (
+            <HelpText>{text(`agents.continue.note.${session.variables.program}`)}</HelpText>
+          )}
         </>
       )}
       <div className={dialog.actions}>

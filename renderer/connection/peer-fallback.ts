@@ -2,6 +2,7 @@
 import type { Did } from '../../node-core/contract/ids.ts'
 import type { Fetch } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
+import { unlessAborted } from '../waiting.ts'
 import type { PeerLink } from './libp2p-link.ts'
 
 const PROBE_TIMEOUT_MS = 3000
@@ -47,7 +48,8 @@ export function createPeerFallback(
     }
     choice ??= choose(device)
     const used = choice
-    const peer = await abortable(used, init?.signal)
+    // Requests share a dial, so the signal ends only this one's wait. The offline cache relies on that timeout.
+    const peer = await unlessAborted(used, init?.signal)
     onRoute(peer ? 'peer' : 'https')
     if (peer) returnToHttpsIfUp()
     const doubt = () => {
@@ -77,15 +79,6 @@ export function createPeerFallback(
     }
   }
 }
-
-/** Requests share a dial, so `signal` ends only one caller's wait. The offline cache relies on that timeout. */
-const abortable = <T>(work: Promise<T>, signal: AbortSignal | null | undefined): Promise<T> =>
-  new Promise((resolve, reject) => {
-    signal?.throwIfAborted()
-    const stop = () => reject(signal?.reason)
-    signal?.addEventListener('abort', stop)
-    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', stop))
-  })
 
 /** The node's own errors are problem documents. A tunnel without its node answers with a page of its own. */
 const isProxyError = ({ status, headers }: Response): boolean =>

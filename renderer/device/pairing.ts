@@ -9,6 +9,7 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
 import { type Fetch, requestJson } from '../client.ts'
 import type { StoredValue } from '../stored-value.ts'
+import { pause } from '../waiting.ts'
 import { type DeviceKeys, type PairedDevice, sign } from './key.ts'
 import { signInDevice } from './sign-in.ts'
 
@@ -120,6 +121,7 @@ export async function awaitConfirmation(
       onReachable(false)
     }
     await pause(pollIntervalMs, signal)
+    signal.throwIfAborted()
   }
 }
 
@@ -131,17 +133,3 @@ async function isAuthorized(fetch: Fetch, device: PairedDevice, signal: AbortSig
     throw error
   }
 }
-
-const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
-  new Promise((resolve, reject) => {
-    const stop = () => {
-      clearTimeout(timer)
-      reject(signal.reason)
-    }
-    const timer = setTimeout(() => {
-      signal.removeEventListener('abort', stop)
-      resolve()
-    }, milliseconds)
-    signal.addEventListener('abort', stop, { once: true })
-    if (signal.aborted) stop()
-  })

@@ -3,7 +3,8 @@ import { conversations } from '../../node-core/contract/api/library/conversation
 import { liveNotes } from '../../node-core/contract/api/library/live-notes.ts'
 import { notes } from '../../node-core/contract/api/library/notes.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import type { ConversationId, Cursor } from '../../node-core/contract/ids.ts'
+import type { ConversationId } from '../../node-core/contract/ids.ts'
+import { listAll } from '../all-items.ts'
 import { fromBase64url, toBase64url } from '../base64url.ts'
 import type { Call, Client } from '../client.ts'
 import type { Summary } from '../queries/library/listing.ts'
@@ -14,7 +15,6 @@ import {
   type OfflineCache,
   type Path,
   standaloneKey,
-  type Tag,
   type Unit,
 } from './cache.ts'
 import { mergeNoteUpdates } from './note-document.ts'
@@ -77,9 +77,7 @@ export async function refreshCache(parts: RefreshDeps): Promise<boolean> {
 
 /** Caches all standalone notes, since there are few. */
 async function refreshStandaloneNotes(parts: FetchDeps): Promise<void> {
-  const written = await fetchAllPages((more) =>
-    parts.call(notes['notes.list'], { alone: true, limit: 200, ...more }, parts.signal),
-  )
+  const written = await listAll(parts.call, notes['notes.list'], { alone: true, limit: 200 }, parts.signal)
   const documents = await fetchDocuments(parts, standaloneKey, written)
   await parts.held.putAlone({ notes: written, documents }).catch((error: unknown) => {
     if (!isFull(error)) throw error
@@ -107,8 +105,8 @@ async function fetchConversation(parts: FetchDeps, id: ConversationId): Promise<
     const path = await fetchPath(call, id, signal)
     if (!path) return undefined
     const { items: outline } = await call(conversations['conversations.outline'], { conversation: id }, signal)
-    const tags = await fetchTags(call, id, signal)
-    const written = await fetchNotes(call, id, signal)
+    const tags = await listAll(call, notes['tags.list'], { target: id, within: true, limit: 200 }, signal)
+    const written = await listAll(call, notes['notes.list'], { target: id, limit: 200 }, signal)
     return { head, path, outline, notes: written, documents: await fetchDocuments(parts, id, written), tags }
   } catch (error) {
     if (isVivimError(error, 'not-found')) return undefined
@@ -160,21 +158,4 @@ async function fetchPath(call: Call, conversation: ConversationId, signal: Abort
     units.push(...page.items)
     if (page.next === null || page.items.length === 0) return { leaf: page.leaf, units }
   }
-}
-
-async function fetchNotes(call: Call, target: ConversationId, signal: AbortSignal): Promise<Note[]> {
-  return await fetchAllPages((more) => call(notes['notes.list'], { target, limit: 200, ...more }, signal))
-}
-async function fetchTags(call: Call, target: ConversationId, signal: AbortSignal): Promise<Tag[]> {
-  return await fetchAllPages((more) => call(notes['tags.list'], { target, within: true, limit: 200, ...more }, signal))
-}
-
-async function fetchAllPages<T>(ask: (more: { cursor?: Cursor }) => Promise<{ items: T[]; next: Cursor | null }>): Promise<T[]> {
-  const items: T[] = []
-  for (let cursor: Cursor | null | undefined; cursor !== null; ) {
-    const page = await ask(cursor ? { cursor } : {})
-    items.push(...page.items)
-    cursor = page.next
-  }
-  return items
 }

@@ -1,8 +1,16 @@
 /** The data layer: reads by method, which `topics.ts` keeps current, and actions. */
-import { keepPreviousData, useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useEffect } from 'react'
+import {
+  keepPreviousData,
+  type UseMutationOptions,
+  useInfiniteQuery,
+  useMutation,
+  useQuery,
+  useQueryClient,
+} from '@tanstack/react-query'
+import { useEffect, useMemo } from 'react'
 import type { z } from 'zod'
 import type { Method, Output } from '../../node-core/contract/method.ts'
+import type { ItemOf } from '../all-items.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useLive } from '../app/live-context.tsx'
 import type { Client } from '../client.ts'
@@ -12,9 +20,15 @@ interface ReadOptions {
   enabled?: boolean
   /** For state that no topic announces: the node sends each new result while the component is mounted. */
   watch?: boolean
+  /** For state that changes outside VIVIM: it is read again on every mount. */
+  fresh?: boolean
 }
 
-export function useRead<M extends Method>(method: M, input: z.input<M['input']>, { enabled = true, watch }: ReadOptions = {}) {
+export function useRead<M extends Method>(
+  method: M,
+  input: z.input<M['input']>,
+  { enabled = true, watch, fresh }: ReadOptions = {},
+) {
   const { call } = useClient()
   const queries = useQueryClient()
   const live = useLive()
@@ -36,7 +50,7 @@ export function useRead<M extends Method>(method: M, input: z.input<M['input']>,
     queryKey,
     queryFn: ({ signal }) => call(method, input, signal),
     enabled,
-    refetchOnMount: watch ? 'always' : true,
+    refetchOnMount: watch || fresh ? 'always' : true,
   })
 }
 
@@ -57,10 +71,10 @@ export function useSnapshot<M extends Method>(
   })
 }
 
-/** Returns a function that reloads the queries of `method`. */
-export function useReload(method: Method): () => Promise<void> {
+/** Returns a function that reloads every query of these resources (see `topics.ts`). */
+export function useReload(...resources: string[]): () => Promise<unknown> {
   const queries = useQueryClient()
-  return () => queries.invalidateQueries({ queryKey: keyOf(method) })
+  return () => Promise.all(resources.map((resource) => queries.invalidateQueries({ queryKey: [resource] })))
 }
 
 /** Like `useRead` without input, for a method that returns `{items}`. */
@@ -75,19 +89,25 @@ export interface Pages<Item> {
   /** Undefined on the last page. */
   more: (() => void) | undefined
 }
-type ItemOf<M extends Method> = Output<M> extends { items: (infer Item)[] } ? Item : never
 
 /** Reads a `{items, next}` list page by page. */
-export function usePages<M extends Method>(method: M, input: z.input<M['input']>): Pages<ItemOf<M>> {
+export function usePages<M extends Method>(method: M, input: z.input<M['input']>) {
   const { call } = useClient()
-  const { data, error, hasNextPage, fetchNextPage } = useInfiniteQuery({
+  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useInfiniteQuery({
     queryKey: [...keyOf(method), 'pages', input],
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam: cursor, signal }) =>
       call(method, { ...input, cursor }, signal) as Promise<{ items: ItemOf<M>[]; next: string | null }>,
     getNextPageParam: ({ next }) => next,
   })
-  return { items: data?.pages.flatMap(({ items }) => items), error, more: hasNextPage ? () => void fetchNextPage() : undefined }
+  const items = useMemo(() => data?.pages.flatMap((page) => page.items), [data])
+  return { items, error, refetch, more: hasNextPage ? () => void fetchNextPage() : undefined, loadingMore: isFetchingNextPage }
+}
+
+/** Calls `method` with the input that `mutate` is given. */
+export function useWrite<M extends Method>(method: M, options?: UseMutationOptions<Output<M>, Error, z.input<M['input']>>) {
+  const { call } = useClient()
+  return useMutation({ ...options, mutationFn: (input: z.input<M['input']>) => call(method, input) })
 }
 
 export type Action = (call: Client['call']) => Promise<unknown>
@@ -95,9 +115,5 @@ export type Action = (call: Client['call']) => Promise<unknown>
 /** Runs API calls, and stays pending until the social queries show their result. */
 export function useAction() {
   const { call } = useClient()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: (action: Action) => action(call),
-    onSuccess: () => queries.invalidateQueries({ queryKey: ['social'] }),
-  })
+  return useMutation({ mutationFn: (action: Action) => action(call), onSuccess: useReload('social') })
 }

@@ -1,8 +1,7 @@
-import { useMutation } from '@tanstack/react-query'
 import { backups } from '../../node-core/contract/api/backups.ts'
-import type { Input, Output } from '../../node-core/contract/method.ts'
+import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useRead, useReload } from './api.ts'
+import { useRead, useReload, useWrite } from './api.ts'
 import { type SavingState, useSaving } from './saving.ts'
 
 export type ScheduledBackups = Output<(typeof backups)['backups.schedule']>
@@ -17,11 +16,4 @@ export function useBackup(): { currentState: SavingState; start: (name: string) 
 export const useScheduledBackups = () => useRead(backups['backups.schedule'], {}, { watch: true })
 
 /** Sets the backup folder, interval and retention count. */
-export function useSetBackupSchedule() {
-  const { call } = useClient()
-  const onSuccess = useReload(backups['backups.schedule'])
-  return useMutation({
-    mutationFn: (plan: Input<(typeof backups)['backups.set-schedule']>) => call(backups['backups.set-schedule'], plan),
-    onSuccess,
-  })
-}
+export const useSetBackupSchedule = () => useWrite(backups['backups.set-schedule'], { onSuccess: useReload('backups') })

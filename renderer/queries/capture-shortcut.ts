@@ -1,17 +1,9 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useHost } from '../app/host-context.tsx'
-
-const key = ['capture-shortcut']
+import { useHostRead } from './host.ts'
 
 /** The global quick-capture shortcut. Desktop only. */
-export function useCaptureShortcut() {
-  const host = useHost()
-  return useQuery({
-    queryKey: key,
-    queryFn: () => host.call('capture.shortcut', undefined),
-    enabled: host.offers('capture.shortcut'),
-  })
-}
+export const useCaptureShortcut = () => useHostRead('capture.shortcut', useHost().offers('capture.shortcut'))
 
 /** Sets the shortcut. Null disables it. */
 export function useChooseShortcut() {
@@ -19,6 +11,6 @@ export function useChooseShortcut() {
   const queries = useQueryClient()
   return useMutation({
     mutationFn: (keys: string | null) => host.call('capture.choose', { keys }),
-    onSuccess: (state) => queries.setQueryData(key, state),
+    onSuccess: (state) => queries.setQueryData(['capture.shortcut'], state),
   })
 }

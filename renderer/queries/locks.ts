@@ -1,12 +1,11 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import type { LockSettings } from '../../node-core/contract/desktop/shell-keys.ts'
 import { useHost } from '../app/host-context.tsx'
+import { useReload } from './api.ts'
+import { useHostRead } from './host.ts'
 
 /** Where the desktop node stores its keys. Null while unknown. */
-export function useKeyStorageInfo() {
-  const host = useHost()
-  return useQuery({ queryKey: ['keys-about'], queryFn: () => host.call('keys.about', undefined) })
-}
+export const useKeyStorageInfo = () => useHostRead('keys.about')
 
 /** Changes the passphrase or key store. Omit `current` if the passphrase was generated. */
 export function useMoveKeys() {
@@ -22,7 +21,7 @@ export function useMoveKeys() {
       return await host.call('keys.change-passphrase', { ...current, next: move.next })
     },
     onSettled: async () => {
-      await queries.invalidateQueries({ queryKey: ['keys-about'] })
+      await queries.invalidateQueries({ queryKey: ['keys.about'] })
       await queries.invalidateQueries({ queryKey: ['status'] })
     },
   })
@@ -31,20 +30,20 @@ export function useMoveKeys() {
 /** Confirms the recovery phrase. Avoids `useMutation`, which would cache the phrase. Errors: see `phrase.confirm`. */
 export function useConfirmPhrase(): (phrase: string) => Promise<void> {
   const host = useHost()
-  const queries = useQueryClient()
+  const reload = useReload('account', 'status')
   return async (phrase) => {
     await host.call('phrase.confirm', { phrase })
-    await Promise.all(['account', 'status'].map((key) => queries.invalidateQueries({ queryKey: [key] })))
+    await reload()
   }
 }
 
 /** Stores the root key on the desktop node, without caching the phrase. Errors: see `phrase.keep-root`. */
 export function useStoreRootKey(): (phrase: string) => Promise<void> {
   const host = useHost()
-  const queries = useQueryClient()
+  const reload = useReload('account', 'devices', 'status')
   return async (phrase) => {
     await host.call('phrase.keep-root', { phrase })
-    await Promise.all(['account', 'devices', 'status'].map((key) => queries.invalidateQueries({ queryKey: [key] })))
+    await reload()
   }
 }
 
@@ -52,8 +51,8 @@ export function useStoreRootKey(): (phrase: string) => Promise<void> {
 export function useLockSettings() {
   const host = useHost()
   const queries = useQueryClient()
-  const key = ['lock-settings']
-  const settings = useQuery({ queryKey: key, queryFn: () => host.call('locks.settings', undefined) })
+  const key = ['locks.settings']
+  const settings = useHostRead('locks.settings')
   const change = useMutation({
     mutationFn: (next: LockSettings) => host.call('locks.change', next),
     onMutate: (next) => queries.setQueryData(key, next),

@@ -1,60 +1,32 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useQueryClient } from '@tanstack/react-query'
 import { store } from '../../node-core/contract/api/store.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
+import { useWrite } from './api.ts'
+import { useTask } from './task.ts'
 
-/** State of a maintenance task. `share` is the current step's progress, if known. */
-export type MaintenanceState =
-  | { state: 'none' }
-  | { state: 'running'; share: number | undefined; stop: () => void }
-  | { state: 'done'; found: readonly { where: string; what: string }[] }
-  | { state: 'failed'; error: unknown }
+type Problem = { where: string; what: string }
 
-const none: MaintenanceState = { state: 'none' }
-
-/** Verifies the store or rebuilds derived data. Continues across navigation. */
-export function useMaintenance(kind: 'verify' | 'rebuild'): { currentState: MaintenanceState; start: () => void } {
+/** Verifies the store or rebuilds derived data. `share` is the current step's progress, if known. */
+export function useMaintenance(kind: 'verify' | 'rebuild') {
   const { listen } = useClient()
-  const queries = useQueryClient()
-  const key = ['maintenance', kind]
-  const { data: currentState = none } = useQuery<MaintenanceState>({
-    queryKey: key,
-    queryFn: () => none,
-    enabled: false,
-    initialData: none,
-    gcTime: Number.POSITIVE_INFINITY,
-  })
-  const become = (next: MaintenanceState) => queries.setQueryData<MaintenanceState>(key, next)
-  const run = async () => {
-    const abort = new AbortController()
-    const running = (share?: number) => become({ state: 'running', share, stop: () => abort.abort() })
-    const found: { where: string; what: string }[] = []
-    try {
-      running()
-      for await (const { event, data } of listen(store[`doctor.${kind}`], {}, abort.signal)) {
-        if (event === 'progress') running(data.total ? data.done / data.total : undefined)
+  const task = useTask<{ share: number | undefined }, { found: readonly Problem[] }>(kind)
+  const start = (): void =>
+    task.start(async (signal, report) => {
+      const found: Problem[] = []
+      report({ share: undefined })
+      for await (const { event, data } of listen(store[`doctor.${kind}`], {}, signal)) {
+        if (event === 'progress') report({ share: data.total ? data.done / data.total : undefined })
         else if (event === 'problem') found.push(data)
-        else return void become({ state: 'done', found })
+        else return { found }
       }
       throw new VivimError('unavailable')
-    } catch (error) {
-      become(abort.signal.aborted ? none : { state: 'failed', error })
-    }
-  }
-  return {
-    currentState,
-    start() {
-      if (currentState.state !== 'running') void run()
-    },
-  }
+    })
+  return { ...task, start }
 }
 
 /** Corrects future timestamps caused by a wrong system clock. */
 export function useRedate() {
-  const { call } = useClient()
   const queries = useQueryClient()
-  return useMutation({
-    mutationFn: () => call(store['doctor.redate'], {}),
-    onSuccess: () => queries.invalidateQueries(),
-  })
+  return useWrite(store['doctor.redate'], { onSuccess: () => queries.invalidateQueries() })
 }

@@ -1,13 +1,12 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { useHost } from '../app/host-context.tsx'
+import { useReload } from './api.ts'
 
 /** Toggles LAN access on desktop. This restarts the node and ends open pairings. */
 export function useChangeNetwork() {
   const host = useHost()
-  const queries = useQueryClient()
   return useMutation({
     mutationFn: async (open: boolean) => (await host.call('network.set', { open })).done,
-    onSuccess: () =>
-      Promise.all([queries.invalidateQueries({ queryKey: ['pairings'] }), queries.invalidateQueries({ queryKey: ['status'] })]),
+    onSuccess: useReload('pairings', 'status'),
   })
 }

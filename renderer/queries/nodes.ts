@@ -1,25 +1,16 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { nodes, type OtherNode, type RevokedChanges } from '../../node-core/contract/api/nodes.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems } from './api.ts'
+import { useItems, useReload, useWrite } from './api.ts'
 
 export type { OtherNode }
-
-const key = ['nodes']
 
 /** Nodes that this one syncs with. */
 export const useOtherNodes = () => useItems(nodes['nodes.list'], { watch: true })
 
-export function useChangeNode() {
-  const { call } = useClient()
-  const queries = useQueryClient()
-  const onSettled = () => queries.invalidateQueries({ queryKey: key })
-  const sync = useMutation({ mutationFn: (node: string) => call(nodes['nodes.sync'], { node }), onSettled })
-  const remove = useMutation({ mutationFn: (node: string) => call(nodes['nodes.remove'], { node }), onSettled })
-  return { sync, remove }
-}
+export const useSyncNode = () => useWrite(nodes['nodes.sync'], { onSettled: useReload('nodes') })
+export const useRemoveNode = () => useWrite(nodes['nodes.remove'], { onSettled: useReload('nodes') })
 
 /** A request to pair with another node. */
 export interface NodeRequest {
@@ -45,7 +36,7 @@ export type AddNodeState =
 /** Runs the add-node flow. Unmounting aborts it. */
 export function useAddNode() {
   const { listen } = useClient()
-  const queries = useQueryClient()
+  const reload = useReload('nodes')
   const [adding, setAdding] = useState<AddNodeState>({ step: 'form' })
   const stop = useRef<AbortController>(undefined)
   useEffect(() => () => stop.current?.abort(), [])
@@ -60,7 +51,7 @@ export function useAddNode() {
       for await (const { event, data } of listen(nodes['nodes.add'], request, signal)) {
         if (event === 'done') {
           setAdding({ step: 'done', node: data })
-          await queries.invalidateQueries({ queryKey: key })
+          await reload()
           return
         }
         if (event === 'confirm') {

@@ -1,9 +1,9 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { auth } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import type { Capability, Output, SessionId } from '../../node-core/contract/method.ts'
+import type { Output, SessionId } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useRead } from './api.ts'
+import { useRead, useWrite } from './api.ts'
 
 type SessionList = Output<(typeof auth)['sessions.list']>
 export type SessionEntry = SessionList['items'][number]
@@ -32,12 +32,5 @@ export function useEndSessions() {
   })
 }
 
-/** Creates a sign-in link, as a path and fragment relative to the node's address. */
-export function useCreateLink() {
-  const { call } = useClient()
-  return useMutation({
-    mutationFn: (capabilities: Capability[]) => call(auth['links.create'], { capabilities }),
-    // The link is a credential, so do not cache it after the dialog closes.
-    gcTime: 0,
-  })
-}
+/** Creates a sign-in link, relative to the node's address. It is a credential, so it is not cached after the dialog closes. */
+export const useCreateLink = () => useWrite(auth['links.create'], { gcTime: 0 })

@@ -23,9 +23,10 @@ const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
   network: ['network', 'delivery', 'shares'],
 }
 const listed = new Set(Object.values(socialTopics).flat())
-const nodeResources = new Set(
-  'account assistant backups devices facets nodes pairings sessions status storage tokens watched-folders'.split(' '),
-)
+const nodeResources = new Set([
+  ...Object.values(logTopics).flat(),
+  ...'agents assistant backups first-run nodes pairings sessions tokens watched-folders'.split(' '),
+])
 /** An import emits many events per second, so log changes are collected for longer. */
 const delaysMs = { log: 1000, social: 100 }
 

@@ -13,6 +13,8 @@ const page = await createServer({
     // Rewrite the origin, because the node rejects cross-origin requests.
     proxy: {
       '/api': { target: `http://127.0.0.1:${port}`, changeOrigin: true, headers: { origin: `http://127.0.0.1:${port}` } },
+      // The build copies this page. Here the original answers for both addresses.
+      '/artifact-live.html': { bypass: () => '/artifact-still.html' },
     },
   },
 })

@@ -15,7 +15,6 @@ const scriptIn = (name: string): string => {
 
 it('allows an embedded frame’s inline script by its exact hash in the Content-Security-Policy', () => {
   expect(scriptIn('artifact-still.html')).toBe(artifactScript)
-  expect(scriptIn('artifact-live.html')).toBe(artifactScript)
   expect(scriptIn('artifact-check.html')).toBe(checkScript)
   expect(pageHeadersOf('/artifact-still.html')['content-security-policy']).toContain(`script-src '${artifactScript}';`)
 })

@@ -23,7 +23,7 @@ export const pagePolicy = [
   "frame-ancestors 'none'",
 ].join('; ')
 
-/** sha256 of the one script in `renderer/public/artifact-still.html` and `artifact-live.html`; a test compares. */
+/** sha256 of the one script in `renderer/public/artifact-still.html`, which the build copies to `artifact-live.html`; a test compares. */
 export const artifactScript = 'sha256-OpHr0SMpFqqIb+t+C/2oThDb46+eqoDXGRPLB+Nm+4E='
 /** sha256 of the one script in `renderer/public/artifact-check.html`; a test compares. */
 export const checkScript = 'sha256-zDzVZ3r6BP0NeuDyQ2LhNg3cpgTtqJIQAJGgq4CYyf0='

@@ -1,11 +1,10 @@
-import { useMutation } from '@tanstack/react-query'
 import { Link } from 'wouter'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { reconcile } from '../../../node-core/contract/api/social/reconcile.ts'
 import { Button } from '../../components/button.tsx'
 import { Notice } from '../../components/notice.tsx'
+import { useWrite } from '../../queries/api.ts'
 import { useRead } from '../../queries/social.ts'
-import { useClient } from '../client-context.tsx'
 import { useText } from '../language/language.tsx'
 import css from './new-devices.module.css'
 
@@ -14,8 +13,7 @@ export default function DeliveryWarnings() {
   const text = useText()
   const clock = useRead(delivery['delivery.status'], {}).data?.clock
   const [group] = useRead(reconcile['reconcile.status'], {}).data?.held ?? []
-  const { call } = useClient()
-  const resume = useMutation({ mutationFn: (id: string) => call(reconcile['reconcile.resume'], { group: id }) })
+  const resume = useWrite(reconcile['reconcile.resume'])
   if (!clock && !group) return null
   const minutes = Math.round(Math.abs(clock?.aheadMs ?? 0) / 60_000)
   return (
@@ -27,7 +25,7 @@ export default function DeliveryWarnings() {
             <p>{text('repair.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>
             <div className={css.actions}>
               <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('repair.held.check')}</Link>
-              <Button kind="quiet" onClick={() => resume.mutate(group.id)}>
+              <Button kind="quiet" onClick={() => resume.mutate({ group: group.id })}>
                 {text('repair.held.resume')}
               </Button>
             </div>

@@ -7,6 +7,7 @@ import { type Note, type Target, useNoteSaved, useWriteNote } from '../../querie
 import { Button } from '../button.tsx'
 import { errorText } from '../notice.tsx'
 import type { TextHandle } from '../text-editor/text-editor.tsx'
+import { handleSubmit } from './handle-submit.ts'
 import css from './note-editor.module.css'
 
 const editor = lazyComponent(() => import('../text-editor/text-editor.tsx'))
@@ -83,14 +84,7 @@ export function NoteEditor({ target, note: given, label, focusKey, conversation,
     close()
   }
   return (
-    <form
-      ref={form}
-      className={css.editor}
-      onSubmit={(event) => {
-        event.preventDefault()
-        save()
-      }}
-    >
+    <form ref={form} className={css.editor} onSubmit={handleSubmit(save)}>
       <editor.Part
         meanwhile={<div className={css.waiting}>{note?.text}</div>}
         handle={handle}

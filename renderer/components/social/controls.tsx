@@ -7,6 +7,7 @@ import type { Client } from '../../client.ts'
 import { type Action, type Pages, useAction } from '../../queries/social.ts'
 import { Button, type ButtonProps, IconButton } from '../button.tsx'
 import fields from '../forms/fields.module.css'
+import { handleSubmit } from '../forms/handle-submit.ts'
 import { Loading } from '../loading.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import { Confirm } from '../overlays/confirm.tsx'
@@ -129,13 +130,7 @@ export function Form({ submit, action, children, keep }: FormProps) {
     })
   }
   return (
-    <form
-      className={css.stack}
-      onSubmit={(event) => {
-        event.preventDefault()
-        send(event.currentTarget)
-      }}
-    >
+    <form className={css.stack} onSubmit={handleSubmit((event) => send(event.currentTarget))}>
       {children}
       {error && <ErrorNotice error={error} />}
       <div className={css.row}>

@@ -1,9 +1,10 @@
 /** For a deletion prompt: the shares that would outlive these conversations, with a button that revokes them. */
 // biome-ignore lint/style/noRestrictedImports: the method is loaded on demand.
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQuery } from '@tanstack/react-query'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useReload } from '../../queries/api.ts'
 import { Button } from '../button.tsx'
 import { ErrorNotice } from '../notice.tsx'
 
@@ -13,7 +14,6 @@ const methods = async () => (await import('../../../node-core/contract/api/socia
 export function LiveShares({ conversations }: { conversations: ConversationId[] }) {
   const text = useText()
   const { call } = useClient()
-  const queries = useQueryClient()
   const { data, error } = useQuery({
     queryKey: ['shares', 'of-conversations', conversations],
     queryFn: async ({ signal }) => call((await methods())['shares.of-conversations'], { conversations }, signal),
@@ -24,7 +24,7 @@ export function LiveShares({ conversations }: { conversations: ConversationId[] 
     async mutationFn() {
       for (const { id } of live) await call((await methods())['shares.revoke'], { share: id })
     },
-    onSettled: () => queries.invalidateQueries({ queryKey: ['shares'] }),
+    onSettled: useReload('shares'),
   })
   if (error) return <ErrorNotice error={error} />
   if (live.length === 0) return revoke.isSuccess && <p role="status">{text('redaction.revoked')}</p>

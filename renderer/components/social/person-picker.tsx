@@ -7,6 +7,7 @@ import { useContacts } from '../../queries/contacts.ts'
 import { useAction } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import fields from '../forms/fields.module.css'
+import { handleSubmit } from '../forms/handle-submit.ts'
 import { ErrorNotice, ErrorSubject } from '../notice.tsx'
 import menu from '../overlays/menu.module.css'
 import { Avatar, PersonNames } from './person.tsx'
@@ -46,11 +47,10 @@ export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
   return (
     <form
       className={css.label}
-      onSubmit={(event) => {
-        event.preventDefault()
+      onSubmit={handleSubmit((event) => {
         event.stopPropagation()
         if (typed && !isPending) choose()
-      }}
+      })}
     >
       <label htmlFor={id} className="visually-hidden">
         {text('social.who')}

@@ -37,11 +37,7 @@ export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () 
           indexable: data.has('indexable'),
         })
         const file = data.get('avatar')
-        if (file instanceof File && file.size > 0)
-          await upload(people['profile.set-avatar'], {}, await toAvatar(file), {
-            signal: new AbortController().signal,
-            onSent() {},
-          })
+        if (file instanceof File && file.size > 0) await upload(people['profile.set-avatar'], {}, await toAvatar(file))
         saved?.()
       }}
     >

@@ -119,7 +119,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           )}
           {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
         </div>
-        <div className={own.side}>
+        <div className={`${css.stack} ${own.side}`}>
           {preview.error && <ErrorNotice error={preview.error} />}
           {needsPreview && <Preview preview={shown} source={source} change={change} />}
           {involved.length > 0 && (

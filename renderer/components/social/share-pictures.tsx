@@ -19,10 +19,8 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
   const { upload } = useClient()
   const input = useRef<HTMLInputElement>(null)
   const add = useMutation({
-    async mutationFn(files: File[]): Promise<Picture[]> {
-      const progress = { signal: new AbortController().signal, onSent() {} }
-      return await Promise.all(files.map((file) => upload(shares['shares.add-picture'], {}, file, progress)))
-    },
+    mutationFn: (files: File[]): Promise<Picture[]> =>
+      Promise.all(files.map((file) => upload(shares['shares.add-picture'], {}, file))),
     onSuccess: (added) =>
       change([...pictures, ...added].filter((one, at, all) => all.findIndex(({ blob }) => blob === one.blob) === at)),
   })

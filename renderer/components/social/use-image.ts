@@ -1,6 +1,6 @@
 // biome-ignore lint/style/noRestrictedImports: loads a blob from any source.
 import { useQuery } from '@tanstack/react-query'
-import { useEffect, useState } from 'react'
+import { useObjectUrl } from '../hooks/use-object-url.ts'
 
 /** Loads an image into an object URL. The fixed raster type keeps a disguised SVG or page from running when it is opened. */
 export function useImage(key: readonly unknown[], load: (() => Promise<Blob>) | undefined): string | undefined {
@@ -11,15 +11,5 @@ export function useImage(key: readonly unknown[], load: (() => Promise<Blob>) | 
     gcTime: 30_000,
     retry: false,
   })
-  const [url, setUrl] = useState<string>()
-  useEffect(() => {
-    if (!data) return
-    const created = URL.createObjectURL(new Blob([data], { type: 'image/png' }))
-    setUrl(created)
-    return () => {
-      URL.revokeObjectURL(created)
-      setUrl(undefined)
-    }
-  }, [data])
-  return url
+  return useObjectUrl(data, 'image/png')
 }

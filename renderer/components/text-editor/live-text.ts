@@ -10,6 +10,7 @@ import { splitTextUpdate } from '../../../node-core/text/split.ts'
 import { textName } from '../../../node-core/text/update.ts'
 import { fromBase64url, toBase64url } from '../../base64url.ts'
 import type { Client } from '../../client.ts'
+import { pause } from '../../waiting.ts'
 
 type NoteStreamEvent = Output<(typeof liveNotes)['notes.follow']>
 /** Another editor's presence. */
@@ -70,7 +71,8 @@ export async function openLiveText(
     turned.resolve()
     turned = Promise.withResolvers()
   }
-  let wake = (): void => {}
+  /** Aborted to skip the wait before the next stream. */
+  let waiting = new AbortController()
 
   const become = (link = state.link): void => {
     state = { link, others: [...others.values()] }
@@ -177,12 +179,9 @@ export async function openLiveText(
       turn()
       if (stopping.signal.aborted) return
       become('away')
-      await new Promise<void>((resolve) => {
-        wake = resolve
-        setTimeout(resolve, backoff(retryDelays, failures))
-        network.addEventListener('online', () => resolve(), { once: true, signal: stopping.signal })
-        stopping.signal.addEventListener('abort', () => resolve(), { once: true })
-      })
+      waiting = new AbortController()
+      const skip = AbortSignal.any([waiting.signal, stopping.signal])
+      await pause(backoff(retryDelays, failures), skip, { events: network, type: 'online' })
     }
   }
   // A dropped connection can take minutes to time out.
@@ -233,7 +232,7 @@ export async function openLiveText(
         if (peer !== open) continue
         const next = turned.promise
         stream.abort()
-        wake()
+        waiting.abort()
         await next
       }
     }

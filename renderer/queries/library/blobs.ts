@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
-import { useEffect, useState } from 'react'
 import { type inertTypes, store } from '../../../node-core/contract/api/store.ts'
 import type { BlobId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { useObjectUrl } from '../../components/hooks/use-object-url.ts'
 
 /** A media type that is safe to show: none of them runs scripts. */
 export type InertType = (typeof inertTypes)[number]
@@ -20,21 +20,11 @@ export function useBlobUrl(blob: BlobId | undefined, type: InertType | undefined
     queryKey: ['blobs', blob, type],
     queryFn: async ({ signal }) => {
       const response = await download(store['blobs.get'], { blob: blob as BlobId, ...(type && { type }) }, signal)
-      return new Blob([await response.arrayBuffer()], { type: type ?? 'application/octet-stream' })
+      return new Blob([await response.arrayBuffer()])
     },
     enabled: wanted && blob !== undefined && type !== undefined,
     gcTime: cacheTimeMs,
     staleTime: Number.POSITIVE_INFINITY,
   })
-  const [address, setAddress] = useState<string>()
-  useEffect(() => {
-    if (!query.data) return
-    const made = URL.createObjectURL(query.data)
-    setAddress(made)
-    return () => {
-      URL.revokeObjectURL(made)
-      setAddress(undefined)
-    }
-  }, [query.data])
-  return { ...query, address }
+  return { ...query, address: useObjectUrl(query.data, type ?? 'application/octet-stream') }
 }

@@ -1,8 +1,9 @@
-import { useInfiniteQuery, useMutation, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
-import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
+import type { ConversationId, MessageId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { usePages, useReload } from '../api.ts'
 import { serialScope } from './conversations.ts'
 
 export type Conversation = Output<(typeof conversations)['conversations.get']>
@@ -50,30 +51,18 @@ export function useEditConversation(conversation: ConversationId) {
 export function useDeleteConversation(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
+  const reload = useReload('conversations', 'facets', 'search', 'status')
   return useMutation({
     scope: serialScope,
     mutationFn: () => call(conversations['conversations.delete'], { conversation }),
     onSuccess: () => {
       for (const resource of ['conversations', 'units', 'notes', 'tags', 'search'])
-        queries.removeQueries({ queryKey: [resource], predicate: ({ queryKey }) => queryKey.includes(conversation) })
-      for (const resource of ['conversations', 'facets', 'search', 'status'])
-        void queries.invalidateQueries({ queryKey: [resource] })
+        queries.removeQueries({ queryKey: [resource], predicate: ({ queryHash }) => queryHash.includes(conversation) })
+      void reload()
     },
   })
 }
 
 /** The questions and headings of one path. */
-export function useOutline(conversation: ConversationId, leaf: MessageId | undefined) {
-  const { call } = useClient()
-  return useInfiniteQuery({
-    queryKey: ['conversations', 'outline', conversation, leaf ?? null],
-    queryFn: ({ pageParam, signal }) =>
-      call(
-        conversations['conversations.outline'],
-        { conversation, ...(leaf ? { leaf } : {}), ...(pageParam ? { cursor: pageParam } : {}) },
-        signal,
-      ),
-    initialPageParam: undefined as Cursor | undefined,
-    getNextPageParam: ({ next }) => next ?? undefined,
-  })
-}
+export const useOutline = (conversation: ConversationId, leaf: MessageId | undefined) =>
+  usePages(conversations['conversations.outline'], { conversation, leaf })

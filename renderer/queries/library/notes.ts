@@ -1,18 +1,13 @@
-import { useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useMemo, useRef } from 'react'
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useRef } from 'react'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
-import {
-  type ConversationId,
-  type Cursor,
-  type MessageId,
-  type NoteId,
-  toBase32,
-  type UnitId,
-} from '../../../node-core/contract/ids.ts'
+import { type ConversationId, type MessageId, type NoteId, toBase32, type UnitId } from '../../../node-core/contract/ids.ts'
 import type { Input, Output } from '../../../node-core/contract/method.ts'
+import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useRandom } from '../../app/random-context.tsx'
+import { usePages } from '../api.ts'
 
 export type Note = Output<(typeof notes)['notes.get']>
 /** Anything that can have notes and tags. */
@@ -25,32 +20,12 @@ export function useNotes(conversation: ConversationId) {
   const { call } = useClient()
   return useQuery({
     queryKey: keyOf(conversation),
-    queryFn: async ({ signal }) => {
-      const all: Note[] = []
-      let cursor: Cursor | null = null
-      do {
-        const more: { cursor?: Cursor } = cursor ? { cursor } : {}
-        const page = await call(notes['notes.list'], { target: conversation, limit: 200, ...more }, signal)
-        all.push(...page.items)
-        cursor = page.next
-      } while (cursor)
-      return all
-    },
+    queryFn: ({ signal }) => listAll(call, notes['notes.list'], { target: conversation, limit: 200 }, signal),
   })
 }
 
 /** All notes, paginated, most recently changed first. */
-export function useAllNotes() {
-  const { call } = useClient()
-  const query = useInfiniteQuery({
-    queryKey: ['notes', 'all'],
-    queryFn: ({ signal, pageParam }) => call(notes['notes.list'], pageParam ? { cursor: pageParam } : {}, signal),
-    initialPageParam: null as Cursor | null,
-    getNextPageParam: ({ next }) => next,
-  })
-  const items = useMemo(() => query.data?.pages.flatMap((page) => page.items), [query.data])
-  return { ...query, items }
-}
+export const useAllNotes = () => usePages(notes['notes.list'], {})
 
 /**
  * Creates or updates a note. Updates send the base revision so concurrent edits merge. `conversation` selects the cached

@@ -44,7 +44,7 @@ export function useSample(): Sample {
       try {
         const { sampleNotes } = await import('../../../resources/sample/index.ts')
         for (const id of sampleNotes) await call(notes['notes.delete'], { note: noteId.parse(id) }).catch(unlessGone)
-        await undo.mutateAsync(run.id).catch(() => {})
+        await undo.mutateAsync({ import: run.id }).catch(() => {})
       } finally {
         setLoading(false)
       }

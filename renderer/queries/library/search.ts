@@ -1,9 +1,10 @@
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
+import { useInfiniteQuery } from '@tanstack/react-query'
 import type { z } from 'zod'
 import { search } from '../../../node-core/contract/api/library/search.ts'
 import type { Cursor } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { useRead } from '../api.ts'
 
 const find = search['search.find']
 type SearchPage = Output<typeof find>
@@ -32,11 +33,5 @@ export function useHits(input: SearchInput, limit: number) {
 }
 
 /** The number of matches. */
-export function useHitCount(input: SearchInput, wanted: boolean) {
-  const { call } = useClient()
-  return useQuery({
-    queryKey: ['search', 'count', input],
-    queryFn: async ({ signal }) => (await call(find, { ...input, limit: 1 }, signal)).total,
-    enabled: wanted,
-  })
-}
+export const useHitCount = (input: SearchInput, wanted: boolean) =>
+  useRead(find, { ...input, limit: 1 }, { enabled: wanted }).data?.total

@@ -1,8 +1,10 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
-import type { ConversationId, Cursor } from '../../../node-core/contract/ids.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
+import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
+import { useReload } from '../api.ts'
 import { useFacets } from './facets.ts'
 import type { Target } from './notes.ts'
 
@@ -15,17 +17,7 @@ export function useTags(conversation: ConversationId) {
   const { call } = useClient()
   return useQuery({
     queryKey: keyOf(conversation),
-    queryFn: async ({ signal }) => {
-      const all: Tag[] = []
-      let cursor: Cursor | null = null
-      do {
-        const more: { cursor?: Cursor } = cursor ? { cursor } : {}
-        const page = await call(notes['tags.list'], { target: conversation, within: true, limit: 200, ...more }, signal)
-        all.push(...page.items)
-        cursor = page.next
-      } while (cursor)
-      return all
-    },
+    queryFn: ({ signal }) => listAll(call, notes['tags.list'], { target: conversation, within: true, limit: 200 }, signal),
   })
 }
 
@@ -36,6 +28,7 @@ export const useTagNames = () => ({ data: useFacets().data?.tags.map(({ value })
 export function useSetTag(conversation: ConversationId) {
   const { call } = useClient()
   const queries = useQueryClient()
+  const reload = useReload('tags', 'facets', 'conversations')
   const key = keyOf(conversation)
   return useMutation({
     mutationFn: async ({ targets, tag, on }: { targets: readonly Target[]; tag: string; on: boolean }) => {
@@ -50,8 +43,6 @@ export function useSetTag(conversation: ConversationId) {
       return { before }
     },
     onError: (_error, _change, context) => queries.setQueryData(key, context?.before),
-    onSettled: () => {
-      for (const resource of ['tags', 'facets', 'conversations']) void queries.invalidateQueries({ queryKey: [resource] })
-    },
+    onSettled: () => void reload(),
   })
 }

@@ -1,4 +1,4 @@
-import { type FormEvent, type KeyboardEvent, useEffect, useId, useRef } from 'react'
+import { type KeyboardEvent, useEffect, useId, useRef } from 'react'
 import { useIntl } from 'react-intl'
 import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../node-core/contract/api/library/snippets.ts'
 import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
@@ -9,6 +9,7 @@ import { useRandom } from '../../app/random-context.tsx'
 import { isMac } from '../../app/shell/shell.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { useCapture } from '../../queries/library/snippets.ts'
@@ -44,8 +45,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
     key = undefined
     set(value)
   }
-  const keep = (event?: FormEvent) => {
-    event?.preventDefault()
+  const keep = () => {
     if (empty || long || busy) return
     key ??= toBase32(random(16))
     const sent = key
@@ -73,7 +73,7 @@ export function SnippetForm({ kept, close }: { kept: (id: ConversationId) => voi
     }
   }
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={keep} onKeyDown={onKeyDown}>
+    <form className={`${fields.form} ${css.form}`} onSubmit={handleSubmit(keep)} onKeyDown={onKeyDown}>
       <label htmlFor={field} className="visually-hidden">
         {text('capture.text')}
       </label>

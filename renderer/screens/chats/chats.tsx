@@ -1,11 +1,8 @@
-/** The Messages screen: the list of chats beside the open one. On a phone, one of the two. */
-import { useMutation } from '@tanstack/react-query'
 import { SquarePen } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link, useLocation, useSearch } from 'wouter'
 import { type Chat, chats } from '../../../node-core/contract/api/social/chats.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useNow } from '../../app/clock.tsx'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -16,6 +13,7 @@ import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { canPush } from '../../offline/push.ts'
+import { useWrite } from '../../queries/api.ts'
 import { type Pages, usePages, useProfile } from '../../queries/social.ts'
 import { ChatAvatar } from './avatar.tsx'
 import css from './chats.module.css'
@@ -80,13 +78,11 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
 }
 
 function OpenDirect({ who }: { who: string }) {
-  const { call } = useClient()
   const [, navigate] = useLocation()
-  const { mutate, error } = useMutation({
-    mutationFn: (person: string) => call(chats['chats.open'], { who: person }),
+  const { mutate, error } = useWrite(chats['chats.open'], {
     onSuccess: ({ id }) => navigate(`/messages/${id}`, { replace: true }),
   })
-  useEffect(() => mutate(who), [mutate, who])
+  useEffect(() => mutate({ who }), [mutate, who])
   return <Pending error={error} />
 }
 

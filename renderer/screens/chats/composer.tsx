@@ -61,10 +61,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
       const uploaded = []
       for (const file of message.files) {
         if (file.size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
-        const { blob, mime } = await upload(chats['chats.upload'], {}, file, {
-          signal: new AbortController().signal,
-          onSent() {},
-        })
+        const { blob, mime } = await upload(chats['chats.upload'], {}, file)
         uploaded.push({ blob, name: file.name.slice(-200), mime: mime.startsWith('image/') ? mime : file.type || mime })
       }
       await call(chats['chats.send'], { chat, text: message.text, files: uploaded, replyTo: message.composing?.message.id })

@@ -8,6 +8,7 @@ import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
 import own from '../../components/social/post.module.css'
@@ -134,15 +135,14 @@ function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent: 
   return (
     <form
       className={css.composer}
-      onSubmit={(event) => {
-        event.preventDefault()
+      onSubmit={handleSubmit(() => {
         if (isPending || !draft.trim()) return
         mutate(async (call) => {
           const reply = await call(feed['feed.reply'], { id, text: draft })
           setDraft('')
           sent(reply.id)
         })
-      }}
+      })}
     >
       <div className={css.inline}>
         <textarea

@@ -10,6 +10,7 @@ import type { Session } from '../../app/session/session.ts'
 import { requestJson } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Gate } from './gate.tsx'
 import css from './hosted-entry.module.css'
@@ -172,10 +173,9 @@ function Step(props: {
       <p>{props.lead}</p>
       <form
         className={css.form}
-        onSubmit={(event) => {
-          event.preventDefault()
+        onSubmit={handleSubmit((event) => {
           if (!busy) send(event.currentTarget)
-        }}
+        })}
       >
         {props.children}
         {isVivimError(error, 'not-found') ? (

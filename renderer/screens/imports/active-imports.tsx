@@ -88,7 +88,7 @@ export function RunningImport({ run, followed = true }: { run: ImportRun; follow
   const part = progress?.totalBytes ? Math.min(1, progress.bytes / progress.totalBytes) : undefined
   const facts = useFacts(phase, progress)
   return (
-    <Item name={run.name} cancel={() => cancel.mutate(run.id)} stopping={cancel.isPending} facts={facts}>
+    <Item name={run.name} cancel={() => cancel.mutate({ import: run.id })} stopping={cancel.isPending} facts={facts}>
       <Progress label={text('imports.progress', { name: run.name })} part={phase === 'waiting' ? 0 : part} />
       <p className="visually-hidden" role="status">
         {milestone(phase, part, text)}

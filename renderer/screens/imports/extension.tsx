@@ -1,15 +1,13 @@
-/** Offers the browser extension, and confirms its pairing. */
-import { useMutation } from '@tanstack/react-query'
 import { Link } from 'wouter'
 import { extensionPairing } from '../../../node-core/contract/api/library/capture.ts'
 import { extensionKeyPattern, pairingCodeOf } from '../../../node-core/contract/capture.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { CodeLine } from '../../components/command.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Page as Frame } from '../../components/page.tsx'
 import { Actions, HelpText, Page, PageSection } from '../../components/parts.tsx'
+import { useWrite } from '../../queries/api.ts'
 import { useStatus } from '../../queries/status.ts'
 
 export default function Extension({ pairing }: { pairing: string | undefined }) {
@@ -25,10 +23,7 @@ export default function Extension({ pairing }: { pairing: string | undefined }) 
 
 function Confirmation({ pairing }: { pairing: string }) {
   const text = useText()
-  const { call } = useClient()
-  const pair = useMutation({
-    mutationFn: () => call(extensionPairing['tokens.pair'], { name: text('extension.title'), key: pairing }),
-  })
+  const pair = useWrite(extensionPairing['tokens.pair'])
   return (
     <PageSection title={text('extension.confirm')}>
       {pair.isSuccess ? (
@@ -40,7 +35,11 @@ function Confirmation({ pairing }: { pairing: string }) {
           <p>{text('extension.confirm.text')}</p>
           <CodeLine line={pairingCodeOf(pairing)} />
           <Actions>
-            <Button kind="primary" disabled={pair.isPending} onClick={() => pair.mutate()}>
+            <Button
+              kind="primary"
+              disabled={pair.isPending}
+              onClick={() => pair.mutate({ name: text('extension.title'), key: pairing })}
+            >
               {text('extension.allow')}
             </Button>
           </Actions>

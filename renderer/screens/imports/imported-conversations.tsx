@@ -12,7 +12,7 @@ import css from './report.module.css'
 export function ImportedConversations({ import: id }: { import: ImportId }) {
   const text = useText()
   const intl = useIntl()
-  const { items, hasNextPage, fetchNextPage, isFetchingNextPage } = useImportedConversations(id, true)
+  const { items, more, loadingMore } = useImportedConversations(id)
   const dateOf = (time: number | null) => time !== null && intl.formatDate(time, { dateStyle: 'medium' })
   if (!items || items.length === 0) return null
   return (
@@ -33,8 +33,8 @@ export function ImportedConversations({ import: id }: { import: ImportId }) {
           </li>
         ))}
       </ul>
-      {hasNextPage && (
-        <Button disabled={isFetchingNextPage} onClick={() => void fetchNextPage()}>
+      {more && (
+        <Button disabled={loadingMore} onClick={more}>
           {text('imports.more')}
         </Button>
       )}

@@ -1,8 +1,9 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { FolderField } from '../../components/forms/folder-field.tsx'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import type { useWatch } from '../../queries/library/watching.ts'
 import css from './watched-folders.module.css'
 
@@ -13,10 +14,9 @@ export function OtherFolder({ watch }: { watch: ReturnType<typeof useWatch> }) {
   const [path, setPath] = useState('')
   const [kind, setKind] = useState<'sessions' | 'exports'>('sessions')
   const [given, setGiven] = useState(false)
-  const save = (event: FormEvent) => {
-    event.preventDefault()
+  const save = handleSubmit(() => {
     if (path.trim() !== '') watch.mutate({ path: path.trim(), kind, given }, { onSuccess: () => setPath('') })
-  }
+  })
   return (
     <details className={css.other}>
       <summary>{text('imports.watch.other')}</summary>

@@ -11,7 +11,7 @@ import css from './past-imports.module.css'
 /** Finished imports, newest first, linked to their reports. */
 export function PastImports() {
   const text = useText()
-  const { runs, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useImports()
+  const { runs, error, refetch, more, loadingMore } = useImports()
   if (error) return <ErrorNotice error={error} again={() => void refetch()} />
   const past = runs?.filter((run) => !isInProgress(run)) ?? []
   if (past.length === 0) return null
@@ -23,8 +23,8 @@ export function PastImports() {
           <PastImport key={run.id} run={run} />
         ))}
       </ul>
-      {hasNextPage && (
-        <Button disabled={isFetchingNextPage} onClick={() => void fetchNextPage()}>
+      {more && (
+        <Button disabled={loadingMore} onClick={more}>
           {text('imports.more')}
         </Button>
       )}

@@ -17,8 +17,7 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   const client = useClient()
   const [pasted, setPasted] = useState(initial)
   const save = useMutation({
-    mutationFn: () =>
-      client.upload(capture['captures.paste'], {}, new Blob([pasted]), { signal: new AbortController().signal, onSent() {} }),
+    mutationFn: () => client.upload(capture['captures.paste'], {}, new Blob([pasted])),
     onSuccess: () => setPasted(''),
   })
   return (

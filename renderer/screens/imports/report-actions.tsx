@@ -23,7 +23,7 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
   return (
     <div className={css.actions}>
       {stopped && (
-        <Button kind="primary" disabled={resume.isPending} onClick={() => resume.mutate(run.id)}>
+        <Button kind="primary" disabled={resume.isPending} onClick={() => resume.mutate({ import: run.id })}>
           {text('imports.resume')}
         </Button>
       )}
@@ -43,7 +43,7 @@ export function ReportActions({ run, report }: { run: ImportRun; report: ImportR
           action={text('imports.undo')}
           danger
           busy={undo.isPending}
-          confirm={() => undo.mutate(run.id, { onSuccess: close })}
+          confirm={() => undo.mutate({ import: run.id }, { onSuccess: close })}
           close={close}
         >
           <ul className={css.undo}>

@@ -48,7 +48,7 @@ export function WatchedFolders() {
               key={folder.path}
               folder={folder}
               name={nameOf(folder)}
-              stop={() => unwatch.mutate(folder.path)}
+              stop={() => unwatch.mutate({ path: folder.path })}
               busy={unwatch.isPending}
             />
           ))}

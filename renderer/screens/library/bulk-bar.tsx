@@ -1,4 +1,4 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
@@ -9,9 +9,11 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { LiveShares } from '../../components/social/live-shares.tsx'
+import { useReload } from '../../queries/api.ts'
 import type { Entry } from './entries.ts'
 import css from './library.module.css'
 import { forgetOpened } from './recent.ts'
@@ -28,7 +30,7 @@ interface BulkBarProps {
 export default function BulkBar({ selected, open, deselect, selectAll, done }: BulkBarProps) {
   const text = useText()
   const { call } = useClient()
-  const queries = useQueryClient()
+  const reload = useReload('tags', 'facets', 'conversations')
   const [, go] = useLocation()
   const [tag, setTag] = useState('')
   const [confirming, setConfirming] = useState(false)
@@ -40,9 +42,7 @@ export default function BulkBar({ selected, open, deselect, selectAll, done }: B
       }
     },
     onSuccess: done,
-    onSettled: () => {
-      for (const resource of ['tags', 'facets', 'conversations']) void queries.invalidateQueries({ queryKey: [resource] })
-    },
+    onSettled: () => void reload(),
   })
   const remove = async (conversation: ConversationId) => {
     await call(conversations['conversations.delete'], { conversation })
@@ -58,12 +58,7 @@ export default function BulkBar({ selected, open, deselect, selectAll, done }: B
       <Button kind="quiet" disabled={isPending} onClick={selectAll}>
         {text('library.bulk.all')}
       </Button>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault()
-          mutate((target) => call(notes['tags.add'], { target, tag: tag.trim() }))
-        }}
-      >
+      <form onSubmit={handleSubmit(() => mutate((target) => call(notes['tags.add'], { target, tag: tag.trim() })))}>
         <input
           className={fields.field}
           dir="auto"

@@ -35,7 +35,8 @@ export function Library({ conversation }: { conversation?: string | undefined })
   const text = useText()
   const [{ welcomed }, prefer] = usePreference()
   const { data: status, isPending: statusPending } = useStatus()
-  const { runs: imports, isPending: importsPending } = useImports()
+  const { runs: imports, error: importsError } = useImports()
+  const importsPending = !imports && !importsError
   const address = conversationId.safeParse(conversation)
   const open = address.success ? address.data : undefined
   useEffect(() => {

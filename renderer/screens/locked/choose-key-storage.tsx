@@ -1,9 +1,10 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { KeychainProblem } from '../../../node-core/contract/desktop/shell-keys.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { Gate } from '../gate/gate.tsx'
 import { KeychainHelp } from './keychain-help.tsx'
@@ -16,11 +17,10 @@ export function ChooseKeyStorage({ trouble, host }: { trouble: KeychainProblem; 
   const text = useText()
   const [secret, setSecret] = useState(noSecret)
   const [run, pending, error] = useAsyncAction()
-  const begin = (event: FormEvent) => {
-    event.preventDefault()
+  const begin = handleSubmit(() => {
     run(() => host.call('keys.choose', { passphrase: secret.next }))
     setSecret(noSecret)
-  }
+  })
   return (
     <Gate>
       <h1>{text('locked.choose')}</h1>

@@ -1,7 +1,8 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import css from './locked.module.css'
@@ -22,11 +23,10 @@ export function PassphraseForm(props: {
   const field = useId()
   const [typed, setTyped] = useState('')
   const [run, pending, error] = useAsyncAction()
-  const give = (event: FormEvent) => {
-    event.preventDefault()
+  const give = handleSubmit(() => {
     setTyped('')
     run(() => props.give(typed))
-  }
+  })
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={give}>
       {props.wrong && !pending && (

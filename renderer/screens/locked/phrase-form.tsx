@@ -1,7 +1,8 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import css from './locked.module.css'
 import { PhraseField, parseRecoveryPhrase } from './phrase-field.tsx'
@@ -13,10 +14,9 @@ export function PhraseForm(props: { action: string; give: (phrase: string) => Pr
   const [typed, setTyped] = useState('')
   const [run, pending, error] = useAsyncAction()
   const phrase = parseRecoveryPhrase(typed)
-  const give = (event: FormEvent) => {
-    event.preventDefault()
+  const give = handleSubmit(() => {
     if (phrase !== undefined) run(() => props.give(phrase))
-  }
+  })
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={give}>
       <HelpText>{text('settings.keys.words.app.back')}</HelpText>

@@ -1,9 +1,10 @@
 import { Disclosure, DisclosureContent, DisclosureProvider } from '@ariakit/react'
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { HelpText } from '../../components/parts.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import css from './locked.module.css'
@@ -30,13 +31,12 @@ function RecoveryForm({ host, passphrase = false }: { host: Host; passphrase?: b
   const [secret, setSecret] = useState(noSecret)
   const [run, pending, error] = useAsyncAction()
   const phrase = parseRecoveryPhrase(words)
-  const recover = (event: FormEvent) => {
-    event.preventDefault()
+  const recover = handleSubmit(() => {
     if (phrase === undefined) return
     run(() => host.call('keys.recover', { phrase, ...(passphrase && { passphrase: secret.next }) }))
     setWords('')
     setSecret(noSecret)
-  }
+  })
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={recover}>
       <HelpText>{text('locked.recover.text')}</HelpText>

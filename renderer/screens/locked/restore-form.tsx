@@ -1,10 +1,11 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { ShellInput } from '../../../node-core/contract/desktop/shell.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Host } from '../../app/host.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { Notice } from '../../components/notice.tsx'
 import { Actions, HelpText } from '../../components/parts.tsx'
 import { Choice } from '../settings/choice.tsx'
@@ -33,10 +34,7 @@ export function RestoreForm({ host, lead }: { host: Host; lead?: string }) {
       }
     })
   }
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    begin(besides === 'words' ? 'words' : 'file')
-  }
+  const submit = handleSubmit(() => begin(besides === 'words' ? 'words' : 'file'))
   const disabled = pending || phrase === undefined
   return (
     <form className={`${fields.form} ${locked.form}`} onSubmit={submit}>

@@ -2,8 +2,9 @@ import type { ReactNode } from 'react'
 import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import css from '../../components/forms/note-editor.module.css'
 import { errorText } from '../../components/notice.tsx'
-import css from './note-form.module.css'
 
 /** The node's note limit, in characters. */
 const longest = 100_000
@@ -25,13 +26,7 @@ export function NoteForm({ busy, error, save }: NoteFormProps): ReactNode {
     if (words) save(words, () => drafts.markSaved('note', value))
   }
   return (
-    <form
-      className={css.editor}
-      onSubmit={(event) => {
-        event.preventDefault()
-        submit()
-      }}
-    >
+    <form className={css.editor} onSubmit={handleSubmit(submit)}>
       <textarea
         dir="auto"
         rows={2}

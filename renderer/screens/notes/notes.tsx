@@ -12,7 +12,7 @@ import css from './notes.module.css'
 /** Lists all notes, with a form for adding one. */
 export default function Notes() {
   const text = useText()
-  const { items, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useAllNotes()
+  const { items, error, refetch, more, loadingMore } = useAllNotes()
   const write = useWriteNote()
   return (
     <Page back={<BackLink to="/" name={text('app.library')} />}>
@@ -33,9 +33,9 @@ export default function Notes() {
           ))}
         </ul>
       )}
-      {hasNextPage && (
+      {more && (
         <div>
-          <Button disabled={isFetchingNextPage} onClick={() => void fetchNextPage()}>
+          <Button disabled={loadingMore} onClick={more}>
             {text('notes.more')}
           </Button>
         </div>

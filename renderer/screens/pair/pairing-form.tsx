@@ -1,4 +1,4 @@
-import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
+import { useEffect, useId, useRef, useState } from 'react'
 import { readCode } from '../../../node-core/contract/pairing.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useOfflineState } from '../../app/offline-context.tsx'
@@ -6,6 +6,7 @@ import { browserName } from '../../app/session/location.ts'
 import type { Fetch } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { NameField } from '../../components/forms/name-field.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
@@ -41,8 +42,7 @@ export function PairingForm(props: {
   useEffect(() => {
     if (fault === undefined || fault === 'devices.pair.code.wrong') field.current?.focus()
   }, [fault])
-  const begin = async (event: FormEvent) => {
-    event.preventDefault()
+  const begin = async () => {
     const secret = props.secret ?? readCode(code)
     if (secret === undefined) return setFault('devices.pair.code.wrong')
     if (name.trim() === '') return setFault('devices.pair.name.missing')
@@ -62,7 +62,7 @@ export function PairingForm(props: {
     })
   }
   return (
-    <form className={`${fields.form} ${css.form}`} onSubmit={(event) => void begin(event)} noValidate>
+    <form className={`${fields.form} ${css.form}`} onSubmit={handleSubmit(begin)} noValidate>
       {!kept && <NameField label={text('devices.pair.name')} value={name} change={setName} />}
       {props.secret === undefined && (
         <>

@@ -1,6 +1,5 @@
-/** Actions available to reader rows. The object is stable, so rows do not re-render. */
-import { createContext, useContext } from 'react'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
+import { requiredContext } from '../../app/required-context.ts'
 import type { Note, Target } from '../../queries/library/notes.ts'
 import type { Unit } from '../../queries/library/units.ts'
 import type { Fold } from './transcript/rows.ts'
@@ -25,14 +24,7 @@ export interface RowActions {
   again(): void
 }
 
-const Context = createContext<RowActions | undefined>(undefined)
-export const RowActionsProvider = Context
-
-export function useRowActions(): RowActions {
-  const actions = useContext(Context)
-  if (!actions) throw new Error('There is no reader above this component.')
-  return actions
-}
+export const [RowActionsProvider, useRowActions] = requiredContext<RowActions>('row actions')
 
 /** The open editor and its target. */
 export type Editor =

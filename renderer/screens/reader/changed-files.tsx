@@ -2,10 +2,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
-import type { ConversationId, Cursor, MessageId } from '../../../node-core/contract/ids.ts'
+import type { ConversationId, MessageId } from '../../../node-core/contract/ids.ts'
 import { totalChanges } from '../../../node-core/view/tools/changes.ts'
 import { ChangedFiles as FileList } from '../../../node-core/view/tools/diff.ts'
 import { changesIn, isTool, type ToolUnit } from '../../../node-core/view/tools/steps.ts'
+import { allItems } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Loading } from '../../components/loading.tsx'
@@ -26,14 +27,8 @@ export function ChangedFiles({ conversation, leaf }: { conversation: Conversatio
     enabled: open,
     async queryFn({ signal }) {
       const tools: ToolUnit[] = []
-      let cursor: Cursor | undefined
-      do {
-        const page = await call(conversations['conversations.units'], { conversation, leaf, cursor, limit: 200 }, signal)
-        tools.push(
-          ...page.items.filter(isTool).map((unit) => (unit.kind === 'tool-call' ? unit : { ...unit, text: '', data: null })),
-        )
-        cursor = page.next ?? undefined
-      } while (cursor)
+      for await (const unit of allItems(call, conversations['conversations.units'], { conversation, leaf, limit: 200 }, signal))
+        if (isTool(unit)) tools.push(unit.kind === 'tool-call' ? unit : { ...unit, text: '', data: null })
       return totalChanges(changesIn(tools))
     },
   })

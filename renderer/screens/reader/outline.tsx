@@ -17,8 +17,8 @@ export function Outline(props: {
 }) {
   const { conversation, leaf, top, go } = props
   const text = useText()
-  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useOutline(conversation, leaf)
-  const entries = useMemo(() => data?.pages.flatMap(({ items }) => items) ?? [], [data])
+  const { items, error, refetch, more, loadingMore } = useOutline(conversation, leaf)
+  const entries = useMemo(() => items ?? [], [items])
   const current = useTopIndex(top, (index) =>
     Math.max(
       0,
@@ -31,8 +31,8 @@ export function Outline(props: {
   }, [current])
   const shallowest = useMemo(() => Math.min(6, ...entries.flatMap(({ level }) => (level > 0 ? [level] : []))), [entries])
 
-  if (error && !data) return <ErrorNotice error={error} again={() => void refetch()} />
-  if (!data) return null
+  if (error && !items) return <ErrorNotice error={error} again={() => void refetch()} />
+  if (!items) return null
   if (entries.length === 0) return <p className={css.none}>{text('reader.outline.none')}</p>
   return (
     <>
@@ -53,8 +53,8 @@ export function Outline(props: {
           </button>
         )}
       </VList>
-      {hasNextPage && (
-        <Button kind="quiet" disabled={isFetchingNextPage} onClick={() => void fetchNextPage()}>
+      {more && (
+        <Button kind="quiet" disabled={loadingMore} onClick={more}>
           {text('reader.outline.more')}
         </Button>
       )}

@@ -6,7 +6,7 @@ import css from './search.module.css'
 /** The no-results state, with tips and the unfiltered match count. */
 export function NoHits(props: { words: string; stale: boolean; filters: number; clear: () => void }) {
   const text = useText()
-  const { data: others } = useHitCount({ q: props.words }, props.filters > 0 && !props.stale)
+  const others = useHitCount({ q: props.words }, props.filters > 0 && !props.stale)
   const several = /\s/.test(props.words)
   const syntax = /["*]|(^|\s)-/.test(props.words)
   return (

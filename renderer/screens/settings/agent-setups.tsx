@@ -1,7 +1,5 @@
-import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { agents, type Setup } from '../../../node-core/contract/api/library/agents.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { agentNames } from '../../components/format/agent-names.ts'
@@ -9,6 +7,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../components/parts.tsx'
 import { useAgentSetups } from '../../queries/agents.ts'
+import { useWrite } from '../../queries/api.ts'
 import css from './agent-setups.module.css'
 
 /** Adds VIVIM to AI programs on the node's computer. Renders nothing for those who may not. */
@@ -36,15 +35,14 @@ function SetupEntry({
   changed: () => Promise<unknown>
 }) {
   const text = useText()
-  const { call } = useClient()
   const [asking, setAsking] = useState(false)
-  const change = useMutation({
-    mutationFn: (on: boolean) => call(agents['agents.set-up'], { target, on }),
-    onSuccess: () => changed().then(() => setAsking(false)),
-  })
+  const change = useWrite(agents['agents.set-up'], { onSuccess: () => changed().then(() => setAsking(false)) })
   const name = target === 'command' ? text('agents.setup.command') : agentNames[target]
   const action = (
-    <Button disabled={!installed && problem !== undefined} onClick={() => (installed ? change.mutate(false) : setAsking(true))}>
+    <Button
+      disabled={!installed && problem !== undefined}
+      onClick={() => (installed ? change.mutate({ target, on: false }) : setAsking(true))}
+    >
       {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
       <span className="visually-hidden"> {name}</span>
     </Button>
@@ -62,7 +60,7 @@ function SetupEntry({
           title={name}
           action={text('agents.setup.add')}
           busy={change.isPending}
-          confirm={() => change.mutate(true)}
+          confirm={() => change.mutate({ target, on: true })}
           close={() => setAsking(false)}
         >
           <p>{text(target === 'command' ? 'agents.setup.confirm.command' : 'agents.setup.confirm')}</p>

@@ -1,13 +1,13 @@
-// biome-ignore lint/style/noRestrictedImports: reads from the desktop shell.
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
+import { useReload } from '../../queries/api.ts'
+import { useHostRead } from '../../queries/host.ts'
 import { Choice } from './choice.tsx'
 import { PushSettings } from './push.tsx'
 
-const key = ['app', 'notifications']
 const settingsOf = {
   details: { quiet: false, details: true },
   plain: { quiet: false, details: false },
@@ -23,11 +23,10 @@ export function NotificationSettings() {
 function NotificationForm() {
   const text = useText()
   const host = useHost()
-  const queries = useQueryClient()
-  const { data, error } = useQuery({ queryKey: key, queryFn: () => host.call('notifications.get', undefined) })
+  const { data, error } = useHostRead('notifications.get')
   const set = useMutation({
     mutationFn: (value: keyof typeof settingsOf) => host.call('notifications.set', settingsOf[value]),
-    onSettled: () => queries.invalidateQueries({ queryKey: key }),
+    onSettled: useReload('notifications.get'),
   })
   const failed = set.error ?? error
   return (

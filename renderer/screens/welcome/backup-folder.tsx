@@ -1,9 +1,6 @@
-/** Chooses the folder for automatic backups: with the system's dialog in the desktop app, and from a list in a browser. */
-import { useMutation } from '@tanstack/react-query'
 import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -11,7 +8,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Actions } from '../../components/parts.tsx'
 import { Modal, Pending } from '../../components/social/controls.tsx'
-import { useSnapshot } from '../../queries/api.ts'
+import { useSnapshot, useWrite } from '../../queries/api.ts'
 import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
 import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
@@ -63,7 +60,6 @@ export function BackupFolder() {
 
 function FolderList({ chosen }: { chosen: () => Promise<void> }) {
   const text = useText()
-  const { call } = useClient()
   const checkProof = useProofCheck()
   const [trail, setTrail] = useState<string[]>([])
   const heading = useRef<HTMLParagraphElement>(null)
@@ -71,11 +67,7 @@ function FolderList({ chosen }: { chosen: () => Promise<void> }) {
   const folders = useSnapshot('folders', firstRun['first-run.folders'], { path }, { keepPrevious: true })
   const { data, error, isPlaceholderData } = folders
   useEffect(() => checkProof(error), [error, checkProof])
-  const use = useMutation({
-    mutationFn: (folder: string) => call(firstRun['first-run.back-up'], { path: folder }),
-    onSuccess: chosen,
-    onError: checkProof,
-  })
+  const use = useWrite(firstRun['first-run.back-up'], { onSuccess: chosen, onError: checkProof })
   if (!data)
     return (
       <>
@@ -108,7 +100,7 @@ function FolderList({ chosen }: { chosen: () => Promise<void> }) {
       </div>
       <p className={css.soft}>{text('welcome.folder.hint')}</p>
       {use.isError && <ErrorNotice error={use.error} />}
-      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.mutate(data.path)}>
+      <Button kind="primary" disabled={use.isPending || isPlaceholderData} onClick={() => use.mutate({ path: data.path })}>
         {text('welcome.folder.use')}
       </Button>
     </div>

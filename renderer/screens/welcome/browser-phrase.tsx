@@ -1,14 +1,13 @@
-/** Shows the recovery phrase in a browser, and confirms it by asking for three of its words. */
-import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import { Button } from '../../components/button.tsx'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { Field } from '../../components/social/controls.tsx'
+import { useReload, useWrite } from '../../queries/api.ts'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
@@ -42,11 +41,10 @@ export function BrowserPhrase() {
 
 function Steps() {
   const text = useText()
-  const { call } = useClient()
   const random = useRandom()
   const [asked, setAsked] = useState<number[]>()
   // Not cached: the phrase is forgotten when the screen closes.
-  const show = useMutation({ mutationFn: () => call(firstRun['first-run.phrase'], {}), onError: useProofCheck(), gcTime: 0 })
+  const show = useWrite(firstRun['first-run.phrase'], { onError: useProofCheck(), gcTime: 0 })
   const words = show.data?.phrase.split(' ')
   if (words && asked) return <Check words={words} asked={asked} back={() => setAsked(undefined)} />
   if (!words)
@@ -54,7 +52,7 @@ function Steps() {
       <>
         {show.isError && <ErrorNotice error={show.error} />}
         <Actions>
-          <Button disabled={show.isPending} onClick={() => show.mutate()}>
+          <Button disabled={show.isPending} onClick={() => show.mutate({})}>
             {text('settings.keys.words.app.show')}
           </Button>
         </Actions>
@@ -87,20 +85,16 @@ function Steps() {
 
 function Check({ words, asked, back }: { words: readonly string[]; asked: readonly number[]; back: () => void }) {
   const text = useText()
-  const { call } = useClient()
-  const queries = useQueryClient()
   const [wrong, setWrong] = useState<number>()
-  const confirm = useMutation({
-    mutationFn: () => call(firstRun['first-run.confirm'], { phrase: words.join(' ') }),
+  const confirm = useWrite(firstRun['first-run.confirm'], {
     onError: useProofCheck(),
-    onSuccess: () => Promise.all(['account', 'status'].map((key) => queries.invalidateQueries({ queryKey: [key] }))),
+    onSuccess: useReload('account', 'status'),
     gcTime: 0,
   })
   return (
     <form
       className={css.identity}
-      onSubmit={(event) => {
-        event.preventDefault()
+      onSubmit={handleSubmit((event) => {
         const typed = new FormData(event.currentTarget)
         const mistake = asked.find(
           (index) =>
@@ -109,8 +103,8 @@ function Check({ words, asked, back }: { words: readonly string[]; asked: readon
               .toLowerCase() !== words[index],
         )
         setWrong(mistake)
-        if (mistake === undefined) confirm.mutate()
-      }}
+        if (mistake === undefined) confirm.mutate({ phrase: words.join(' ') })
+      })}
     >
       <p>{text('welcome.phrase.check')}</p>
       {asked.map((index, place) => (

@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { Link } from 'wouter'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Field } from '../../components/social/controls.tsx'
 import { useAction, useProfile } from '../../queries/social.ts'
@@ -25,11 +26,10 @@ export function IdentityStep({ formId, next }: { formId: string; next: () => voi
       <form
         id={formId}
         className={css.identity}
-        onSubmit={(event) => {
-          event.preventDefault()
+        onSubmit={handleSubmit(() => {
           if (handle) mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess: next })
           else next()
-        }}
+        })}
       >
         <Field
           label={text('social.profile.name')}

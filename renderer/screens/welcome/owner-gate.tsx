@@ -1,5 +1,3 @@
-// biome-ignore lint/style/noRestrictedImports: reloads on every mount, and for no topic.
-import { useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -8,28 +6,21 @@ import { useText } from '../../app/language/language.tsx'
 import { useCapability } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
 import { Fold, Pending } from '../../components/social/controls.tsx'
+import { useRead, useReload } from '../../queries/api.ts'
 import { PassphraseForm } from '../locked/passphrase-form.tsx'
-
-const queryKey = ['first-run']
 
 /** This session's access to the recovery phrase and the backup folder. Hosted users count as being elsewhere. */
 export function useOwnerState() {
-  const { call } = useClient()
   const isAdmin = useCapability('admin')
-  const { data, error } = useQuery({
-    queryKey,
-    queryFn: ({ signal }) => call(firstRun['first-run.state'], {}, signal),
-    enabled: isAdmin,
-    refetchOnMount: 'always',
-  })
+  const { data, error } = useRead(firstRun['first-run.state'], {}, { enabled: isAdmin, fresh: true })
   return { state: !isAdmin || isVivimError(error, 'forbidden') ? 'elsewhere' : data?.state, error }
 }
 
 /** Returns a function for the errors of calls that need a proof. It asks for a new proof when the last one has expired. */
 export function useProofCheck(): (error: unknown) => void {
-  const queries = useQueryClient()
+  const reload = useReload('first-run')
   return (error) => {
-    if (isVivimError(error, 'forbidden')) void queries.invalidateQueries({ queryKey })
+    if (isVivimError(error, 'forbidden')) void reload()
   }
 }
 
@@ -37,14 +28,14 @@ export function useProofCheck(): (error: unknown) => void {
 export function OwnerGate({ children }: { children: ReactNode }) {
   const text = useText()
   const { call } = useClient()
-  const queries = useQueryClient()
+  const reload = useReload('first-run')
   const { state, error } = useOwnerState()
   if (!state) return <Pending error={error} />
   if (state === 'proven') return children
   if (state === 'elsewhere') return <p>{text('welcome.owner.elsewhere')}</p>
   const give = async (passphrase: string): Promise<void> => {
     await call(firstRun['first-run.prove'], { passphrase })
-    await queries.invalidateQueries({ queryKey })
+    await reload()
   }
   return (
     <>

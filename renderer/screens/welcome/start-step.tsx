@@ -1,26 +1,20 @@
-// biome-ignore lint/style/noRestrictedImports: needs a library key, which `keyOf` does not give.
-import { useQuery } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
-import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
+import { useRead } from '../../queries/api.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import css from './welcome.module.css'
 
 /** The last step of onboarding: the two things that start the social side. */
 export function StartStep({ toImport }: { toImport: () => void }) {
   const text = useText()
-  const { call } = useClient()
   const [{ welcomed }, change] = usePreference()
-  const { data } = useQuery({
-    queryKey: ['conversations', 'first to share'],
-    queryFn: ({ signal }) => call(conversations['conversations.list'], { limit: 3 }, signal),
-  })
+  const { data } = useRead(conversations['conversations.list'], { limit: 3 })
   useEffect(() => {
     if (!welcomed) change({ welcomed: true })
   }, [welcomed, change])

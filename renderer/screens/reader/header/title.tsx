@@ -1,6 +1,7 @@
 import { type Ref, useEffect, useRef, useState } from 'react'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { type Conversation, useEditConversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
@@ -71,10 +72,7 @@ function TitleField({
       <h1 className="visually-hidden">{title || text('library.untitled')}</h1>
       <form
         className={css.form}
-        onSubmit={(event) => {
-          event.preventDefault()
-          end(value)
-        }}
+        onSubmit={handleSubmit(() => end(value))}
         onBlur={(event) => {
           if (!event.currentTarget.contains(event.relatedTarget)) end(value)
         }}

@@ -57,7 +57,7 @@ export function Redate() {
   return (
     <>
       <Actions>
-        <Button disabled={isPending} onClick={() => mutate()}>
+        <Button disabled={isPending} onClick={() => mutate({})}>
           {text('settings.maintenance.redate')}
         </Button>
       </Actions>

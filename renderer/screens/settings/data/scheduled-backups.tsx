@@ -1,4 +1,4 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -7,6 +7,7 @@ import { formatBytes } from '../../../components/format/bytes.ts'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import fields from '../../../components/forms/fields.module.css'
 import { FolderField } from '../../../components/forms/folder-field.tsx'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Actions, Fact, Facts, HelpText, PageSection } from '../../../components/parts.tsx'
@@ -46,10 +47,9 @@ function ScheduleForm({ own }: { own: ScheduledBackups }) {
   const good = folder.trim() !== '' && Number.isInteger(whole) && whole >= 1 && whole <= 100
   // Keep a custom interval unless a different preset is selected.
   const every = rhythm === intervalOf(own.every) ? own.every : intervals[rhythm]
-  const save = (event: FormEvent) => {
-    event.preventDefault()
+  const save = handleSubmit(() => {
     if (good) set.mutate({ folder: folder.trim(), every, keep: whole })
-  }
+  })
   return (
     <>
       {own.folder !== null && <BackupStatus own={own} />}

@@ -1,5 +1,4 @@
-// biome-ignore lint/style/noRestrictedImports: reads from the desktop shell.
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useId, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useHost } from '../../../app/host-context.tsx'
@@ -8,8 +7,7 @@ import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Actions, Entries, Entry, HelpText, PageSection } from '../../../components/parts.tsx'
-
-const key = ['app', 'spelling']
+import { useHostRead } from '../../../queries/host.ts'
 
 /** Spellcheck languages. Hidden in browsers and on macOS, which have their own settings. */
 export function SpellingPart() {
@@ -25,11 +23,11 @@ function Spelling() {
   const field = useId()
   const select = useRef<HTMLSelectElement>(null)
   const [next, setNext] = useState('')
-  const { data } = useQuery({ queryKey: key, queryFn: () => host.call('spelling.get', undefined) })
+  const { data } = useHostRead('spelling.get')
   const set = useMutation({
     mutationFn: (languages: string[]) => host.call('spelling.set', { languages }),
     onSuccess(answer) {
-      queries.setQueryData(key, answer)
+      queries.setQueryData(['spelling.get'], answer)
       setNext('')
       // The pressed button is now removed or disabled.
       select.current?.focus()

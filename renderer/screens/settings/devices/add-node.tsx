@@ -1,10 +1,11 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
-import { type ComponentProps, type FormEvent, useId, useRef, useState } from 'react'
+import { type ComponentProps, useId, useRef, useState } from 'react'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { readCode } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
@@ -95,10 +96,9 @@ function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps)
   const wrong = code.trim() !== '' && readCode(code) === undefined
   const linked = url.includes('#pair=')
   const whole = url.trim() !== '' && !wrong && (linked || code.trim() !== '')
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = handleSubmit(() => {
     if (whole) send({ url: url.trim(), code: linked ? undefined : code })
-  }
+  })
   return (
     <form className={fields.form} onSubmit={submit}>
       <p>{text('nodes.add.how')}</p>

@@ -1,5 +1,5 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
@@ -8,13 +8,14 @@ import { withKnown } from '../../../app/shell/known-devices.ts'
 import { Button } from '../../../components/button.tsx'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { NameField } from '../../../components/forms/name-field.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Actions, Entries, Entry, EntryFact, HelpText, Page, PageSection } from '../../../components/parts.tsx'
-import { type Device, type Pairing, useChangeDevice, useDevices, usePairings } from '../../../queries/devices.ts'
+import { type Device, type Pairing, useDevices, usePairings, useRenameDevice, useRevokeDevice } from '../../../queries/devices.ts'
 import { ConnectionSettings } from '../../pair/connection-settings.tsx'
 import { CannotPair } from './cannot-pair.tsx'
 import { LanAccess } from './lan-access.tsx'
@@ -98,7 +99,7 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
   const text = useText()
   const intl = useIntl()
   const [asking, setAsking] = useState<'rename' | 'revoke'>()
-  const { revoke } = useChangeDevice()
+  const revoke = useRevokeDevice()
   const { did, name, kind, state, lastSeen, granted, fingerprint, current, capabilities } = device
   const close = () => setAsking(undefined)
   return (
@@ -149,7 +150,7 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
           action={text('devices.revoke')}
           danger
           busy={revoke.isPending}
-          confirm={() => revoke.mutate(did, { onSettled: close })}
+          confirm={() => revoke.mutate({ device: did }, { onSettled: close })}
           close={close}
         >
           <p>{text('devices.revoke.text')}</p>
@@ -161,12 +162,9 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
 
 function Rename({ device, close }: { device: Device; close: () => void }) {
   const text = useText()
-  const { rename } = useChangeDevice()
+  const rename = useRenameDevice()
   const [name, setName] = useState(device.name)
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    rename.mutate({ device: device.did, name: name.trim() }, { onSuccess: close })
-  }
+  const save = handleSubmit(() => rename.mutate({ device: device.did, name: name.trim() }, { onSuccess: close }))
   return (
     <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
       <DialogHeading className={dialog.heading}>{text('devices.rename.title')}</DialogHeading>

@@ -46,7 +46,7 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
       <div className={dialog.actions}>
         <Button onClick={close}>{text(make.data ? 'app.done' : 'app.cancel')}</Button>
         {!make.data && (
-          <Button kind="primary" disabled={make.isPending} onClick={() => make.mutate([...rights[right]])}>
+          <Button kind="primary" disabled={make.isPending} onClick={() => make.mutate({ capabilities: [...rights[right]] })}>
             {text('settings.link.make')}
           </Button>
         )}

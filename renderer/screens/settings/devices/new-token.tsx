@@ -6,10 +6,11 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { useStatus } from '../../../queries/status.ts'
-import { useChangeTokens } from '../../../queries/tokens.ts'
+import { useCreateToken } from '../../../queries/tokens.ts'
 import css from './new-token.module.css'
 
 const DAY = 86_400_000
@@ -18,7 +19,7 @@ const DAY = 86_400_000
 export function NewToken({ close }: { close: () => void }) {
   const text = useText()
   const now = useNow(60_000)
-  const { create } = useChangeTokens()
+  const create = useCreateToken()
   const address = useStatus().data?.address
   const submit = (form: FormData): void => {
     const list = (field: string): string[] =>
@@ -40,10 +41,9 @@ export function NewToken({ close }: { close: () => void }) {
       <form
         className={css.form}
         autoComplete="off"
-        onSubmit={(event) => {
-          event.preventDefault()
+        onSubmit={handleSubmit((event) => {
           if (!create.data) submit(new FormData(event.currentTarget))
-        }}
+        })}
       >
         {create.data ? (
           <>

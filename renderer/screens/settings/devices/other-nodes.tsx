@@ -8,7 +8,7 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
-import { type OtherNode, useChangeNode, useOtherNodes } from '../../../queries/nodes.ts'
+import { type OtherNode, useOtherNodes, useRemoveNode, useSyncNode } from '../../../queries/nodes.ts'
 import { AddNode } from './add-node.tsx'
 import { onPendingNode, type PendingNode, takePendingNode } from './pending-node.ts'
 
@@ -57,7 +57,8 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const text = useText()
   const session = useSession()
   const [asking, setAsking] = useState(false)
-  const { sync, remove } = useChangeNode()
+  const sync = useSyncNode()
+  const remove = useRemoveNode()
   const { id, url, state, behind, lastSynced, trouble, authority } = node
   const inSync = behind === null || behind.here + behind.there === 0
   return (
@@ -68,7 +69,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           {(session === undefined || session.may.includes('write')) && (
             <Button
               disabled={sync.isPending}
-              onClick={() => sync.mutate(id)}
+              onClick={() => sync.mutate({ node: id })}
               aria-label={sync.isPending ? undefined : text('nodes.sync.name', { url })}
             >
               {text(sync.isPending ? 'nodes.syncing' : 'nodes.sync')}
@@ -118,7 +119,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
           action={text('nodes.remove')}
           danger
           busy={remove.isPending}
-          confirm={() => remove.mutate(id, { onSettled: () => setAsking(false) })}
+          confirm={() => remove.mutate({ node: id }, { onSettled: () => setAsking(false) })}
           close={() => setAsking(false)}
         >
           <p>{text('nodes.remove.text')}</p>

@@ -23,7 +23,7 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
   const { data, error } = usePairings(id !== undefined)
   const [first] = useState(() => create.mutate)
   useEffect(() => {
-    if (id === undefined) first(undefined, { onSuccess: ({ pairing }) => setId(pairing) })
+    if (id === undefined) first({}, { onSuccess: ({ pairing }) => setId(pairing) })
   }, [id, first])
 
   const network = useChangeNetwork()

@@ -8,7 +8,7 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
-import { useAssistantActivity, useChangeTokens, useTokens } from '../../../queries/tokens.ts'
+import { useAssistantActivity, useRevokeToken, useTokens } from '../../../queries/tokens.ts'
 import { AgentSetups } from '../agent-setups.tsx'
 import { NewToken } from './new-token.tsx'
 
@@ -53,7 +53,7 @@ export function TokensSection() {
 function TokenEntry({ token: { id, name, scopes, tags, projects, expires, lastUsed } }: { token: ApiToken }) {
   const text = useText()
   const intl = useIntl()
-  const { revoke } = useChangeTokens()
+  const revoke = useRevokeToken()
   const [asking, setAsking] = useState(false)
   const limits = [...tags, ...projects]
   return (
@@ -81,7 +81,7 @@ function TokenEntry({ token: { id, name, scopes, tags, projects, expires, lastUs
           action={text('tokens.revoke')}
           danger
           busy={revoke.isPending}
-          confirm={() => revoke.mutate(id)}
+          confirm={() => revoke.mutate({ token: id })}
           close={() => setAsking(false)}
         >
           <p>{text('tokens.revoke.text')}</p>

@@ -1,8 +1,9 @@
-import { type FormEvent, useId, useState } from 'react'
+import { useId, useState } from 'react'
 import type { KeyStorageInfo } from '../../../../node-core/contract/desktop/shell-keys.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { HelpText, PageSection } from '../../../components/parts.tsx'
 import { useKeyStorageInfo, useMoveKeys } from '../../../queries/locks.ts'
@@ -50,15 +51,14 @@ function TaskForm({ task, about, close }: { task: Task; about: KeyStorageInfo; c
   const asks = task !== 'file' && about.typed
   const makes = task !== 'os'
   const ready = (!asks || current !== '') && (!makes || isUsable(secret))
-  const act = (event: FormEvent) => {
-    event.preventDefault()
+  const act = handleSubmit(() => {
     const now = asks ? current : undefined
     move.mutate(task === 'file' ? { to: 'file', next: secret.next } : { to: task, current: now, next: secret.next }, {
       onSuccess: close,
     })
     setCurrent('')
     setSecret(noSecret)
-  }
+  })
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={act}>
       <HelpText>{text(`settings.keys.place.to.${task}.text`)}</HelpText>

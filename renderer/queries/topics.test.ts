@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { conversations } from '../../node-core/contract/api/library/conversations.ts'
+import { imports } from '../../node-core/contract/api/library/imports.ts'
+import { notes } from '../../node-core/contract/api/library/notes.ts'
+import { search } from '../../node-core/contract/api/library/search.ts'
+import { feed } from '../../node-core/contract/api/social/feed.ts'
+import { keyOf } from './topics.ts'
+
+it.each([
+  ['conversations', conversations['conversations.units']],
+  ['search', search['search.find']],
+  ['imports', imports['imports.get']],
+  ['notes', notes['notes.list']],
+  ['social', feed['feed.list']],
+])('files a read under the topic %s, which its changes reload', (topic, method) => {
+  expect(keyOf(method)[0]).toBe(topic)
+})
