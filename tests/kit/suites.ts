@@ -7,10 +7,10 @@ const root = join(import.meta.dirname, '../..')
 /** The browser tests of the quick suite. */
 const journeys: readonly string[] = ['tests/e2e/sharing.test.ts', 'tests/e2e/first-page.test.ts', 'tests/e2e/notes.test.ts']
 
-const colocated = (file: string): boolean => !file.startsWith('tests/')
+/** The rest of the quick suite, which can share processes. */
+const light = (file: string): boolean => !file.startsWith('tests/') || /^tests\/(social|compat|meta)\//.test(file)
 
-export const suiteOf = (file: string): 'quick' | 'full' =>
-  colocated(file) || /^tests\/(social|compat|meta)\//.test(file) || journeys.includes(file) ? 'quick' : 'full'
+export const suiteOf = (file: string): 'quick' | 'full' => (light(file) || journeys.includes(file) ? 'quick' : 'full')
 
 /** Source text of a test that may change state for the whole process. */
 const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
@@ -21,7 +21,7 @@ export function testFiles(suite?: string): { shared: string[]; isolated: string[
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => !suite || suiteOf(file) === suite)
   const { shared = [], isolated = [] } = Object.groupBy(files, (file) =>
-    colocated(file) && !globalChange.test(readFileSync(join(root, file), 'utf8')) ? 'shared' : 'isolated',
+    light(file) && !globalChange.test(readFileSync(join(root, file), 'utf8')) ? 'shared' : 'isolated',
   )
   return { shared, isolated }
 }
