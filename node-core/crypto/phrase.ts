@@ -2,8 +2,8 @@
  * The 24-word recovery phrase and its derived seeds (docs/protocol.md, Identity and keys): phrase → BIP-39 seed (no passphrase) →
  * HKDF-SHA256 (empty salt). The derivation must never change; `contract/vectors/keys.json` pins it.
  */
-import { hkdfSync } from 'node:crypto'
-import { entropyToMnemonic, mnemonicToSeedSync, validateMnemonic } from '@scure/bip39'
+import { hkdfSync, pbkdf2Sync } from 'node:crypto'
+import { entropyToMnemonic, validateMnemonic } from '@scure/bip39'
 import { wordlist } from '@scure/bip39/wordlists/english.js'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
@@ -34,8 +34,8 @@ export function parsePhrase(text: string): string {
   return phrase
 }
 
-/** The 64-byte BIP-39 seed of a phrase that {@link parsePhrase} or {@link newPhrase} gave. Takes some 30 ms. */
-export const seedOf = (phrase: string): Uint8Array => mnemonicToSeedSync(phrase)
+/** The 64-byte BIP-39 seed of a phrase that {@link parsePhrase} or {@link newPhrase} gave. Native PBKDF2 is much faster than the library’s. */
+export const seedOf = (phrase: string): Uint8Array => new Uint8Array(pbkdf2Sync(phrase, 'mnemonic', 2048, 64, 'sha512'))
 
 /** The `n`-th 32-byte seed of a purpose: HKDF-SHA256 with `info = "vivim/v1/<purpose>/<n>"`. */
 export const deriveSeed = (seed: Uint8Array, purpose: SeedPurpose, n = 0): Uint8Array =>

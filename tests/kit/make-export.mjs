@@ -1,12 +1,11 @@
 #!/usr/bin/env node
-// The product's own test kit: run by the import tests (a child process), never shipped.
-// Writes synthetic AI-chat exports in the shapes that the providers really use (see ../design/FORMATS.md),
+// Writes synthetic AI-chat exports in the shapes that the providers really use,
 // of any size, the same bytes for the same seed, and beside each a <name>.truth.json that says what a
-// lossless import of it must count. Plain Node 20+, no dependencies.
+// lossless import of it must count. It has no dependencies.
 //
 //   make-export.mjs --format chatgpt --conversations 200 --seed 7 --out out/chatgpt.zip
 //   make-export.mjs --all --conversations 20 --seed 1 --out out        (one file per format)
-//   … --revise                     a later export of the same history: a fifth of the conversations went on, a few renamed
+//   … --revise                     a later export of the same history: a fifth of the conversations are longer, a few renamed
 //
 // formats: chatgpt chatgpt-sharded chatgpt-json claude gemini claude-code openwebui deepseek grok copilot lechat librechat
 //          chatgpt-nested claude-parts (a folder) gemini-html codex lmstudio jan
@@ -17,7 +16,6 @@ import * as zlib from 'node:zlib'
 import { once } from 'node:events'
 
 const hash = (text) => createHash('md5').update(text).digest().readUInt32LE(0)
-const REVISE = process.argv.includes('--revise')
 
 // ---------- deterministic randomness ----------
 function rng(seed) {
@@ -87,7 +85,7 @@ function tree(r, clock, { branches = true, extras = true } = {}) {
   }
   clock.t += r.int(3600, 40 * 3600)
   // --revise: a later export of the same history. Drawn from a generator of its own, so that all else stays as it was.
-  if (REVISE) {
+  if (r.revise) {
     const v = rng(hash(id)), fate = v.next()
     if (fate < 0.2) { // the conversation went on
       time += 7 * 86400
@@ -342,14 +340,19 @@ function count(t, c, { drop = [] } = {}) {
 
 const FORMATS = { chatgpt: ['zip', (r, n, o) => chatgpt(r, n, o, false)], 'chatgpt-sharded': ['zip', (r, n, o) => chatgpt(r, n, o, true)], 'chatgpt-json': ['json', chatgptJson], 'chatgpt-nested': ['zip', chatgptNested], 'claude-parts': ['dir', claudeParts], 'gemini-html': ['zip', geminiHtml], codex: ['zip', codex], lmstudio: ['zip', lmstudio], jan: ['zip', jan], claude: ['zip', claude], gemini: ['zip', gemini], 'claude-code': ['zip', claudeCode], openwebui: ['json', openwebui], deepseek: ['zip', deepseek], grok: ['zip', grok], copilot: ['csv', copilot], lechat: ['zip', lechat], librechat: ['zip', librechat] }
 
-const args = Object.fromEntries(process.argv.slice(2).join(' ').split(/\s*--/).filter(Boolean).map((s) => { const [k, ...v] = s.trim().split(/\s+/); return [k, v.join(' ') || true] }))
-const n = Number(args.conversations ?? 20), seed = Number(args.seed ?? 1)
-if (!args.out || (!args.all && !FORMATS[args.format])) { console.error(`usage: make-export.mjs (--all | --format ${Object.keys(FORMATS).join('|')}) [--conversations N] [--seed N] --out PATH`); process.exit(2) }
-for (const format of args.all ? Object.keys(FORMATS) : [args.format]) {
-  const [ext, write] = FORMATS[format]
-  const out = args.all ? join(String(args.out), `${format}.${ext}`) : String(args.out)
-  mkdirSync(dirname(out), { recursive: true })
-  const truth = await write(rng(seed * 7919 + hash(format.replace(/^chatgpt.*/, 'chatgpt'))), n, out)
-  writeFileSync(out + '.truth.json', JSON.stringify(truth, null, 2) + '\n')
-  console.log(`${basename(out)}: ${JSON.stringify(truth)}`)
+/** Writes one export to `out`, and returns the counts that a lossless import must find. */
+export const generate = (format, out, { conversations, seed, revise }) =>
+  FORMATS[format][1]({ ...rng(seed * 7919 + hash(format.replace(/^chatgpt.*/, 'chatgpt'))), revise }, conversations, out)
+
+if (import.meta.main) {
+  const args = Object.fromEntries(process.argv.slice(2).join(' ').split(/\s*--/).filter(Boolean).map((s) => { const [k, ...v] = s.trim().split(/\s+/); return [k, v.join(' ') || true] }))
+  const n = Number(args.conversations ?? 20), seed = Number(args.seed ?? 1)
+  if (!args.out || (!args.all && !FORMATS[args.format])) { console.error(`usage: make-export.mjs (--all | --format ${Object.keys(FORMATS).join('|')}) [--conversations N] [--seed N] --out PATH`); process.exit(2) }
+  for (const format of args.all ? Object.keys(FORMATS) : [args.format]) {
+    const out = args.all ? join(String(args.out), `${format}.${FORMATS[format][0]}`) : String(args.out)
+    mkdirSync(dirname(out), { recursive: true })
+    const truth = await generate(format, out, { conversations: n, seed, revise: Boolean(args.revise) })
+    writeFileSync(out + '.truth.json', JSON.stringify(truth, null, 2) + '\n')
+    console.log(`${basename(out)}: ${JSON.stringify(truth)}`)
+  }
 }

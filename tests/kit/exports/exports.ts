@@ -1,10 +1,8 @@
 /** Synthetic exports for the import formats' tests: made by `make-export.mjs`, or put together from a test's own files. */
 
-import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Conversation } from '../../../node-core/contract/content.ts'
 import { wordsOf } from '../../../node-core/contract/library/import-reasons.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from '../../../node-core/features/imports/formats/format.ts'
@@ -12,6 +10,7 @@ import { memoryAccess } from '../../../node-core/features/imports/reading/access
 import { looksZipped, openZip } from '../../../node-core/features/imports/reading/archives/zip.ts'
 import { memoryFile } from '../../../node-core/features/imports/reading/export-file.ts'
 import { countConversation } from '../../../node-core/features/imports/rules.ts'
+import { generate } from '../make-export.mjs'
 
 /** The counts that the generator expects from a lossless import. */
 export interface Truth {
@@ -25,8 +24,6 @@ export interface Truth {
   renamed?: number
 }
 
-const generator = fileURLToPath(new URL('../make-export.mjs', import.meta.url))
-
 /** Writes an export with the generator and opens it; equal arguments give equal bytes. */
 export async function makeExport(
   format: string,
@@ -36,20 +33,7 @@ export async function makeExport(
   try {
     const out = join(folder, 'export')
     const { seed, conversations = 12, revise = false } = options
-    const run = spawnSync(process.execPath, [
-      generator,
-      '--format',
-      format,
-      '--conversations',
-      String(conversations),
-      '--seed',
-      String(seed),
-      '--out',
-      out,
-      ...(revise ? ['--revise'] : []),
-    ])
-    if (run.status !== 0) throw new Error(run.stderr.toString())
-    const truth: Truth = JSON.parse(readFileSync(`${out}.truth.json`, 'utf8'))
+    const truth: Truth = await generate(format, out, { seed, conversations, revise })
     return { source: { name: 'export', files: await openPath(out, '') }, truth }
   } finally {
     rmSync(folder, { recursive: true, force: true })

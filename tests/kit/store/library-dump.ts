@@ -11,7 +11,11 @@ import { states } from '../../../node-core/features/library/store/tables.ts'
 import type { TestStore } from './store.ts'
 
 const hex = (bytes: Uint8Array | null | undefined): string | null => (bytes ? Buffer.from(bytes).toString('hex') : null)
-const sorted = <T>(items: T[]): T[] => items.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
+const sorted = <T>(items: T[]): T[] =>
+  items
+    .map((item) => ({ item, key: JSON.stringify(item) }))
+    .sort((a, b) => (a.key < b.key ? -1 : 1))
+    .map(({ item }) => item)
 
 /** The library, as the API's methods return it. */
 export async function dumpShown(store: TestStore) {
