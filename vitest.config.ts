@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { testFiles } from './tests/kit/suites.ts'
 
-const { shared, isolated } = testFiles(process.env['VIVIM_SUITE'])
+const { unit, ui, node } = testFiles(process.env['VIVIM_SUITE'])
 
 export default defineConfig({
   test: {
@@ -21,9 +21,15 @@ export default defineConfig({
     setupFiles: ['./tests/kit/seed-properties.ts', './tests/kit/built-workers.ts'],
     reporters: ['default', './tests/kit/counts-reporter.ts'],
     projects: [
-      // Importing the code takes longer than most unit tests, so these files share processes.
-      { extends: true, test: { name: 'unit', include: shared, isolate: false } },
-      { extends: true, test: { name: 'node', include: isolated, testTimeout: 480_000, hookTimeout: 480_000 } },
+      // Importing the code takes longer than most tests, so these files share processes. Node loads them faster than Vite does.
+      {
+        extends: true,
+        test: { name: 'unit', include: unit, isolate: false, experimental: { viteModuleRunner: false, nodeLoader: false } },
+      },
+      // These share processes too, but need Vite for JSX and `import.meta.glob`.
+      { extends: true, test: { name: 'ui', include: ui, isolate: false } },
+      // Each of these has its own process.
+      { extends: true, test: { name: 'node', include: node, testTimeout: 480_000, hookTimeout: 480_000 } },
       // `npm run test:desktop`: the desktop tests in real Electron.
       { extends: true, test: { name: 'desktop', include: ['tests/desktop/*.test.ts'], env: { VIVIM_DESKTOP: 'electron' } } },
     ],

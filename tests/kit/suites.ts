@@ -15,13 +15,16 @@ export const suiteOf = (file: string): 'quick' | 'full' => (light(file) || journ
 /** Source text of a test that may change state for the whole process. */
 const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
 
-/** The files of a suite, or of both suites if none is given, split by whether they can share a process. */
-export function testFiles(suite?: string): { shared: string[]; isolated: string[] } {
+/** The Vitest project that runs a file. See `vitest.config.ts`. */
+function projectOf(file: string): 'unit' | 'ui' | 'node' {
+  if (!light(file) || globalChange.test(readFileSync(join(root, file), 'utf8'))) return 'node'
+  return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
+}
+
+/** The files of a suite, or of both suites if none is given, by project. */
+export function testFiles(suite?: string): Record<ReturnType<typeof projectOf>, string[]> {
   const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => !suite || suiteOf(file) === suite)
-  const { shared = [], isolated = [] } = Object.groupBy(files, (file) =>
-    light(file) && !globalChange.test(readFileSync(join(root, file), 'utf8')) ? 'shared' : 'isolated',
-  )
-  return { shared, isolated }
+  return { unit: [], ui: [], node: [], ...Object.groupBy(files, projectOf) }
 }
