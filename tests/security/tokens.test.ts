@@ -17,7 +17,7 @@ afterAll(() => server[Symbol.asyncDispose]())
 const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
 
 describe('the HTTP server', () => {
-  it('refuses tokens that the node did not issue', async () => {
+  it('answers 401 to an access token that is unsigned, altered or issued by another server', async () => {
     const [account] = server.accounts
     if (!account) throw new Error('an account is needed')
     const { accessToken } = await server.signIn(account)

@@ -104,7 +104,7 @@ const untouched = () => {
 }
 
 describe('the updater', () => {
-  it('downloads the signed file, reports progress, and replaces the app with it', async () => {
+  it('replaces the installed app with a signed release’s file, after a download that reports progress', async () => {
     const offer = await engine.find('stable')
     if (!offer) throw new Error('nothing was offered')
     const shares: number[] = []
@@ -117,7 +117,7 @@ describe('the updater', () => {
     expect(asked.map(({ path }) => path)).toEqual(['/stable-linux.json', `/${name}`])
   })
 
-  it('sends the server nothing that identifies the user', async () => {
+  it('sends the update server no cookie, credential, rollout id or installed version in its request headers', async () => {
     await update()
     expect(asked.map(({ headers }) => headers).join()).not.toMatch(/staging|cookie|authorization|1\.0\.0/i)
   })
@@ -132,27 +132,30 @@ describe('the updater', () => {
       () => signed({ files: [{ ...release.files[0], name: '../../evil' } as Release['files'][0]] }),
     ],
     ['truncated', () => signed().slice(0, 100)],
-  ])('refuses a release that is %s, before any file is loaded', async (_, text) => {
+  ])('fails with “untrusted”, and downloads no program file, when the release manifest is %s', async (_, text) => {
     answers['/stable-linux.json'] = serve(text())
     await expect(update()).rejects.toMatchObject({ why: 'untrusted' })
     expect(asked).toHaveLength(1)
     untouched()
   })
 
-  it.each(['1.0.0', '0.9.9', '1.0.0-beta.1'])('refuses a release that is not newer: %s', async (version) => {
-    answers['/stable-linux.json'] = serve(signed(version.includes('-') ? { version, channel: 'beta' } : { version }))
-    if (version.includes('-')) answers['/beta-linux.json'] = serve(signed({ version, channel: 'beta' }))
-    expect(await engine.find(version.includes('-') ? 'beta' : 'stable')).toBeUndefined()
-    engine.install({ start: false })
-    untouched()
-  })
+  it.each(['1.0.0', '0.9.9', '1.0.0-beta.1'])(
+    'offers no update for the release version %s, which is not newer than the installed 1.0.0',
+    async (version) => {
+      answers['/stable-linux.json'] = serve(signed(version.includes('-') ? { version, channel: 'beta' } : { version }))
+      if (version.includes('-')) answers['/beta-linux.json'] = serve(signed({ version, channel: 'beta' }))
+      expect(await engine.find(version.includes('-') ? 'beta' : 'stable')).toBeUndefined()
+      engine.install({ start: false })
+      untouched()
+    },
+  )
 
   it.each([
     ['has different content', Buffer.alloc(program.length, 'evil program')],
     ['is truncated', program.subarray(0, 200_000)],
     ['is longer than declared', Buffer.concat([program, Buffer.alloc(5_000_000)])],
     ['is empty', Buffer.alloc(0)],
-  ])('refuses a file that %s', async (_, content) => {
+  ])('fails with “damaged”, and leaves the installed app unchanged, when the downloaded file %s', async (_, content) => {
     answers[`/${name}`] = serve(content)
     await expect(update()).rejects.toMatchObject({ why: 'damaged' })
     engine.install({ start: false })
@@ -171,7 +174,7 @@ describe('the updater', () => {
     untouched()
   })
 
-  it('cancels a superseded download, and installs the current one', async () => {
+  it('installs a beta release when its download starts right after a stable release’s download was cancelled', async () => {
     const beta = Buffer.alloc(program.length, 'beta program ')
     const file = { name: 'beta.AppImage', arch: 'universal' as const, size: beta.length }
     const sha512 = createHash('sha512').update(beta).digest('base64')
@@ -196,7 +199,7 @@ describe('the updater', () => {
     expect(readFileSync(image).equals(beta)).toBe(true)
   })
 
-  it('fails with “unreachable” when the server lacks the manifest or the file, and updates once it has both', async () => {
+  it('fails with “unreachable” while the update server lacks the release manifest or the program file', async () => {
     delete answers[`/${name}`]
     await expect(update()).rejects.toMatchObject({ why: 'unreachable' })
     delete answers['/stable-linux.json']

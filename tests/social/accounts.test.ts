@@ -14,7 +14,7 @@ const found = async (account: Did, q: string) => (await node.client(account).cal
 const blobFiles = async () =>
   (await readdir(join(node.data, 'blobs'), { recursive: true, withFileTypes: true })).filter((one) => one.isFile()).length
 
-it('refuses requests to a closed account, and restores its data and sessions when it is reopened', async () => {
+it('answers 401 to a session’s token while the account is closed, and 200 again once the account is reopened', async () => {
   const { host } = node.context
   const { did } = await host.create()
   await write(did, 'before closing')

@@ -55,7 +55,7 @@ it('relays a call’s offer, answer, ICE candidates and hang-up over WebSocket',
   await expect.poll(missedCalls).toBe(0)
 })
 
-it('delivers a pending call to a callee who connects late, and counts unanswered calls, but not declined ones, as missed', async () => {
+it('delivers a ringing call’s offer when the callee’s WebSocket connects only after the call was placed', async () => {
   const id = await ring(ada, bo)
   using late = await liveOf(bo, ['signal'])
   const { payload, eventId } = await late.next()
@@ -71,7 +71,7 @@ it('delivers a pending call to a callee who connects late, and counts unanswered
   expect(await missedCalls()).toBe(1)
 })
 
-it('adds an entry for each call to both people’s chat', async () => {
+it('lists each call, with its direction and outcome, in the chat of both the caller and the callee', async () => {
   await settled(ada, bo)
   for (const [node, outgoing] of [
     [ada, true],
@@ -84,7 +84,7 @@ it('adds an entry for each call to both people’s chat', async () => {
     ])
 })
 
-it('refuses DTLS fingerprints that the sender did not sign for this call', async () => {
+it('refuses a call offer or answer whose DTLS fingerprints the sender did not sign for that call', async () => {
   const id = newId()
   const offer = async (proof: Promise<Uint8Array>, sent = sdp) =>
     codeOf(ada.delivery.request(ada.did, bo.did, offerRequest, { id, kind: 'audio', file: null, sdp: sent, proof: await proof }))
@@ -118,11 +118,11 @@ it.each([
   ['an oversized description', { sdp: sdp + 'a=x\r\n'.repeat(10_000) }],
   ['a transfer without a file', { kind: 'file' as const }],
   ['an oversized file', { kind: 'file' as const, file: { name: 'a', size: 2 ** 31 } }],
-])('refuses a call offer with %s', async (_, fields) => {
+])('fails with “bad-request” for a call offer that has the defect “%s”', async (_, fields) => {
   expect(await codeOf(ada.call('calls.offer', { peer: bo.did, sdp, ...fields }))).toBe('bad-request')
 })
 
-it('returns “not-found” when a third person tries to answer or end a call, and refuses their fifth call in a row', async () => {
+it('returns “not-found” when a third person tries to answer or end a call between two other people', async () => {
   const id = await ring(ada, bo)
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, iceRequest, { id, ice }))).toBe('not-found')
   expect(await codeOf(cy.delivery.request(cy.did, bo.did, endRequest, { id, reason: 'ended' }))).toBe('not-found')
@@ -151,14 +151,14 @@ it('returns the same error to a caller who is a stranger, is blocked, or calls a
   expect(await codeOf(ring(bo, ada))).toBe('forbidden')
 })
 
-it('lets the recipient of a pending message request call its sender, but refuses a call in the other direction', async () => {
+it('refuses a call from a stranger whose chat request is still pending, but lets the user call that stranger', async () => {
   const { id: chat } = await cy.call('chats.open', { who: ada.address })
   await cy.call('chats.send', { chat, text: 'Hello' })
   await expect.poll(async () => (await ada.call('chats.get', { chat }).catch(() => undefined))?.state).toBe('request')
   expect([await codeOf(ring(cy, ada)), await codeOf(ring(ada, cy))]).toEqual(['forbidden', 'accepted'])
 })
 
-it('fails a call with “peer-unreachable” when the other node is down, and configures no STUN or TURN server by default', async () => {
+it('fails a call with “peer-unreachable” when the callee’s node is down', async () => {
   await bo.stop()
   expect(await codeOf(ring(cy, bo))).toBe('peer-unreachable')
   expect(await cy.call('calls.ice-servers', {})).toEqual({ iceServers: [], iceTransportPolicy: 'all' })

@@ -38,24 +38,21 @@ async function importFile(name: string, content: string) {
 }
 
 describe('a conversation captured from a website', () => {
-  it.each(siteNames)(
-    'on %s keeps its branches, and gains the new messages without a duplicate when it is captured again',
-    async (site) => {
-      const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
-      expect(first).toMatchObject({ messages: 5, incomplete: false })
-      const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
-      const unchanged = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
-      expect([second.id, unchanged.id]).toEqual([first.id, first.id])
-      expect(await texts(second.id)).toEqual(expected(site, 6))
-      expect(await node.call('conversations.get', { conversation: first.id as ConversationId })).toMatchObject({
-        source: site,
-        messages: 7,
-        branches: 1,
-      })
-    },
-  )
+  it.each(siteNames)('gains the new messages, and is not duplicated, when captured again from the chat site %s', async (site) => {
+    const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
+    expect(first).toMatchObject({ messages: 5, incomplete: false })
+    const second = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+    const unchanged = await capture({ site, id: 'chat01', replies: repliesOf(site, 6) })
+    expect([second.id, unchanged.id]).toEqual([first.id, first.id])
+    expect(await texts(second.id)).toEqual(expected(site, 6))
+    expect(await node.call('conversations.get', { conversation: first.id as ConversationId })).toMatchObject({
+      source: site,
+      messages: 7,
+      branches: 1,
+    })
+  })
 
-  it('keeps its files and is not duplicated when the provider’s full export is imported later', async () => {
+  it('is not duplicated, and still has its attached file, after the provider’s full export is imported', async () => {
     const entry = { ...siteReplies.claude(4), uuid: 'exported' }
     const files = [{ pointer: 'f1', mime: 'image/png', base64: 'AAAA' }]
     const { id, missingFiles } = await capture({ site: 'claude', replies: [JSON.stringify(entry)], files })
@@ -67,7 +64,7 @@ describe('a conversation captured from a website', () => {
     expect((await units(id))[0]?.file?.blob).toBeDefined()
   })
 
-  it('on Gemini is not duplicated by a later Google Takeout import', async () => {
+  it('is not duplicated when the site is Gemini and a Google Takeout export of the same chat is imported later', async () => {
     await capture({
       site: 'gemini',
       id: 'takeout1',
@@ -86,7 +83,7 @@ describe('a conversation captured from a website', () => {
     })
   })
 
-  it('on Gemini keeps its citations and card text, and drops the placeholder URLs of cards and edited images', async () => {
+  it('includes Gemini’s citations and info card text, but not Gemini’s placeholder URLs for cards and images', async () => {
     const source = ['https://example.org/walnuts', 'Walnuts', 'https://example.org/icon']
     const answers = [
       { 1: ['In October.'], 2: [null, [[['In October.'], [1], [source]]]] },
@@ -103,7 +100,7 @@ describe('a conversation captured from a website', () => {
     expect(missingFiles).toBe(1)
   })
 
-  it('on DeepSeek keeps an uploaded file, and the URL and title of the web page that an answer cites', async () => {
+  it('includes an uploaded file, and a cited web page’s URL and title, when the site is DeepSeek', async () => {
     const opened = (id: number) => ({ id, type: 'TOOL_OPEN', result: { url: `https://example.org/${id}`, title: `Page ${id}` } })
     const references = [{ id: 3, type: 'TOOL_OPEN' }]
     const fragments = [opened(2), opened(3), { id: 4, type: 'RESPONSE', content: 'In October.[reference:0]', references }]
@@ -121,13 +118,13 @@ describe('a conversation captured from a website', () => {
     })
   })
 
-  it('on Grok is imported as a conversation even when the site’s data has a “kind” field', async () => {
+  it('is stored as an ordinary conversation when Grok’s response has a “kind” field of its own', async () => {
     const head = JSON.stringify({ conversation: { conversationId: 'with-kind', kind: 'CONVERSATION_KIND_CHAT' } })
     const { id } = await capture({ site: 'grok', replies: [head, JSON.stringify(siteReplies.grok(2))] })
     expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({ kind: null })
   })
 
-  it('on Grok keeps the reasoning steps without their tool markup', async () => {
+  it('includes Grok’s reasoning steps, but not the tool usage markup among those steps', async () => {
     const steps = [{ text: ['Comparing dates'] }, { text: ['<xai:tool_usage_card>search</xai:tool_usage_card>'] }]
     const [prompt, answer] = siteReplies.grok(2).responses
     const { id } = await capture({
@@ -138,7 +135,7 @@ describe('a conversation captured from a website', () => {
     expect(await texts(id)).toEqual(['grok message 0', 'Comparing dates', 'grok message 1'])
   })
 
-  it('on Grok attaches an answer to its prompt when the answer’s parent id is unknown', async () => {
+  it('has an answer placed after its prompt when Grok gives the answer an unknown parent id', async () => {
     const responses = siteReplies
       .grok(2)
       .responses.slice(0, 2)
@@ -176,7 +173,7 @@ describe('pasting text or a link to import it', () => {
     ['deepseek', 'https://chat.deepseek.com/share/share01\n'],
     ['grok', 'https://grok.com/share/share01?from=app'],
     ['claude', 'claude.ai/share/share01'],
-  ])('saves the conversation behind a share link of %s', async (site, link) => {
+  ])('imports the whole conversation for a public share link of the chat site %s', async (site, link) => {
     const { id, incomplete } = await paste(link)
     expect([await texts(id), incomplete]).toEqual([expected(site, 6), false])
     expect(await node.call('conversations.get', { conversation: id as ConversationId })).toMatchObject({
@@ -185,7 +182,7 @@ describe('pasting text or a link to import it', () => {
     })
   })
 
-  it('fails with “site-challenge” without retrying on a bot check, and with “not-found” for a deleted share link', async () => {
+  it('fails with “site-challenge”, without retrying, when the chat site answers a share link with a bot check', async () => {
     await expect(paste('https://grok.com/share/deleted')).rejects.toMatchObject({ code: 'not-found' })
     Object.assign(sites.state, { mode: 'challenge', requests: [] })
     await expect(paste('https://claude.ai/share/share01')).rejects.toMatchObject({ code: 'site-challenge' })
@@ -200,14 +197,14 @@ describe('pasting text or a link to import it', () => {
     expect(sites.state.requests).toEqual([])
   })
 
-  it('splits a copied chat into messages at “You said:” and “ChatGPT said:”, and keeps other text as one message', async () => {
+  it('splits a copied chat into messages at the labels “You said:” and “ChatGPT said:”', async () => {
     expect(await texts((await paste('You said:\nHow far?\nChatGPT said:\nTen miles.')).id)).toEqual(['How far?', 'Ten miles.'])
     const whole = await paste('Only an answer.')
     expect(whole).toMatchObject({ messages: 1, incomplete: true })
     expect((await node.call('conversations.get', { conversation: whole.id as ConversationId })).updated).toBeGreaterThan(0)
   })
 
-  it('imports saved share pages, and refuses an empty one', async () => {
+  it('imports the messages of a ChatGPT or Claude share page saved as HTML, and refuses a page without messages', async () => {
     const saved = chatgptSharePage({ ...siteReplies.chatgpt(4), conversation_id: 'saved' })
     expect(await importFile('page.html', saved)).toMatchObject({ messages: { added: 5 }, warnings: [] })
     const shell = '<!-- saved from url=(0031)https://claude.ai/share/share01 --><html><body>'
@@ -230,7 +227,7 @@ describe('pasting text or a link to import it', () => {
   })
 })
 
-describe('a browser extension’s add-only token', () => {
+describe('a browser extension’s API token, which can only add conversations', () => {
   const extension = 'chrome-extension://abcdefgh'
   const send = (token: string, path: string, init: RequestInit & { origin?: string } = {}) =>
     fetch(node.url + path, {
@@ -238,7 +235,7 @@ describe('a browser extension’s add-only token', () => {
       headers: { authorization: `Bearer ${token}`, ...(init.origin && { origin: init.origin }) },
     })
 
-  it('is accepted from the extension only after pairing and until it is revoked, and gets 403 from a web page', async () => {
+  it('is accepted from the extension only after pairing and until the token is revoked', async () => {
     const token = 'vivim_generated-by-the-extension'
     const body = JSON.stringify({ site: 'text', replies: ['Hello'] })
     const status = async (origin: string) =>
@@ -266,12 +263,12 @@ describe('a browser extension’s add-only token', () => {
     })
   })
 
-  it('cannot import an account export in place of a capture', async () => {
+  it('fails with “import-damaged” when used to upload a provider’s full export instead of one captured chat', async () => {
     const body = JSON.stringify([{ ...siteReplies.claude(2), uuid: 'export' }])
     await expect(node.client().upload('extension.capture', {}, bytes(body))).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('cannot be replaced by an ordinary API token, which gets 403 when it is sent from the extension’s origin', async () => {
+  it('is required for requests from the extension’s origin, where an ordinary API token gets 403', async () => {
     const { token } = await node.call('tokens.create', { name: 'Reader' })
     expect((await send(token, '/api/v1/conversations', { origin: extension })).status).toBe(403)
     expect((await send(token, '/api/v1/extension/token', { origin: extension })).status).toBe(403)

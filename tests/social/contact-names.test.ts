@@ -13,7 +13,7 @@ it('finds a person by bare handle or display name only after the user has follow
   for (const who of ['@bob', 'bob', 'bob brown', `@${bob.address}`]) expect(await lookUp(who)).toBe(bob.did)
 })
 
-it('does not find a contact by the domain “carol.invalid” when that is only their display name', async () => {
+it('does not match a contact’s display name when the lookup text is a domain name, such as “carol.invalid”', async () => {
   await bob.call('profile.set', { name: 'carol.invalid' })
   await settled(bob, alice)
   expect((await alice.call('people.get', { person: bob.did })).name).toBe('carol.invalid')

@@ -39,7 +39,7 @@ async function continued(post: string, program: (typeof continuingPrograms)[numb
 }
 
 it.each(continuingPrograms)(
-  'links a %s session that continues a post back to that post, and credits the post if it is public',
+  'credits a public post when the user continues its conversation in the coding agent %s and shares the session',
   async (program) => {
     const post = await received({ public: true })
     const share = await bo.call('shares.create', { items: [await continued(post, program)], policy: { public: true } })
@@ -48,14 +48,14 @@ it.each(continuingPrograms)(
   },
 )
 
-it('does not reveal the author of a private post when its continuation is shared', async () => {
+it('omits a private post’s author when the user continues its conversation in a coding agent and shares the session', async () => {
   const post = await received({ people: [bo.did], permissions: { quote: true } })
   const { content } = await bo.call('shares.preview', { items: [await continued(post, 'codex')], include: ['system'] })
   expect(content.quote).toBeUndefined()
   expect(JSON.stringify(content)).not.toMatch(/\bada\b|did:/)
 })
 
-it('refuses to continue a post’s conversation when the post forbids saving or the request uses an ordinary API token', async () => {
+it('refuses to continue a received conversation in a coding agent if its post forbids saving, or with an API token', async () => {
   const denied = await received({ people: [bo.did], permissions: { save: false } })
   await expect(bo.call('continuations.prepare', { id: denied })).rejects.toMatchObject({ code: 'forbidden' })
   const { token } = await bo.call('tokens.create', { name: 'Reader' })

@@ -35,7 +35,7 @@ const vivim = ({ call }: Pick<Machine, 'call'>, ...args: string[]): Promise<stri
   run(args, { connect: async () => ({ call, remote: true, [Symbol.asyncDispose]: async () => {} }) })
 
 it.each(['link', 'shortLink'] as const)(
-  'shows an offline recipient’s handle in a share’s delivery status when they were addressed by their invite’s %s',
+  'shows an offline recipient’s handle in a share’s delivery status when addressed by an invite in the form %s',
   async (kind) => {
     await using world = await start(4)
     const [ada, , , di] = world.machines
@@ -74,7 +74,7 @@ it('prints a pending message’s type as “circle post” in “vivim delivery�
   expect(JSON.parse(await vivim(ada, 'delivery', '--json')).items).toMatchObject([{ type: 'post.group' }])
 })
 
-it('prints “Not told yet” in “share revoke” for a recipient who is offline, until they receive the revocation', async () => {
+it('prints “Not told yet” with an offline recipient’s name in “vivim share revoke”, until the revocation arrives', async () => {
   await using world = await start()
   const [ada, bo] = world.machines
   const id = await world.publish(ada, 'Hello', { circles: [circle] })
@@ -92,7 +92,7 @@ it('prints “Not told yet” in “share revoke” for a recipient who is offli
   expect(await vivim(ada, 'share', 'revoke', draft.id)).toBe('Revoked.\n')
 })
 
-it('lists revoked shares by title after a restore, and as “Untitled share” if they were created after the backup', async () => {
+it('lists a revoked share as “Untitled share” after restoring a backup that was made before the share existed', async () => {
   await using world = await start()
   const [ada] = world.machines
   const earlier = await world.publish(ada, 'In the backup', { circles: [circle] })

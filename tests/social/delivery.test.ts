@@ -22,7 +22,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('delivers 40 messages in order to a local and a remote account, and delivers the remote account’s answer', async () => {
+it('delivers 40 messages in sending order, both to an account on the same node and to one on another node', async () => {
   const texts = Array.from({ length: 40 }, (_, n) => `text ${n}`)
   await Promise.all(texts.map((one) => alice.send(one, bob.did, alice.did)))
   await settled(alice)
@@ -56,7 +56,7 @@ it('delivers an urgent message, and one from another queue, ahead of a message t
   expect(bob.received.slice(2)).toEqual(['stuck', 'behind it'])
 })
 
-it('reports a message as pending while the recipient has it but lacks the key to decrypt it', async () => {
+it('shows a sent message as “on-its-way” while the recipient has received it but lacks the decryption key', async () => {
   const locked = defineMessage('test.locked', text.schema, { tracked: true })
   let hasKey = false
   bob.delivery.on(locked, ({ body }) => {
@@ -75,7 +75,7 @@ it('reports a message as pending while the recipient has it but lacks the key to
   await expect.poll(state, longPoll).toBeUndefined()
 })
 
-it('keeps messages across restarts while the recipient is down, except cancelled ones', async () => {
+it('delivers messages queued for an offline recipient after both nodes restart, except a cancelled message', async () => {
   await bob.stop()
   await alice.send('kept', bob.did)
   const id = await alice.send('cancelled', bob.did)
@@ -112,7 +112,7 @@ it('rejects a signed statement that was altered or is verified as a different me
   await expect(bob.delivery.open(bob.did, 'epoch 2', sealed)).rejects.toMatchObject({ code: 'envelope-invalid' })
 })
 
-it('tells contacts when the public URL changes', async () => {
+it('updates the address that a contact has stored for the user when the user’s node changes its public URL', async () => {
   const url = alice.url.replace('127.0.0.1', 'localhost')
   alice.delivery.setPublicUrl(url)
   await expect.poll(async () => (await bob.delivery.contact(bob.did, alice.did))?.urls, longPoll).toEqual([url])

@@ -5,7 +5,9 @@ import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 
-it('starts connected nodes that the CLI can use, and deletes them on exit', { timeout: 180_000 }, async () => {
+it('“npm run demo” starts two connected nodes that the CLI can use, and deletes their data on Ctrl-C', {
+  timeout: 180_000,
+}, async () => {
   using demo = spawn(process.execPath, ['resources/demo/demo.ts'], { stdio: ['ignore', 'pipe', 'inherit'] })
   const exited = once(demo, 'exit')
   let output = ''

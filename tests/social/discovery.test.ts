@@ -43,7 +43,7 @@ const codeOf = (work: Promise<unknown>) =>
     ({ code }) => code,
   )
 
-it('sends no message and serves no discovery document when the node has neither a public URL nor networking on', async () => {
+it('sends no message, and answers 404 at /.well-known/vivim, when the node has no public URL and networking is off', async () => {
   node.delivery.setPublicUrl(undefined)
   const { account } = await node.delivery.learn(node.did, stranger({ urls: ['https://good.example'] }).card.bytes)
   const id = await node.send('waits', account)
@@ -56,7 +56,7 @@ it('sends no message and serves no discovery document when the node has neither 
   await node.context.records(node.did).update((batch) => node.delivery.cancel(batch, id))
 })
 
-it('resolves a handle to a DID only if the contact card belongs to that account and lists the handle’s host', async () => {
+it('resolves user@host to a DID only if the contact card that the host serves is for that DID and lists that host', async () => {
   const [{ card }, { card: elsewhere }] = [
     stranger({ urls: ['https://good.example'] }),
     stranger({ urls: ['https://other.example'] }),
@@ -75,7 +75,7 @@ it('resolves a handle to a DID only if the contact card belongs to that account 
   expect((await node.resolve('bob@good.example')).id).toBe('https://good.example/users/bob')
 })
 
-it('refuses WebFinger links to private addresses or other schemes, and malformed names', async () => {
+it('fails to resolve a handle when its WebFinger link points to a private address or is not an HTTPS URL', async () => {
   for (const [href, code] of [
     ['https://private.example/a', 'forbidden'],
     ['data:application/json,{}', 'bad-request'],
@@ -89,7 +89,7 @@ it('refuses WebFinger links to private addresses or other schemes, and malformed
     expect(await codeOf(node.resolve(who)), who).toBe('bad-request')
 })
 
-it('looks up a DID in a directory service', async () => {
+it('resolves a bare DID only once a configured directory server has that account’s contact card', async () => {
   const { card } = stranger()
   expect(await codeOf(node.resolve(card.account))).toBe('not-found')
   serveCard('other.example', card.account, card)
@@ -105,7 +105,7 @@ it('sends no message to a server that fails to prove in the handshake that it ho
   expect(web.requests).not.toContain('good.example/inbox')
 })
 
-it('imports Mastodon’s block lists, and applies them to subdomains and redirects', async () => {
+it('blocks the domains of an imported Mastodon block list, including their subdomains and redirects to those domains', async () => {
   const csv = [
     '\ufeff#domain,#severity,#reject_media,#reject_reports,#public_comment,#obfuscate',
     'Spam.example,suspend,true,true,"spam, ""lots""",false',
@@ -149,7 +149,7 @@ it('rate-limits proxied requests per client address and incoming messages per se
   expect([(await get('192.0.2.1')).status, await accept('https://other.example/users/1')]).toEqual([200, 'ok'])
 })
 
-it('names the failed check (domain block, connection, certificate, clock, WebFinger, inbox) for a host, with a remedy', async () => {
+it('names each failed check, such as certificate or clock, with a remedy when diagnosing delivery to a host', async () => {
   const faults = async (host: string) =>
     (await node.call('delivery.diagnose', { host })).checks.filter(({ remedy }) => remedy).map(({ name }) => name)
   await node.call('domains.set', { domain: 'blocked.example', rule: 'block' })

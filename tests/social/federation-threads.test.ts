@@ -27,7 +27,7 @@ afterAll(async () => {
 })
 
 describe('an ActivityPub activity forwarded by a third party', () => {
-  it('is checked against its origin server, so an altered reply shows its original text and a false Delete is ignored', async () => {
+  it('is verified with its origin server, so that altered reply text and a forged Delete are ignored', async () => {
     const root = author.note('Forwarding root')
     await publish(root)
     const reply = stranger.note('True words', { inReplyTo: root.id })
@@ -43,14 +43,14 @@ describe('an ActivityPub activity forwarded by a third party', () => {
     expect(await repliesTo('Forwarding root')).toEqual([])
   })
 
-  it('is refused from an account that nobody follows, without a fetch', async () => {
+  it('gets 401, and causes no fetch from its origin server, when no local user follows the forwarder', async () => {
     const reply = stranger.note('Unasked', { inReplyTo: `${author.id}/notes/1` })
     expect(await home.actor('passer-by').send(node, stranger.activity('Create', reply))).toBe(401)
     expect(await author.send(node, stranger.activity('Create', reply), { key: stranger.signing.key })).toBe(401)
     expect(away.requests.map(({ url }) => url)).not.toContain(reply.id)
   })
 
-  it('does not delete a followers-only post merely because the post’s server answers 404 for it', async () => {
+  it('does not delete a followers-only post when the only evidence for the Delete is a 404 from the post’s server', async () => {
     const note = author.note('Followers only', { to: author.document.followers })
     await publish(note)
     home.documents.delete(note.id)
@@ -58,7 +58,7 @@ describe('an ActivityPub activity forwarded by a third party', () => {
     expect(await feedText()).toContain('Followers only')
   })
 
-  it('causes at most 300 fetches from its origin in a flood, and further ones get 429', async () => {
+  it('gets 429 once a flood of forwarded activities has caused 300 fetches from their origin server', async () => {
     const flooder = home.actor('flooder')
     await follow(node, home, flooder)
     const forward = (n: number) =>
@@ -87,8 +87,8 @@ it('uses the origin server’s version of a post, edit or deletion that a Fedive
   expect(await feedText()).not.toMatch(/Group edit|Altered/)
 })
 
-describe('a reply to an unknown post', () => {
-  it('appears in the thread once that post arrives', async () => {
+describe('a Fediverse reply to a post that the node has not received', () => {
+  it('appears in the thread once the missing post arrives', async () => {
     const to = author.document.followers
     const root = author.note('Late root', { to })
     const first = author.note('First', { to, inReplyTo: root.id })
@@ -98,7 +98,7 @@ describe('a reply to an unknown post', () => {
     expect((await repliesTo('Late root')).sort()).toEqual(['First', 'Second'])
   })
 
-  it('causes at most eight of its ancestors to be fetched', async () => {
+  it('makes the node fetch at most eight earlier posts of the thread', async () => {
     const chain = [author.note('Part 0')]
     for (let n = 1; n <= 10; n++) chain.push(author.note(`Part ${n}`, { inReplyTo: chain.at(-1).id }))
     await publish(chain[10])
@@ -119,8 +119,8 @@ describe('a reply to an unknown post', () => {
   })
 })
 
-describe('an activity that reuses an earlier id', () => {
-  it('is applied as a new Follow when it was signed after the Undo, while a replay of the first Follow gets 409', async () => {
+describe('an ActivityPub activity that reuses an earlier activity’s id', () => {
+  it('adds the follower again if it is a Follow that was signed after the first Follow was undone', async () => {
     const fan = away.actor('fan')
     const activity = fan.activity('Follow', me, { id: `${away.origin}/follows/fan/reader` })
     const undo = fan.activity('Undo', activity, { id: `${activity.id}/undo` })
@@ -137,7 +137,7 @@ describe('an activity that reuses an earlier id', () => {
     expect(await relation(node, 'followers')).not.toContain(fan.id)
   })
 
-  it('is applied when it accepts a second Follow, so that the user follows the remote account again', async () => {
+  it('makes the user follow a remote account again if it is the Accept of the user’s second Follow', async () => {
     const idol = away.actor('idol')
     for (const undone of [(accept: Json) => accept, (accept: Json) => accept.id]) {
       await node.call('people.follow', { who: idol.id })
@@ -150,14 +150,14 @@ describe('an activity that reuses an earlier id', () => {
   })
 })
 
-it('sends the Follow to the redirect’s target when the user follows a profile link that redirects', async () => {
+it('sends an ActivityPub Follow to the redirect’s target when the user follows a profile link that redirects', async () => {
   const actor = away.actor('linked')
   away.documents.set(`${away.origin}/profile/linked`, (response: Json) => response.writeHead(302, { location: actor.id }).end())
   await node.call('people.follow', { who: `${away.origin}/profile/linked` })
   expect((await next(away, 'Follow')).object).toBe(actor.id)
 })
 
-it('replies to an unlisted post as unlisted, with its content warning as plain text', async () => {
+it('sends a reply to an unlisted Fediverse post as unlisted too, with the same content warning', async () => {
   await publish(author.note('Quiet post', { to: author.document.followers, cc: PUBLIC, summary: 'ages <12' }))
   await node.call('feed.reply', { id: (await itemWith(node, 'Quiet post')).id, text: 'Agreed' })
   expect((await next(home, 'Create')).object).toMatchObject({
@@ -167,13 +167,13 @@ it('replies to an unlisted post as unlisted, with its content warning as plain t
   })
 })
 
-it('marks an account as discoverable and indexable only after the user opts in', async () => {
+it('marks an account’s ActivityPub actor as discoverable only after the user opts in', async () => {
   expect(await getJson(me)).toMatchObject({ discoverable: false, indexable: false })
   await node.call('profile.set', { discoverable: true })
   expect(await getJson(me)).toMatchObject({ discoverable: true, indexable: false })
 })
 
-it('authorizes a quote of a post only while the share’s policy allows quoting', async () => {
+it('accepts an ActivityPub QuoteRequest for a post only if the post’s permissions allow quoting', async () => {
   const quoter = away.actor('quoter')
   const ask = async (quote: boolean) => {
     const { id } = await node.call('shares.create', { comment: 'Quotable?', policy: { public: true, permissions: { quote } } })

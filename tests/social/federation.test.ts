@@ -67,14 +67,14 @@ describe('interoperability', () => {
 })
 
 describe('outgoing activities', () => {
-  it('refuses to follow a Fediverse account when the user’s node has no public URL at which to receive the Accept', async () => {
+  it('refuses to follow a Fediverse account when the user’s node has no public URL', async () => {
     const actor = server.actor('unanswerable')
     await alice.call('people.lookup', { who: actor.address })
     using _ = vi.spyOn(alice.delivery, 'publicUrl').mockReturnValue(undefined)
     await expect(alice.call('people.follow', { who: actor.address })).rejects.toMatchObject({ code: 'conflict' })
   })
 
-  it('sends a post once per shared inbox, then its edit with `updated`, then its deletion', async () => {
+  it('sends one Create for followers who share an inbox, then an Update on editing and a Delete on revoking the post', async () => {
     await send(server.actor('second'), 'Follow', me)
     await settled(alice)
     const { id, note } = await publish(`Ask @${bob.address} about #Tides, not \`#code\``)
@@ -102,7 +102,7 @@ describe('outgoing activities', () => {
     expect((await next(server, 'Delete')).object.id).toBe(note.id)
   })
 
-  it('sends a Like, Announce or Create for a like, reshare or reply, and an Undo or Delete when it is taken back', async () => {
+  it('sends a Like, Announce or Create for a like, reshare or reply, and an Undo or Delete when the user retracts one', async () => {
     const { object: note } = await send(bob, 'Create', bob.note('React to me'))
     const { id } = await itemWith(alice, 'React to me')
     for (const [type, method] of [
@@ -124,7 +124,7 @@ describe('outgoing activities', () => {
     expect(await next(server, 'Flag')).toMatchObject({ object: [bob.id, note.id], content: 'Spam' })
   })
 
-  it('keeps a reply to a followers-only post private', async () => {
+  it('addresses a reply to a followers-only post to that post’s author alone, and answers 404 at the reply’s URL', async () => {
     await send(bob, 'Create', bob.note('Followers only', { to: [bob.document.followers] }))
     const { id, permissions } = await itemWith(alice, 'Followers only')
     expect(permissions.reshare).toBe(false)
@@ -172,7 +172,7 @@ describe('incoming activities', () => {
     expect((await feedOf(alice)).map(({ id }) => id)).not.toContain(item.id)
   })
 
-  it('shows a stranger’s reply, like and boost on the user’s post, and removes them when the stranger takes them back', async () => {
+  it('shows a stranger’s reply, like and boost on the user’s post until the stranger’s Undo or Delete arrives', async () => {
     const { note, thread } = await publish('Respond to me')
     const actor = server.actor('reader')
     const reply = actor.note('First', { inReplyTo: note.id })
@@ -187,32 +187,35 @@ describe('incoming activities', () => {
     expect(await thread()).toMatchObject({ post: { likes: 0, reshares: 0 }, replies: [] })
   })
 
-  it('fetches a boosted post from its origin, not from the booster', async () => {
+  it('shows a boosted post’s text from its origin server when the boost embeds a forged copy', async () => {
     const author = server.actor('boosted')
     await send(bob, 'Announce', { ...author.note('The original'), content: 'A forgery' }, { to: PUBLIC })
     expect(await itemWith(alice, 'The original')).toMatchObject({ author: { id: author.id }, resharedBy: { id: bob.id } })
   })
 
-  it('applies a remote profile edit, and records an incoming abuse report', async () => {
+  it('renames a contact on a profile Update, and lists an abuse report on a Flag', async () => {
     await send(bob, 'Update', { ...bob.document, name: 'Renamed' })
     expect((await alice.call('people.list', {})).items).toContainEqual(expect.objectContaining({ id: bob.id, name: 'Renamed' }))
     await send(bob, 'Flag', [me], { content: 'Off topic' })
     expect((await alice.call('reports.list', {})).items[0]).toMatchObject({ from: { id: bob.id }, comment: 'Off topic' })
   })
 
-  it.each(['Undo', 'Block', 'Delete'])('ends the follows in both directions after receiving %s', async (type) => {
-    const actor = server.actor(type.toLowerCase())
-    const ours = await follow(alice, server, actor)
-    const theirs = await send(actor, 'Follow', me)
-    const ties = async () =>
-      [...(await relation(alice, 'followers')), ...(await relation(alice, 'following'))].filter((id) => id === actor.id)
-    expect(await ties()).toHaveLength(2)
-    if (type === 'Undo') await send(actor, 'Reject', ours)
-    await send(actor, type, { Undo: theirs.id, Block: me, Delete: actor.id }[type])
-    expect(await ties()).toEqual([])
-  })
+  it.each(['Undo', 'Block', 'Delete'])(
+    'ends the follows in both directions with a remote account that sends an activity of the type %s',
+    async (type) => {
+      const actor = server.actor(type.toLowerCase())
+      const ours = await follow(alice, server, actor)
+      const theirs = await send(actor, 'Follow', me)
+      const ties = async () =>
+        [...(await relation(alice, 'followers')), ...(await relation(alice, 'following'))].filter((id) => id === actor.id)
+      expect(await ties()).toHaveLength(2)
+      if (type === 'Undo') await send(actor, 'Reject', ours)
+      await send(actor, type, { Undo: theirs.id, Block: me, Delete: actor.id }[type])
+      expect(await ties()).toEqual([])
+    },
+  )
 
-  it('removes a deleted account’s posts even though its key can no longer be fetched', async () => {
+  it('removes a remote account’s posts on its Delete, even when the account’s public key can no longer be fetched', async () => {
     const actor = server.actor('gone')
     await follow(alice, server, actor)
     await send(actor, 'Create', actor.note('Last words'))
@@ -235,7 +238,7 @@ describe('account migration', () => {
     expect((await next(server, 'Follow')).object).toBe(moved.id)
   })
 
-  it('keeps the DID and the followers when the public URL changes', async () => {
+  it('sends followers a Move to a new actor URL with the same DID when the node’s public URL changes', async () => {
     const url = alice.url.replace('127.0.0.1', 'localhost')
     const target = actorOf({ url, did: alice.did })
     alice.delivery.setPublicUrl(url)

@@ -53,7 +53,7 @@ describe('a cached feed page', async () => {
     expect(await queriesOf(node, () => itemOf(node, id, query))).toEqual([])
   }
 
-  it('hides a muted person’s posts and replies on the next read, except on their profile', async () => {
+  it('hides a person’s posts and replies right after that person is muted, except on that person’s profile', async () => {
     const id = await publish(ada, 'Hello')
     await ada.call('feed.reply', { id, text: 'And more' })
     await warm(bo, id)
@@ -66,7 +66,7 @@ describe('a cached feed page', async () => {
     expect(await itemOf(bo, id)).toBeDefined()
   })
 
-  it('hides a blocked person’s posts on the next read, on their profile too', async () => {
+  it('hides a person’s posts right after that person is blocked, even on that person’s profile', async () => {
     const id = await publish(ada, 'Hello', { people: [bo.did] })
     for (const query of [{}, { person: ada.did }]) await warm(bo, id, query)
     await bo.call('people.block', { who: ada.did })
@@ -75,7 +75,7 @@ describe('a cached feed page', async () => {
     await follow(bo, ada)
   })
 
-  it('hides a post from the millisecond in which it expires', async () => {
+  it('hides a post at the exact millisecond of the post’s expiry', async () => {
     const post = publicPost(ada.did, 'Brief', { published: now, expires: now + 1000 })
     await send(ada, bo, postPublish, post)
     await warm(bo, post.id)
@@ -86,7 +86,7 @@ describe('a cached feed page', async () => {
   })
 
   it.each(['public', 'private'])(
-    'no longer contains a revoked %s post, on the author’s node or the reader’s',
+    'drops a post with the audience “%s” once the post is revoked, on both the author’s node and a reader’s',
     async (audience) => {
       const id = await publish(ada, 'Oops', audience === 'public' ? { public: true } : { people: [bo.did] })
       for (const node of [ada, bo]) await warm(node, id)
@@ -106,7 +106,7 @@ describe('a cached feed page', async () => {
     expect(await itemOf(bo, id)).toBeUndefined()
   })
 
-  it('drops a circle’s posts when the member is removed', async () => {
+  it('drops a circle’s posts when the reader is removed from the circle', async () => {
     const circle = await circleOf(ada, 'Club', [bo])
     const id = await publish(ada, 'Members only', { circles: [circle] })
     for (const query of [{}, { circle }]) await warm(bo, id, query)
@@ -115,7 +115,7 @@ describe('a cached feed page', async () => {
     expect([await itemOf(bo, id), await itemOf(bo, id, { circle })]).toEqual([undefined, undefined])
   })
 
-  it('shows updated like and reshare counts and the author’s new name', async () => {
+  it('shows a post’s new like and reshare counts, and its author’s new name, as soon as those changes arrive', async () => {
     const id = await publish(ada, 'Count me')
     await warm(bo, id)
     await send(ada, bo, threadMessage, { post: id, replies: [], deleted: [], likes: 7, reshares: 3 })
@@ -125,7 +125,7 @@ describe('a cached feed page', async () => {
     expect(await itemOf(bo, id)).toMatchObject({ author: { name: 'Ada L.' } })
   })
 
-  it('hides a person’s post when the mute is synced from another device', async () => {
+  it('hides a person’s post when a mute of that person is synced from another device', async () => {
     const id = await publish(ada, 'Hello')
     await warm(bo, id)
     const parts = [{ collection: muted.name, key: ada.did, value: true }]

@@ -68,7 +68,7 @@ describe('the feed', () => {
     expect(await feedIds(carol)).toEqual([own, group])
   })
 
-  it('keeps a deleted post deleted and shows the newest edit, in whatever order the updates arrive', async () => {
+  it('ignores a post’s older revision when it arrives after the post’s deletion or after a newer edit', async () => {
     const post = publicPost(alice.did, 'old')
     await send(alice, bob, postDelete, { key: post.key, revision: 2 })
     await send(alice, bob, postPublish, post)
@@ -79,7 +79,7 @@ describe('the feed', () => {
     expect((await itemAt(bob, post.id))?.text).toBe('new')
   })
 
-  it('erases a revoked post with its thread and notifications', async () => {
+  it('erases a post, its replies and its notifications on every node when the author revokes the post', async () => {
     const before = await Promise.all(nodes.map(rowsOf))
     const id = await publish(alice, 'Oops #secret', { circles: [circle] })
     await reply(bob, id, 'Seen')
@@ -92,7 +92,7 @@ describe('the feed', () => {
 })
 
 describe('threads', () => {
-  it('shows replies and likes to the post’s whole audience, and lets only a reply’s writer or the post’s author delete it', async () => {
+  it('shows a circle post’s replies and likes to all members, and removes those that are deleted or undone', async () => {
     const id = await publish(alice, 'Thoughts?', { circles: [circle] })
     await bob.call('feed.like', { id })
     await bob.call('feed.like', { id })
@@ -131,7 +131,7 @@ describe('threads', () => {
     await expect.poll(() => replyTexts(carol, id), { timeout: 20_000 }).toEqual([`For @${carol.address}`])
   })
 
-  it('accepts a forwarded reply only when the post’s author forwards it and its writer signed it for that post', async () => {
+  it('accepts a forwarded reply only if the post’s author forwarded it and the reply’s writer signed it for that post', async () => {
     const id = await publish(alice, 'One', { circles: [circle] })
     const { proof, ...body } = await signedReply(bob, id, 'I agree')
     const altered = Buffer.from(Buffer.from(proof).toString('latin1').replaceAll('I agree', 'I scoff'), 'latin1')
@@ -167,7 +167,7 @@ describe('threads', () => {
     expect((await bob.call('feed.thread', { id })).replies).toMatchObject([{ text: 'aloud', verified: false }])
   })
 
-  it('hides a private Fediverse exchange from a circle that receives the post later', async () => {
+  it('withholds a post’s private Fediverse replies from a circle that becomes the post’s audience later', async () => {
     const id = await publish(alice, 'Public at first')
     const actor = `${carol.url}/users/dan`
     const whisper = { key: `${actor}/secret`, post: { id, author: alice.did }, text: 'whispered', published: 1, public: false }
@@ -179,7 +179,7 @@ describe('threads', () => {
     expect(await bob.delivery.request(bob.did, alice.did, threadRequest, { post: id, have: [] })).toMatchObject({ replies: [] })
   })
 
-  it('delivers a public thread to a person whom a reply mentions', async () => {
+  it('notifies a person who is mentioned in a reply to a public post, and lets that person read the thread', async () => {
     const id = await publish(alice, 'Who knows Rust?')
     await reply(bob, id, `@${carol.address} does`)
     expect([await noticesAbout(carol, id), await replyTexts(carol, id)]).toEqual([['mention'], [`@${carol.address} does`]])
@@ -235,7 +235,7 @@ describe('actions on a post', () => {
     expect((await itemAt(bob, id))?.saved).toBeNull()
   })
 
-  it('refuses likes, replies, reshares and saves that a post forbids, and the author’s node ignores any that are sent', async () => {
+  it('refuses likes, replies, reshares and saves with “forbidden” when the post’s permissions disallow those actions', async () => {
     const permissions = { react: false, comment: false, reshare: false, save: false }
     const id = await publish(alice, 'Read only', { public: true, permissions })
     for (const method of ['feed.like', 'feed.reshare', 'feed.save'] as const)
@@ -262,7 +262,7 @@ describe('actions on a post', () => {
 })
 
 // Last, because it moves the clock.
-it('hides an expired post, and later erases it, even if its author sends no deletion', async () => {
+it('hides a received post once it expires, and erases the post after a restart, even if the author sends no deletion', async () => {
   const before = await rowsOf(bob)
   const post = publicPost(alice.did, 'Brief', { audience: 'direct', expires: Date.now() + 60_000 })
   await send(alice, bob, postPublish, post)

@@ -40,7 +40,7 @@ it('delivers a chat’s first message and the replies to it when the two people 
   }
 })
 
-it('delivers a new group’s first message the first time the recipient comes online, even if the group changed meanwhile', async () => {
+it('delivers a new group chat’s first message to an offline member, even if another member was added meanwhile', async () => {
   await using world = await startTrio()
   const { ada, bo, cy } = world
   separate(world)
@@ -54,7 +54,7 @@ it('delivers a new group’s first message the first time the recipient comes on
 })
 
 it.each(['a restore', '45 days'])(
-  'gets a chat’s first message resent by its sender when the recipient cannot decrypt it after %s',
+  'has the sender resend a chat’s first message when the recipient has lost the decryption key after “%s”',
   async (loss) => {
     await using world = await startTrio()
     const { ada, bo, phrase } = world
@@ -78,7 +78,7 @@ it.each(['a restore', '45 days'])(
   },
 )
 
-it('keeps a stranger’s first message as a message request, and ignores a replay after it was declined', async () => {
+it('shows a stranger’s first message as a message request, and ignores a replay once the request is declined', async () => {
   await using world = await startTrio()
   const { bo, cy } = world
   separate(world)
@@ -94,7 +94,7 @@ it('keeps a stranger’s first message as a message request, and ignores a repla
   expect(await cy.call('chats.unread', {})).toEqual({ messages: 0, requests: 0 })
 })
 
-it('stores nothing from a blocked person’s first message or new group', async () => {
+it('creates no chat when a blocked person sends a first direct message or adds the user to a new group', async () => {
   await using world = await startTrio()
   const { ada, bo } = world
   separate(world)

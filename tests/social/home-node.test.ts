@@ -49,7 +49,7 @@ it('delivers to only one of an account’s two nodes when both enabled messaging
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
 })
 
-it('sends queued messages, but none already delivered, when another node takes over an account’s delivery', async () => {
+it('sends only undelivered messages when another of an account’s nodes becomes the one that delivers its messages', async () => {
   await laptop.resolve(await bob.invite())
   await laptop.send('history', bob.did)
   expect(await laptop.delivery.request(laptop.did, bob.did, echo, 'asked')).toBe('asked')
@@ -84,7 +84,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await laptop.start()
 })
 
-it('sends only undelivered messages after a restore, and invalidates the lost node’s signatures when the root key changes', async () => {
+it('sends only the messages that were still undelivered when an account is restored from a backup on a new node', async () => {
   const folder = testFolder()
   await settled(laptop)
   await forgetSeen()

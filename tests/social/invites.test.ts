@@ -16,7 +16,7 @@ function parse(link: string) {
 }
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
 
-it('makes inviter and invitee follow each other without approval, and adds the invitee to the invite’s circle', async () => {
+it('makes inviter and invitee follow each other, and adds the invitee to the invite’s circle, when an invite is used', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   for (const node of [ada, bo]) await node.call('profile.set', { approveFollowers: true })
@@ -88,7 +88,7 @@ it('fails to look up an invite link when its server returns the contact card of 
   expect(await cy.call('people.follow', { who: link })).toMatchObject({ id: ada.did })
 })
 
-it('completes an invite once the offline inviter returns, even across a restart', async () => {
+it('connects two people when an invite accepted while the inviter was offline is retried after both nodes restart', async () => {
   await using ada = await socialNode({ handle: 'ada' })
   await using bo = await socialNode({ handle: 'bo' })
   const { link } = await ada.call('invites.create', {})

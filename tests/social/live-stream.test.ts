@@ -32,7 +32,7 @@ async function open() {
   }
 }
 
-it('sends a “changed” event on the same stream for a new notification and for a new note', async () => {
+it('sends a “changed” event on one open event stream both when a notification arrives and when a note is created', async () => {
   using live = await open()
   await follow(bob, alice)
   expect(await live.until('"notifications"')).toMatchObject({ event: 'changed' })
@@ -40,14 +40,14 @@ it('sends a “changed” event on the same stream for a new notification and fo
   expect(await live.until('"library.')).toMatchObject({ event: 'changed', id: expect.any(String) })
 })
 
-it('tells a stream that opens after a new note how long ago the account changed', async () => {
+it('tells a newly opened event stream how many milliseconds ago the account’s data last changed', async () => {
   const before = performance.now()
   await alice.call('notes.create', { text: 'before the stream' })
   using live = await open()
   expect(live.quietMs).toBeLessThanOrEqual(performance.now() - before)
 })
 
-it('serves ten subscriptions “tab.0” to “tab.9” on one stream, and frees “tab.3” when the prefix “tab” is unsubscribed', async () => {
+it('lets a subscription name such as “tab.3” be reused on an event stream once its prefix “tab” is unsubscribed', async () => {
   using live = await open()
   const { id: note } = await alice.call('notes.create', { text: 'shared' })
   for (let n = 0; n < 10; n++) {
@@ -61,7 +61,7 @@ it('serves ten subscriptions “tab.0” to “tab.9” on one stream, and frees
   await expect(live.subscribe('tab.3', 'notes.follow', { note })).resolves.toEqual({})
 })
 
-it('sends a subscribed query’s new result when its data changes', async () => {
+it('sends a query’s new result over the event stream when the data behind that subscribed query changes', async () => {
   using live = await open()
   await live.subscribe('tokens', 'tokens.list')
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [] } } })
@@ -69,7 +69,7 @@ it('sends a subscribed query’s new result when its data changes', async () => 
   expect(await live.until('"item"')).toMatchObject({ data: { item: { items: [{ name: 'test' }] } } })
 })
 
-it('refuses subscriptions to write methods and downloads, on a closed stream, or with an API token', async () => {
+it('refuses an event stream subscription to a write or download method, on a closed stream, or with an API token', async () => {
   using live = await open()
   for (const name of ['notes.create', 'export.get', 'live.stream'] as const)
     await expect(live.subscribe('a', name)).rejects.toMatchObject({ code: 'bad-request' })

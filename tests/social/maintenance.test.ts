@@ -16,7 +16,7 @@ async function restart(node: SocialNode): Promise<void> {
   await node.start()
 }
 
-it('refuses local and remote requests while social data is being reindexed, and accepts a refused post when it is resent', async () => {
+it('refuses local and remote requests while the node’s social tables are being rebuilt from the event log', async () => {
   await follow(bo, ada)
   await follow(cy, bo)
   const link = `${bo.url}/s/${await publish(bo, 'Once', { link: true, maxViews: 1 })}/package`
@@ -42,7 +42,7 @@ it('refuses local and remote requests while social data is being reindexed, and 
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('stores a stranger’s share once the user accepts it, opens it while the author is offline, and deletes it on expiry', async () => {
+it('opens a stranger’s accepted share while the author is offline, and deletes the stored copy when the share expires', async () => {
   const message = { id: 'a', author: { role: 'user' }, content: { content_type: 'text', parts: ['Long text. '.repeat(3000)] } }
   const zip = await zipOf({
     'conversations.json': [{ id: 'c', title: 'Long', current_node: 'a', mapping: { a: { id: 'a', parent: null, message } } }],

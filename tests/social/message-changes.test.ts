@@ -22,7 +22,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([ada.close(), bo.close()]))
 
-it('quotes the message being replied to, and erases the quote and all edited versions when that message is deleted', async () => {
+it('erases a chat message’s text, its edits and its quote in a reply when the sender deletes it for everyone', async () => {
   const message = await say('Meet at the harbour')
   const { id } = await bo.call('chats.send', { chat, text: 'When?', replyTo: message })
   await expect.poll(() => seenBy(ada, id), soon).toMatchObject({ text: 'When?', reply: { text: 'Meet at the harbour' } })
@@ -39,7 +39,7 @@ it('quotes the message being replied to, and erases the quote and all edited ver
   expect(JSON.stringify(await bo.call('notifications.list', {}))).not.toContain('harbour')
 })
 
-it('keeps one reaction per person on a message, without adding a chat entry or an unread count', async () => {
+it('replaces a person’s earlier reaction to a chat message when they react again, and adds no unread message', async () => {
   const message = await say('Done')
   await ada.call('chats.read', { chat })
   const lines = (await ada.messages()).length
@@ -53,7 +53,7 @@ it('keeps one reaction per person on a message, without adding a chat entry or a
   await expect(bo.call('chats.react', { chat, message, emoji: 'ok' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('lets a message’s recipient delete only their own copy', async () => {
+it('lets a chat message’s recipient delete their own copy, but not edit the message or delete it for everyone', async () => {
   const message = await say('Mine')
   await expect(bo.call('chats.edit', { chat, message, text: 'Yours' })).rejects.toMatchObject({ code: 'forbidden' })
   await expect(bo.call('chats.delete-message', { chat, message, everyone: true })).rejects.toMatchObject({ code: 'forbidden' })

@@ -56,7 +56,7 @@ describe('a direct chat', () => {
     expect(await bo.call('chats.unread', {})).toEqual({ messages: 2, requests: 0 })
   })
 
-  it('counts two messages as unread with a single notification, and shows when the other person is typing', async () => {
+  it('shows an unread count of 2, but only one notification, when two messages arrive', async () => {
     await bo.say(chat, 'one')
     await bo.say(chat, 'two')
     await ada.seesLast(chat, 'two')
@@ -81,7 +81,7 @@ describe('a direct chat', () => {
     expect((await bo.texts(chat)).filter((text) => text === 'once')).toHaveLength(1)
   })
 
-  it('fetches an attachment in the background, and serves it to members only', async () => {
+  it('downloads an attachment in the background, so that the recipient can open the file while the sender is offline', async () => {
     const bytes = randomBytes(1_200_000)
     const { blob } = await ada.client().upload('chats.upload', {}, Readable.from([bytes]))
     const { id: message } = await ada.call('chats.send', { chat, files: [{ blob, name: 'page.html', mime: 'text/html' }] })
@@ -120,7 +120,7 @@ describe('a direct chat', () => {
     }
   })
 
-  it('replaces keys that are over a week old, so that a stolen copy of them cannot decrypt new messages', async () => {
+  it('replaces encryption keys that are over a week old, so that a stolen copy of the old keys cannot read new messages', async () => {
     for (const [node, other] of [
       [ada, bo],
       [bo, ada],
@@ -153,7 +153,7 @@ describe('a direct chat', () => {
     expect(shared).not.toContain('ada@mail')
   })
 
-  it('shows both people the same safety number, which differs from the number that one of them has with a third person', async () => {
+  it('shows both people the same safety number (key fingerprint), which differs for another pair of people', async () => {
     const { number } = await ada.call('safety-numbers.get', { person: bo.did })
     expect(number).toMatch(/^\d{5}( \d{5}){11}$/)
     expect(await bo.call('safety-numbers.verify', { person: ada.did, verified: true })).toEqual({ number, verified: true })
@@ -176,7 +176,7 @@ describe('a direct chat', () => {
     await bo.seesLast(id, 'sorry')
   })
 
-  it('disappears from the chat list of the person who deletes it, and still delivers later messages to them', async () => {
+  it('disappears from the chat list when the user deletes the chat, and still receives the other person’s next message', async () => {
     await bo.call('chats.delete', { chat })
     expect((await bo.call('chats.list', {})).items).toEqual([])
     await expect.poll(() => Date.now(), soon).toBeGreaterThan(Date.now() + 1)
@@ -185,7 +185,7 @@ describe('a direct chat', () => {
   })
 })
 
-describe('a group', () => {
+describe('a group chat', () => {
   let chat: string
 
   it('delivers all messages to a member who has been offline since the group was created', async () => {
@@ -209,7 +209,7 @@ describe('a group', () => {
     await expect(bo.call('chats.remove', { chat, who: cy.did })).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('shows all messages in order when one arrives before the membership change (MLS commit) that it depends on', async () => {
+  it('shows all messages in order when a message arrives before the membership change (MLS commit) that it depends on', async () => {
     await settled(ada, bo, cy)
     await cy.stop()
     await ada.call('chats.remove', { chat, who: bo.did })
@@ -254,7 +254,7 @@ describe('a group', () => {
     expect(await ada.texts(chat)).not.toContain('by cy')
   })
 
-  it('lets a removed member neither read nor write', async () => {
+  it('does not let a removed member decrypt new messages or send any, even with their old keys', async () => {
     await settled(ada, bo, cy)
     const { era, ...kept } = required((await sessionOf(cy, chat))?.group)
     const history = await cy.texts(chat)
@@ -281,7 +281,7 @@ describe('a group', () => {
     expect(await cy.refusal(dataMessage, data, bo.did)).toBe('not-a-member')
   })
 
-  it('makes the next member its owner when the owner leaves', async () => {
+  it('makes the next member in its member list the owner when the owner leaves', async () => {
     await ada.call('chats.add', { chat, who: cy.did })
     await settled(ada, bo, cy)
     await ada.call('chats.leave', { chat })

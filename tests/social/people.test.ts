@@ -19,7 +19,7 @@ async function answerRequest(node: SocialNode, answer: 'accept' | 'decline'): Pr
   await settled(alice, bob)
 }
 
-it('finds a profile by address or invite link, and serves its picture', async () => {
+it('returns a person’s name, bio and picture when that person is looked up by handle@host address or invite link', async () => {
   const picture = await readFile('resources/package/icons/32x32.png')
   const upload = (bytes: Buffer) => alice.client().upload('profile.set-avatar', {}, Readable.from([bytes]))
   await alice.call('profile.set', { name: 'Alice', bio: 'Tea & <b>code</b>' })
@@ -53,7 +53,7 @@ it('shows a person’s handle@host address only when that host confirms it, and 
   expect((await bob.call('people.lookup', { who: alice.did })).handle).toBe(alice.address)
 })
 
-it('keeps a stranger’s share out of the event log until it is accepted, and drops it if it is revoked', async () => {
+it('lists a stranger’s share as a request, outside the feed and the event log, until the user accepts the share', async () => {
   const before = await logLength(bob)
   const revoked = await publish(alice, 'never mind', { people: [bob.address] })
   const id = await publish(alice, 'for you', { people: [bob.address] })
@@ -65,7 +65,7 @@ it('keeps a stranger’s share out of the event log until it is accepted, and dr
   expect(await feedIds(bob)).toEqual([id])
 })
 
-it('notifies a person of a new follower, sends the follower their profile changes, and removes the follower on unfollow', async () => {
+it('notifies the user when someone follows them, and lowers the follower count again when that person unfollows', async () => {
   const stop = new AbortController()
   const events = alice.client().events('notifications.stream', {}, stop.signal)[Symbol.asyncIterator]()
   expect((await events.next()).value.data.unread).toBe(0)
@@ -85,7 +85,7 @@ it('notifies a person of a new follower, sends the follower their profile change
   expect((await alice.call('profile.get', {})).profile?.followers).toBe(0)
 })
 
-it('ignores a follow that arrives after its unfollow, and an acceptance of a follow that was never requested', async () => {
+it('ignores a delayed follow that arrives after the same person’s unfollow, and an acceptance that nobody requested', async () => {
   const accepted = { status: 202, url: alice.url, headers: {}, body: new Uint8Array() }
   using delayed = vi.spyOn(bob.delivery.http, 'request').mockResolvedValueOnce(accepted)
   await send(bob, alice, followMessage, {})
@@ -95,7 +95,7 @@ it('ignores a follow that arrives after its unfollow, and an acceptance of a fol
   expect(await view(alice, bob)).toMatchObject({ follower: 'none', following: 'none' })
 })
 
-it('delivers no posts for a follow request that is pending or declined', async () => {
+it('delivers posts to a would-be follower only after the user accepts the follow request', async () => {
   await alice.call('profile.set', { approveFollowers: true })
   await follow(bob, alice)
   expect([(await view(bob, alice)).following, (await view(alice, bob)).follower]).toEqual(['pending', 'pending'])
@@ -109,7 +109,7 @@ it('delivers no posts for a follow request that is pending or declined', async (
   expect(await feedIds(bob)).toContain(id)
 })
 
-it('hides a muted person until they are unmuted', async () => {
+it('hides a muted person’s posts from the feed until that person is unmuted', async () => {
   await bob.call('people.mute', { who: alice.address })
   const id = await publish(alice, 'quietly', { people: [bob.did] })
   expect([await feedIds(bob), await noticesAbout(bob, id)]).toEqual([[], []])
@@ -117,7 +117,7 @@ it('hides a muted person until they are unmuted', async () => {
   expect(await feedIds(bob)).toContain(id)
 })
 
-it('ends follows when a person is blocked and refuses new ones, but still applies that person’s share revocations', async () => {
+it('removes a follower when the user blocks that person, and ignores that person’s new follows and posts', async () => {
   const id = await publish(bob, 'regretted', { people: [alice.did] })
   expect(await feedIds(alice)).toContain(id)
   await alice.call('people.block', { who: bob.did })
@@ -130,7 +130,7 @@ it('ends follows when a person is blocked and refuses new ones, but still applie
   expect([await feedIds(alice, { person: bob.did }), await requestsOf(alice)]).toEqual([[], []])
 })
 
-it('forwards an abuse report only when the reporter asks for it', async () => {
+it('forwards an abuse report to the reported person’s node only when the reporter chooses to forward it', async () => {
   const { id } = await alice.call('reports.create', { who: bob.did, comment: 'kept here' })
   await alice.call('reports.create', { who: bob.did, comment: 'spam', forward: true })
   await settled(alice)
@@ -149,7 +149,7 @@ it('refuses to follow anyone before the account has a profile, and to create a p
   expect(await second.call('profile.get', {})).toEqual({ profile: null })
 })
 
-it('keeps a handle with its current owner when an older account claims it through sync', async () => {
+it('still resolves a handle to its first holder when an older account on the node syncs a profile with that handle', async () => {
   await using host = await socialNode({ handle: 'operator' })
   const { did } = await host.call('accounts.create', {})
   await host.client(did).call('profile.set', { handle: 'victim' })
@@ -164,7 +164,7 @@ it('keeps a handle with its current owner when an older account claims it throug
   expect((await bob.call('people.lookup', { who: `victim@${host.host}` })).id).toBe(did)
 })
 
-it('counts only the posts that the user received from a given person, and lists only the circles that the two share', async () => {
+it('counts only the posts received from a person, and lists only circles in common, when filtering by that person', async () => {
   await using cy = await socialNode({ handle: 'cy' })
   await using di = await socialNode({ handle: 'di' })
   await follow(di, cy)

@@ -29,7 +29,7 @@ const probe = (from: SocialNode, circle: string, counter = 1, status: 'available
   from.delivery.request(from.did, ada.did, announce, { counter, status, device: null, circles: [circle] })
 const skip = (milliseconds: number) => vi.spyOn(systemClock, 'now').mockImplementation(() => Date.now() + milliseconds)
 
-it('shares presence with nobody by default, and then only with the chosen circles', async () => {
+it('shows the user’s online status to nobody by default, and only to the circles that the user then chooses', async () => {
   expect(await ada.call('presence.set', {})).toMatchObject({ online: true, status: 'available', circles: [] })
   expect(await probe(bo, work)).toBeNull()
 
@@ -45,7 +45,7 @@ it('shares presence with nobody by default, and then only with the chosen circle
   expect(await ada.call('presence.settings', {})).toEqual({ status: 'available', circles: [work, family] })
 })
 
-it('streams presence changes over SSE and WebSocket, without writing to any log', async () => {
+it('streams presence changes over SSE and WebSocket, without adding to either account’s event log', async () => {
   const logs = [await logLength(ada), await logLength(bo)]
   const response = await fetch(`${bo.url}/api/v1/presence/stream`, { headers: { authorization: `Bearer ${await tokenOf(bo)}` } })
   using watcher = await liveOf(bo, ['presence'])
@@ -89,7 +89,7 @@ it('shows an invisible user as offline, also after a restart', async () => {
   await expect.poll(() => seenBy(bo)).toMatchObject({ online: true, device: 'desktop' })
 })
 
-it('streams an offline status to subscribers when a user’s heartbeats have stopped for the expiry time', async () => {
+it('streams an offline status to subscribers when a user’s heartbeats stop for longer than the presence timeout', async () => {
   await ada.call('presence.set', { status: 'away' })
   await expect.poll(() => seenBy(bo)).toMatchObject({ status: 'away' })
   const seen = Date.parse((await seenBy(bo)).lastSeen ?? '')
@@ -107,7 +107,7 @@ it('streams an offline status to subscribers when a user’s heartbeats have sto
   expect((await watcher.nextOf('presence')).payload).toMatchObject({ online: false, lastSeen: new Date(seen).toISOString() })
 })
 
-it('sends no presence update when a user whose presence expired returns as invisible', async () => {
+it('sends no presence update when a user who had timed out as offline comes back with the status “invisible”', async () => {
   await ada.call('presence.set', { status: 'available' })
   await expect.poll(() => seenBy(cy)).toMatchObject({ status: 'available' })
   const requests = vi.spyOn(ada.delivery, 'request')
@@ -127,7 +127,7 @@ it('shows a user as offline when their WebSocket closes', async () => {
   await expect.poll(() => seenBy(cy)).toMatchObject({ online: false })
 })
 
-it('hides presence from a removed circle member, and from someone who blocks the sender', async () => {
+it('shows a user as offline to a member who was removed from the user’s circle, and to someone who blocks the user', async () => {
   await ada.call('presence.set', { status: 'available' })
   for (const viewer of [bo, cy]) await expect.poll(() => seenBy(viewer)).toMatchObject({ online: true })
   await ada.call('circles.remove', { circle: family, who: cy.did })

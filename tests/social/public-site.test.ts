@@ -55,7 +55,7 @@ describe('discovery', () => {
 })
 
 describe('posts', () => {
-  it('renders pages with link preview tags, and escapes markup in the text', async () => {
+  it('renders a public post’s web page with link preview tags, and escapes HTML in the post’s text', async () => {
     const id = await publish(`**Bold** #tides ${hostile} [x](javascript:alert(1)) ![x](https://a.example/x.png)`, {
       title: hostile,
     })
@@ -72,7 +72,7 @@ describe('posts', () => {
     })
   })
 
-  it('keeps text behind a content warning out of previews and feeds', async () => {
+  it('leaves a post’s text out of link previews and the Atom feed when the post has a content warning', async () => {
     const html = await read(`/acu/${await publish('The butler', { title: 'The butler', warning: 'Spoiler' })}`)
     expect(html.split('<details').map((part) => part.includes('butler'))).toEqual([false, true])
     expect(await read(`${me}/feed.atom`)).not.toContain('butler')
@@ -90,7 +90,7 @@ describe('posts', () => {
     expect(await (await again()).text()).toContain('Spoken')
   })
 
-  it('lets no cache keep a post beyond its expiry', async () => {
+  it('sets a Cache-Control max-age that ends before the post does when a public post has an expiry time', async () => {
     const id = await publish('Brief', { policy: { public: true, expires: Date.now() + 50_000 } })
     for (const path of [`/@alice/${id}`, '/@alice', `${me}/posts/${id}`])
       expect((await get(path)).headers.get('cache-control')).toMatch(/max-age=[1-4]?\d,/)
@@ -110,7 +110,7 @@ describe('posts', () => {
     expect((await get('/feed', { accept: 'text/html' })).headers.get('content-type')).not.toContain(ACTIVITY_JSON)
   })
 
-  it('publishes a long conversation as an excerpt with its image and alt text, and in full on its web page', async () => {
+  it('publishes a long conversation as an excerpt under 64 KiB over ActivityPub, and in full on its web page', async () => {
     const picture = await readFile('resources/package/icons/32x32.png')
     const blob = blobIdOf(hash('sha256', picture, 'buffer'))
     const image = { type: 'attachment', kind: 'image', name: 'chart.png', mime: 'image/png', pointer: 'chart', blob }
@@ -146,7 +146,7 @@ describe('posts', () => {
     expect((await get(attachment[0].url)).status).toBe(404)
   })
 
-  it('serves the ActivityPub outbox in pages', async () => {
+  it('splits the ActivityPub outbox into pages that together list every post when there are over 20 posts', async () => {
     await Promise.all(Array.from({ length: 21 }, (_, n) => publish(`Post ${n}`)))
     const { first, totalItems } = await getJson(`${me}/outbox`)
     const page = await getJson(first)
@@ -168,7 +168,7 @@ describe('circles', () => {
   const as = (node: SocialNode, url: string, body?: string, keyId = node.did) =>
     signedHeaders(url, body, { keyId, key: node.context.accountOf(node.did).deviceKey, algorithm: 'hs2019' })
 
-  it('shows non-members nothing of a secret circle, only the name of a private one, and the members of a visible one', async () => {
+  it('shows non-members a 404 for a secret circle, only the name of a private circle, and a visible circle’s members', async () => {
     const view = async (visibility: 'secret' | 'private' | 'visible') =>
       getJson(`${alice.url}/circle/${(await alice.call('circles.create', { name: visibility, visibility })).id}`)
     expect(await view('secret')).toMatchObject({ status: 404 })

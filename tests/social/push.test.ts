@@ -48,7 +48,7 @@ afterAll(async () => {
   expect(bo.errors).toEqual([])
 })
 
-it('sends VAPID-signed pushes of equal size, which include the message text only if the subscription opts in', async () => {
+it('includes a chat message’s text in a Web Push notification only if the subscription opts in', async () => {
   await say('Lunch?')
   await browser('POST push', input({ content: true }))
   await say('At one')
@@ -67,7 +67,7 @@ it('sends VAPID-signed pushes of equal size, which include the message text only
   )
 })
 
-it('sends a push for calls and replies, but not for likes', async () => {
+it('sends a Web Push notification for calls and replies, but not for likes', async () => {
   const { id } = await bo.call('shares.create', { comment: 'Hello', policy: { public: true } })
   await settled(ada, bo)
   await ada.call('feed.like', { id })
@@ -87,13 +87,16 @@ it.each([404, 410])('drops a push subscription when the push service answers %i'
   expect((await browser('GET push')).subscription).toBeNull()
 })
 
-it.each(['DELETE push', 'DELETE auth/session'])('sends no push after %s', async (route) => {
-  await browser(route)
-  await say('Private')
-  expect(service.received).toEqual([])
-})
+it.each(['DELETE push', 'DELETE auth/session'])(
+  'sends no Web Push notification after the browser unsubscribes or signs out with the request “%s”',
+  async (route) => {
+    await browser(route)
+    await say('Private')
+    expect(service.received).toEqual([])
+  },
+)
 
-it('refuses a push endpoint that is not public, and an invalid P-256 key', async () => {
+it('refuses a Web Push subscription whose endpoint is not a public address or whose P-256 key is invalid', async () => {
   await using node = await socialNode({ settings: { allowLoopbackPeers: false } })
   const session = await browserSession(node)
   const endpoint = service.subscription.endpoint.replace('http:', 'https:')

@@ -49,7 +49,7 @@ async function membersAt(node: SocialNode, circle: string): Promise<string[]> {
     .sort()
 }
 
-it('when over quota, stores no new circle keys or members, applies removals, and catches up once there is room', async () => {
+it('applies a circle’s member removals, but stores no new keys or promotions, while the user is over storage quota', async () => {
   const circle = await circleOf(bo, 'Busy', [ada, cy, di])
   await settled(...all)
   const post = await publish(ada, 'For the circle', { circles: [circle] })
@@ -72,7 +72,7 @@ it('when over quota, stores no new circle keys or members, applies removals, and
   expect(await membersAt(ada, circle)).toEqual(['cy member'])
 })
 
-it('when a circle’s owner is over quota, stores no invitation or promotion by an admin, but applies demotions and removals', async () => {
+it('applies an admin’s demotions and removals, but not invitations or promotions, when a circle’s owner is over quota', async () => {
   const circle = await circleOf(ada, 'Owned', [bo, cy])
   await ada.call('circles.set-role', { circle, who: bo.did, role: 'admin' })
   const before = await fillQuota()
@@ -91,7 +91,7 @@ it('when a circle’s owner is over quota, stores no invitation or promotion by 
   expect(await membersAt(ada, circle)).toEqual([])
 })
 
-it('when over quota, defers incoming chat messages and renames, but applies message deletions and member removals at once', async () => {
+it('defers incoming chat messages and renames, but not deletions and member removals, while the user is over quota', async () => {
   const { id: chat } = await bo.call('chats.create', { name: 'Trip', members: [ada.did, cy.did] })
   await settled(...all)
   const { id: message } = await bo.say(chat, 'Regrettable')
@@ -111,7 +111,7 @@ it('when over quota, defers incoming chat messages and renames, but applies mess
   expect(await ada.call('chats.get', { chat })).toMatchObject({ name: 'Voyage', members: [{ id: bo.did }] })
 })
 
-it('when a share’s author is over quota, records a person’s withdrawal of consent, but none of that person’s later answers', async () => {
+it('records a person’s withdrawal of consent to a share, but no later answers, when the share’s author is over quota', async () => {
   const share = await publish(ada, 'About Bo', { people: [cy.did] }, { stakeholders: [bo.did], rule: 'unanimous' })
   await bo.call('consents.answer', { share, answer: 'granted' })
   await fillQuota()
@@ -124,7 +124,7 @@ it('when a share’s author is over quota, records a person’s withdrawal of co
   expect((await ada.call('shares.get', { share })).history.map(({ answer }) => answer)).toEqual(['granted', 'withdrawn'])
 })
 
-it('when over quota, still applies a share’s revocation and a reply’s deletion', async () => {
+it('applies an incoming share revocation and reply deletion even when the user is over storage quota', async () => {
   const [kept, revoked] = [
     await publish(bo, 'Kept', { people: [ada.did, cy.did] }),
     await publish(bo, 'Gone', { people: [ada.did] }),
@@ -141,7 +141,7 @@ it('when over quota, still applies a share’s revocation and a reply’s deleti
   expect(await feedIds(ada)).not.toContain(revoked)
 })
 
-it('when over quota, applies a member’s removal even when the queue of deferred messages is full', async () => {
+it('applies the user’s removal from a circle when the user is over quota and the queue of deferred messages is full', async () => {
   const circle = await circleOf(di, 'Flood', [ada])
   await fillQuota()
   const tasks = ada.context.scheduler.scope('test')

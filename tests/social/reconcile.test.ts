@@ -49,7 +49,7 @@ async function missPost() {
   }
 }
 
-it('rejects a post that was altered by the member who forwarded it', async () => {
+it('rejects a missed circle post with “proof-invalid” when the member who forwards the post has altered its text', async () => {
   await using world = await missPost()
   const { ada, page, problemsAfter } = world
   const [item] = page.items
@@ -73,7 +73,7 @@ it('adds a missed post to the feed when a circle member forwards it, and records
   expect(await problemsAfter(page)).toEqual(['envelope-replayed'])
 })
 
-it('ignores a forwarded copy of a revoked post', async () => {
+it('does not return a revoked post to the feed when a circle member forwards an old copy', async () => {
   await using world = await missPost()
   const { owner, ada, post, page, problemsAfter, settle } = world
   owner.side = 0
@@ -83,7 +83,7 @@ it('ignores a forwarded copy of a revoked post', async () => {
   expect(await feedIds(ada)).toEqual([])
 })
 
-it('rejects a peer’s sync messages with over 1000 entries or overlapping id ranges, but still accepts its next post', async () => {
+it('fails with “summary-invalid” for a peer’s sync message with over 1000 entries or overlapping id ranges', async () => {
   await using world = await missPost()
   const { ada, faulty, page, answerWith, problemsAfter, publish } = world
   answerWith(
@@ -99,7 +99,7 @@ it('rejects a peer’s sync messages with over 1000 entries or overlapping id ra
   expect(await feedIds(ada)).toEqual([next])
 })
 
-it('does not forward posts that exclude people or have view limits, or posts from before a member joined', async () => {
+it('does not forward a circle post that predates the requester’s membership, excludes someone or has a view limit', async () => {
   await using world = await start(4)
   const { join, publish } = world
   const [owner, ada, , late] = world.machines
@@ -112,7 +112,7 @@ it('does not forward posts that exclude people or have view limits, or posts fro
   expect((await fetchAll(late, ada)).items).toHaveLength(1)
 })
 
-it('gives a removed member neither history nor the member list', async () => {
+it('refuses a removed circle member’s requests for earlier posts and for the member list with “not-a-member”', async () => {
   await using world = await start()
   const [owner, ada, faulty] = world.machines
   await world.publish(owner, 'Earlier', { circles: [circle] })

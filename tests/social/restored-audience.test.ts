@@ -6,7 +6,7 @@ import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/fe
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
-it('does not add a person to a share’s audience when they send someone else’s copy to the author, who restored a backup', async () => {
+it('does not add a non-recipient to a share’s audience when they return a copy to an author restored from a backup', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const backup = ada.image()
@@ -29,7 +29,7 @@ it('does not add a person to a share’s audience when they send someone else’
   expect((await ada.call('reconcile.status', {})).problems).toMatchObject([{ error: 'proof-invalid', person: { id: cy.did } }])
 })
 
-it('makes a public post from a restored backup private again when a member sends back its later, private version', async () => {
+it('makes a post that is public in a restored backup private again when a circle member returns the later version', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   await cy.stop()
@@ -83,7 +83,7 @@ it('holds back a member’s removal after the circle’s owner restores a backup
   expect(await activeIn(bo, circle)).toEqual([ada.did, bo.did].sort())
 })
 
-it('removes a circle member again who had left but is still listed in the backup that the owner restored', async () => {
+it('drops a former member from a circle when the owner restores a backup that was made before the member left', async () => {
   await using world = await startTrio()
   const { ada, bo, cy, wait, phrase } = world
   const circle = await circleOfThree(world)
@@ -137,7 +137,7 @@ it('resends a revocation to a recipient restored from a backup, even if the auth
   expect((await bo.call('feed.list', {})).items).toEqual([])
 })
 
-it('returns a circle to a restored member within hours when the owner signed its member list with a clock two hours fast', async () => {
+it('recovers a circle within 3 hours of a member’s restore from backup, even if the owner’s clock was 2 hours fast', async () => {
   await using world = await startTrio()
   const { ada, bo, wait } = world
   const [backup, { phrase }] = [bo.image(), await bo.call('account.phrase', {})]

@@ -30,7 +30,7 @@ async function share(text: string, policy: object) {
   return id
 }
 
-it('finds text at the end of a long private post and in its reply, and removes both from the index when the post is revoked', async () => {
+it('finds words in a long private post and in its reply, until the author revokes the post', async () => {
   const before = (await rows('record_text')).length
   const id = await share(`Tides ${'rise and fall '.repeat(4000)}at the estuary`, { people: [bo.did] })
   await ada.call('feed.reply', { id, text: 'Which estuary?' })
@@ -48,7 +48,7 @@ it('finds text at the end of a long private post and in its reply, and removes b
   expect(await bo.call('search.find', { q: 'estuary', in: 'all' })).toMatchObject({ items: [], total: 0 })
 })
 
-it('hides a muted author’s public post from search, and removes an evicted post from the index', async () => {
+it('leaves a public post out of search results when its author is muted or the retention limit removes the post', async () => {
   await share('Notes on lichen', { public: true })
   expect(await kinds('lichen')).toEqual(['post'])
   await bo.call('people.mute', { who: ada.did })
@@ -60,7 +60,7 @@ it('hides a muted author’s public post from search, and removes an evicted pos
   expect(await kinds('lichen')).toEqual([])
 })
 
-it('updates search results when a message is edited and deleted', async () => {
+it('finds a chat message only by its new text after an edit, and not at all after the message is deleted', async () => {
   const { id: message } = await ada.say(chat, 'Café at the 東京駅')
   await bo.seesLast(chat, 'Café at the 東京駅')
   expect((await bo.call('search.find', { q: 'cafe 東京', in: 'messages' })).items).toMatchObject([
@@ -103,7 +103,7 @@ it.each(['rank', 'newest'] as const)(
   },
 )
 
-it('searches only the library, not social content, by default and for AI assistants', async () => {
+it('leaves chat messages out of a search by default, and always when an AI assistant searches', async () => {
   await bo.say(chat, 'A secret about quinces')
   expect((await bo.call('search.find', { q: 'quinces' })).items).toEqual([])
   const access = { name: 'test', scopes: ['read' as const], tags: [], projects: [] }

@@ -45,26 +45,26 @@ beforeAll(async () => {
   items = (await ada.call('conversations.list', {})).items.map(({ id }) => id)
 })
 
-it('omits agent-injected text and rolled-back turns from a shared session and from its title', async () => {
+it('leaves rolled-back turns and text that a coding agent injected, such as AGENTS.md, out of a shared session', async () => {
   const { content } = await ada.call('shares.preview', { items })
   expect(textOf(content)).toBe('Add a schedule\n\nAdd a schedule\n\nIt runs at dawn.\n\nPrint it\n\nWater daily')
 })
 
-it('shares agent-injected text on request, but does not attribute it to the user', async () => {
+it('labels text that a coding agent injected as “system” or “tool”, not “user”, when a share opts to include it', async () => {
   const { content } = await ada.call('shares.preview', { items, include: ['tools', 'system'] })
   const spoken = (role: string) => content.units.flatMap((unit) => (unit.role === role ? unit.text.trim() : [])).join('|')
   expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb|leeks'])
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
 })
 
-it('includes agent-injected text in a share preview when the user explicitly selects it', async () => {
+it('includes a shell command that a coding agent injected in a share preview when the user selects that passage', async () => {
   const { items: units, total } = await ada.call('conversations.units', { conversation: items[0] as ConversationId })
   const chosen = units.filter(({ text }) => /dawn|rhubarb/.test(text)).map(({ id }) => id)
   const { parts, content } = await ada.call('shares.preview', { items: chosen })
   expect([parts, textOf(content)]).toEqual([{ shared: 2, total }, expect.stringContaining('rhubarb')])
 })
 
-it('leaves all of an agent-injected reminder out of a share when the user omits only the part that opens it', async () => {
+it('leaves a whole <system-reminder> block out of a share when the user omits only the block’s first paragraph', async () => {
   const [conversation] = items as [ConversationId]
   const { items: units } = await ada.call('conversations.units', { conversation })
   const unitOf = (words: string) => units.find(({ text }) => text.includes(words)) as (typeof units)[number]
@@ -86,18 +86,18 @@ it('does not reveal an omitted question through the share’s title when the tit
   await ada.call('conversations.delete', { conversation: id })
 })
 
-it('prints speakers, models, artifact titles and attached text in the CLI preview', async () => {
+it('prints speakers, model names, artifact titles and attachment text in the CLI’s preview of a share', async () => {
   const printed = previewLines(await ada.call('shares.preview', { items, include: ['hidden'] })).join('\n')
   for (const part of ['## user', '## assistant (ft:gpt-4o:[redacted model])', 'Leaflet', 'Bed 1: leeks'])
     expect(printed).toContain(part)
 })
 
-it('redacts the account’s list of private words from every share', async () => {
+it('redacts a word from a share preview, in any letter case, when the word is on the account’s list of private words', async () => {
   await ada.call('shares.set-words', { words: ['Initech'] })
   expect((await ada.call('shares.preview', { comment: 'For INITECH' })).content.comment).toBe('For [redacted]')
 })
 
-it('gives MCP clients hidden messages only on request', async () => {
+it('returns a conversation’s hidden messages to an MCP client only when the client passes “hidden: true”', async () => {
   const tools = createTools(ada.call as ApiCall, { name: 'test', scopes: ['read'], tags: [], projects: [] })
   const read = async (hidden?: boolean) =>
     JSON.stringify(await tools.read_conversation({ conversation: items[0] as ConversationId, hidden }))

@@ -25,7 +25,7 @@ const save = async (options = {}) => (await ada.call('shares.file', { items, ...
 const dataBlock = /(?<=data-signature="[^"]*">)[^<]+/
 const manifestOf = (html: string) => gunzipSync(Buffer.from(dataBlock.exec(html)?.[0] ?? '', 'base64')).toString()
 
-it('writes a share file with exactly the previewed content, which leaks no redacted text, loads no resources and runs no scripts', async () => {
+it('saves a share as an HTML file with exactly the previewed content, and no scripts or external resources', async () => {
   const { content, digest } = await ada.call('shares.preview', { items })
   const html = await save({ digest })
   expect(readShareFile(html)).toMatchObject({ content, author: undefined, signer: undefined })
@@ -55,14 +55,14 @@ it('creates one conversation, with the verified author and the image, when a sig
   await expect(reader.call('shares.file', { ...again, withName: true })).rejects.toMatchObject({ code: 'profile-needed' })
 })
 
-it('includes the invite and its addresses in a share file only on request', async () => {
+it('includes the author’s invite link and network addresses in a share’s HTML file only with the “withInvite” option', async () => {
   const html = await save({ withName: true })
   const signature = Buffer.from(/data-signature="([^"]+)/.exec(html)?.[1] ?? '', 'base64').toString('latin1')
   expect(html + manifestOf(html) + signature).not.toMatch(/127\.0\.0\.1|<a /)
   expect(await save({ withInvite: true })).toMatch(/<a href="[^"]+"[^>]*>Add \w+ as a friend/)
 })
 
-it('rejects a share file whose page, data or signature was altered', async () => {
+it('rejects a share’s HTML file when its visible text, embedded data or signature was altered', async () => {
   const html = await save({ withName: true })
   expect(readShareFile(html)?.signer).toBe(ada.did)
   const signature = /data-signature="[^"]+"/
@@ -77,20 +77,20 @@ it('rejects a share file whose page, data or signature was altered', async () =>
   expect(JSON.stringify(await importInto(reader, 'a.html', altered[0] ?? ''))).toContain('changed or cut short')
 })
 
-it('hides the title and author in an encrypted share file, whose import fails with advice to save an unencrypted copy', async () => {
+it('leaves the title, text and author unreadable in a share’s HTML file when a passphrase is given', async () => {
   const { name, html } = await ada.call('shares.file', { items, passphrase: 'correct horse', withName: true })
   expect(name + html).not.toMatch(/Tides|spring tides|@ada/)
   expect(JSON.stringify(await importInto(reader, name, html))).toContain('Save an unencrypted copy')
 })
 
-it('keeps a share file with 20 turns of code and maths under 150 kB', async () => {
+it('writes an HTML file of under 150 kB for a shared conversation with 20 turns of code and maths', async () => {
   const turns = Array.from({ length: 20 }, (_, n) => [`Question ${n}`, richAnswer(n)]).flat()
   await importInto(ada, 'long.zip', await exportOf('Long', turns))
   const long = (await conversationsOf(ada)).filter((id) => !items.includes(id))
   expect(Buffer.byteLength(await save({ items: long, withName: true }))).toBeLessThan(150_000)
 })
 
-it('includes a subagent’s steps, redacted, in a share file only if tool calls are included, and keeps them on import', async () => {
+it('includes a subagent’s steps, redacted, in a share’s HTML file only when the share includes tool calls', async () => {
   const added = async (node: SocialNode, name: string, text: string) => {
     const before = await conversationsOf(node)
     await importInto(node, name, text)
@@ -115,7 +115,7 @@ it('includes a subagent’s steps, redacted, in a share file only if tool calls 
   expect(again.map(({ text, step }) => [text, step])).toEqual(units.map(({ text, step }) => [text, step]))
 })
 
-it('does not add a subagent’s steps to an edited share when they were imported after the share was created', async () => {
+it('does not add subagent steps that were imported after a share’s creation when the share’s comment is edited', async () => {
   await using bob = await socialNode({ handle: 'bob' })
   await importInto(bob, 'session.jsonl', agentSession.replaceAll(/^.*"helper".*\n/gm, ''))
   const source = { items: await conversationsOf(bob), include: ['tools' as const] }

@@ -64,7 +64,7 @@ it('gives a share’s recipient exactly the previewed content: redacted, and wit
   expect([file.includes('IDAT'), file.includes('GPS')]).toEqual([true, false])
 })
 
-it('lets only members read a circle share: not visitors, followers, other accounts, or members after it expires', async () => {
+it('serves a post shared with a circle only to that circle’s members, and only until the post expires', async () => {
   const id = await publish(ada, 'Members only', { circles: [await circleOf(ada, 'Access', [bo])] })
   expect([await waysIn(bo, id), await waysIn(cy, id), await reasonFor(cy, id)]).toEqual([3, 0, 'not-in-audience'])
   for (const path of [`/acu/${id}`, `/s/${id}/package`]) expect((await fetch(ada.url + path)).status).toBe(404)
@@ -80,7 +80,7 @@ it('lets only members read a circle share: not visitors, followers, other accoun
   expect([await waysIn(bo, id), await has(bo, id)]).toEqual([0, false])
 })
 
-it('does not let a removed member’s keys decrypt new shares', async () => {
+it('encrypts a circle’s new posts so that a removed member’s old keys cannot decrypt those posts', async () => {
   const circle = await circleOf(ada, 'Keys', [bo, cy])
   const ciphertexts: Uint8Array[] = []
   bo.delivery.on(postGroup, ({ body }) => void (body.circle === circle && ciphertexts.push(body.sealed)))
@@ -100,7 +100,7 @@ it('does not let a removed member’s keys decrypt new shares', async () => {
 })
 
 it.each([false, true])(
-  'gives a new circle member earlier shares only when the circle’s history is enabled (%s)',
+  'gives a new circle member earlier posts only when the circle’s history setting is on (setting: %s)',
   async (history) => {
     const circle = await circleOf(ada, `History ${history}`, [], history)
     const id = await publish(ada, 'Earlier', { circles: [circle] })
@@ -144,7 +144,7 @@ it('serves a link share with a limit of two views to exactly two of five simulta
   expect(responses.map(({ status }) => status).sort()).toEqual([200, 200, 404, 404, 404])
 })
 
-it('withholds a share until the person whose consent it needs agrees, and withholds it again when its text is edited', async () => {
+it('withholds a share that needs another person’s consent until that person agrees, and again after an edit', async () => {
   const share = await publish(ada, 'Joint work', { people: [bo.did] }, { stakeholders: [cy.did] })
   expect([await has(bo, share), await waysIn(bo, share)]).toEqual([false, 0])
   await cy.call('consents.answer', { share, answer: 'granted' })
@@ -155,7 +155,7 @@ it('withholds a share until the person whose consent it needs agrees, and withho
 })
 
 it.each(['@cy@HOST', '@_@example.org', '@git@example.org'])(
-  'sends nothing to %s, who is mentioned only inside the shared conversation',
+  'sends no consent request for the handle %s when it is mentioned only inside the shared conversation',
   async (name) => {
     const { id } = await ada.call('library.capture', { text: `Also tell ${name.replace('HOST', cy.host)} about it` })
     const preview = await ada.call('shares.preview', { items: [id] })
@@ -165,7 +165,7 @@ it.each(['@cy@HOST', '@_@example.org', '@git@example.org'])(
   },
 )
 
-it('warns that a person mentioned in a draft will see it', async () => {
+it('shows in a draft share’s preview that a person mentioned in its comment can be asked for consent', async () => {
   const { id } = await ada.call('shares.create', { comment: `Copy to @${cy.address}`, draft: true })
   expect((await ada.call('shares.preview', { share: id })).stakeholders).toMatchObject([{ reachable: true }])
 })
@@ -181,7 +181,7 @@ it('can still preview a share and change its audience after its source conversat
   expect([await has(bo, share), await has(cy, share)]).toEqual([false, true])
 })
 
-it('gives a new follower recent public posts', async () => {
+it('delivers an author’s recent public post to a person who starts following after the post was published', async () => {
   const id = await publish(bo, 'Before you followed')
   await follow(cy, bo)
   await expect.poll(() => has(cy, id)).toBe(true)

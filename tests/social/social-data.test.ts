@@ -40,14 +40,14 @@ async function expectBobsData(node: SocialNode): Promise<void> {
     .toBeGreaterThan(0)
 }
 
-it('stores no post, reply, hashtag or name unencrypted', async () => {
+it('writes no post, reply, hashtag or contact name to the data directory in plaintext', async () => {
   const files = (await readdir(bob.data, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
   expect(files.length).toBeGreaterThan(1)
   for (const { parentPath, name } of files)
     expect(/marmalade/i.test(await readFile(join(parentPath, name), 'latin1')), name).toBe(false)
 })
 
-it('exports social data as readable files, leaving out keys and posts whose policy forbids saving', async () => {
+it('exports posts, follows and circles as readable files, leaving out keys and posts that forbid saving', async () => {
   const { files } = await opened(await buffer((await bob.client().download('export.get', {})).bytes))
   const read = (path: string) => textOf(files.find((file) => file.path === `social/${path}`))
   expect(await read(`posts/${shared}.md`)).toMatch(/Alice Marmalade.*Private marmalade.*More marmalade/s)
@@ -60,7 +60,7 @@ it('exports social data as readable files, leaving out keys and posts whose poli
   for (const secret of [link?.split('#')[1] ?? '', '"key"', 'Not for keeping']) expect(everything).not.toContain(secret)
 })
 
-it('syncs social data to an account’s second node, and delivers a reply that is written there', async () => {
+it('syncs the profile, contacts, circles and posts to an account’s second node, which can then send replies', async () => {
   await using second = await socialNode({ prepare: pairedWith(bob, device.device) })
   await expectBobsData(second)
   await second.call('feed.reply', { id: shared, text: 'From my laptop' })
@@ -72,7 +72,7 @@ it('syncs social data to an account’s second node, and delivers a reply that i
   await expect.poll(() => feedIds(second), longPoll).not.toContain(later)
 })
 
-it('keeps social data through a backup and restore', async () => {
+it('restores the profile, contacts, circles, posts and replies from a backup', async () => {
   const { phrase } = await bob.call('account.phrase', {})
   const path = join(alice.data, 'backup')
   await writeFile(path, (await bob.client().download('backups.get', {})).bytes)

@@ -32,7 +32,7 @@ async function startChain(size?: number) {
 const itemOf = async (node: Machine, id: string) =>
   (await node.call('feed.list', { limit: 200 })).items.find((one) => one.id === id)
 
-it('sends a redaction and a more restrictive policy to people who got the post through a reshare', async () => {
+it('applies the author’s later redaction and stricter permissions for people who got a post through a reshare', async () => {
   await using world = await startChain()
   const { ada, bo, cy, publish, edit, settle } = world
   const id = await publish(ada, 'Our client is Initech')
@@ -62,7 +62,7 @@ it('fetches the author’s edits when a reshared post is opened or saved by a re
   await expect.poll(async () => (await itemOf(cy, saved))?.permissions.save).toBe(false)
 })
 
-it('warns before a private post is quoted to a wider audience, and removes the quote when the quoted post is revoked', async () => {
+it('removes the quoted text from a public post when the private post that it quotes is revoked', async () => {
   await using world = await startChain(4)
   const { ada, bo, newcomer, circleOf, follow, publish, settle } = world
   const circles = [await circleOf(ada, 'Close', [bo])]
@@ -78,7 +78,7 @@ it('warns before a private post is quoted to a wider audience, and removes the q
     expect((await itemOf(node, id))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
 })
 
-it('removes a private post’s quote from posts that reach people outside its audience when that audience is narrowed', async () => {
+it('removes a private post’s quoted text from posts with a wider audience when the private post loses a recipient', async () => {
   await using world = await startChain()
   const { ada, bo, cy, publish, edit } = world
   const quote = await publish(ada, 'I am moving', { people: [bo.did, cy.did] })
@@ -93,7 +93,7 @@ it('removes a private post’s quote from posts that reach people outside its au
   expect((await itemOf(bo, ids[0] ?? ''))?.content).toEqual({ comment: 'News', units: [], attachments: [] })
 })
 
-it('keeps control characters out of a shared file and a public page', async () => {
+it('strips control characters from a share’s text in its HTML file and on its public web page', async () => {
   await using ada = await socialNode({ handle: 'ada', startWriter: inlineWriter(systemClock) })
   const text = 'red\u001b[31m bell\u0007 csi\u009b entity&#27;'
   const { id } = await ada.call('library.capture', { text: `${text}\n\n\`\`\`\n${text}\n\`\`\`` })
@@ -107,7 +107,7 @@ it('keeps control characters out of a shared file and a public page', async () =
   expect(page).not.toMatch(/[^\P{Cc}\n\t]/u)
 })
 
-it('removes the quote of someone else’s post when they redact the quoted text', async () => {
+it('removes a quote from the user’s post when the quoted post’s author redacts a word in the quoted text', async () => {
   await using world = await startChain()
   const { ada, bo, cy, publish, edit } = world
   const quote = await publish(ada, 'The door code is blue')
@@ -116,7 +116,7 @@ it('removes the quote of someone else’s post when they redact the quoted text'
   await expect.poll(async () => (await itemOf(cy, id))?.content).toEqual({ comment: 'Look', units: [], attachments: [] })
 })
 
-it('keeps a recipient’s storage use under 60% of their quota when large shares arrive, and lists them all in the feed', async () => {
+it('uses under 60% of a recipient’s storage quota when large shares arrive, yet lists every share in the feed', async () => {
   await using world = await startChain()
   const { bo, cy, publish, settle } = world
   const { context } = nodeOf(cy)

@@ -18,7 +18,7 @@ afterAll(async () => {
   expect([...ada.errors, ...bo.errors]).toEqual([])
 })
 
-it('streams a Create activity for each post, and replays missed posts, except revoked ones, to a client that reconnects', async () => {
+it('replays missed posts, except revoked posts, when a WebSocket client resubscribes with its last event id', async () => {
   using own = await liveOf(ada, ['activity'])
   using live = await liveOf(bo, ['activity'])
   const id = await publish(ada, 'First')
@@ -64,7 +64,7 @@ it('refuses WebSocket topics and message types that are unknown or beyond the to
   expect(await live.next()).toMatchObject({ type: 'event', payload: { topic: 'notifications.stream', event: 'changed' } })
 })
 
-it('sends a subscriber no events of other accounts on the node, and none after it unsubscribes', async () => {
+it('sends a WebSocket subscriber no events of the node’s other accounts, and no events after unsubscribing', async () => {
   const { did: other } = await bo.call('accounts.create', { name: 'Other' })
   using live = await liveOf(bo, ['presence'])
   expect((await live.next()).payload.did).toBe(bo.did)

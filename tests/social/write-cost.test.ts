@@ -32,13 +32,13 @@ async function costOf(work: () => Promise<unknown>) {
   return { commits: commits.length, events: (await rows('event')) - events }
 }
 
-it('stores a short post in one database commit and one event, and writes no file', async () => {
+it('stores a short post with one database commit and one event log entry, and writes no blob file', async () => {
   expect(await costOf(() => post('Sow fennel in May.'))).toEqual({ commits: 1, events: 1 })
   expect(await readdir(join(ada.data, 'blobs'), { recursive: true })).toEqual(['incoming'])
   expect(await rows('blob_awaited')).toBe(0)
 })
 
-it('stores a like and a reply in one commit each', async () => {
+it('stores a like and a reply with one database commit each', async () => {
   const { id } = await post('Thin the carrots.')
   expect(await costOf(() => ada.call('feed.like', { id }))).toEqual({ commits: 1, events: 1 })
   expect(await costOf(() => ada.call('feed.reply', { id, text: 'Done.' }))).toEqual({ commits: 1, events: 1 })
@@ -66,7 +66,7 @@ it('queues a post’s deliveries to followers in the same commit as the post', a
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('keeps a short post’s content through storage cleanup while it is shared, and frees it once it is revoked', async () => {
+it('deletes a short post’s stored content during storage cleanup only after the post is revoked', async () => {
   const { blobs, reader, records, accountOf, keysOf } = ada.context
   const { id, link } = await post('Only with the link.', { link: true })
   const body = new Uint8Array(await (await fetch(`${ada.url}/s/${id}/package`)).arrayBuffer())

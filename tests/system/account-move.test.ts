@@ -21,7 +21,7 @@ it('moves an account to a hosting server and then off that server, and restores 
   await moveThereAndBack(host.url, await newCode())
 })
 
-it('never sends the recovery phrase over plain HTTP to another machine', () => {
+it('refuses a plain HTTP address for a remote hosting server, which would receive the recovery phrase unencrypted', () => {
   for (const address of ['http://vivim.example.org/#join=abc', 'vivim.example.org', 'ftp://127.0.0.1'])
     expect(() => parseHostAddress(address), address).toThrow(/https/)
   expect(parseHostAddress('https://vivim.example.org/#join=ab-c')).toEqual({ origin: 'https://vivim.example.org', code: 'ab-c' })

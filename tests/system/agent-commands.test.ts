@@ -9,7 +9,7 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
 import { requires } from '../kit/requires.ts'
 
-it('continues an imported text in Claude Code, shares that session, and lets the agent draft a share over MCP', {
+it('turns imported text into a Claude Code session, which “share --last” can share and an MCP client can draft from', {
   timeout: 180_000,
 }, async (context) => {
   await requires(context, 'posix')

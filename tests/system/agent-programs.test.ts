@@ -71,7 +71,7 @@ it.for([
   ['codex', 'opencode'],
   ['opencode', 'codex'],
 ] as const)(
-  'shares a session of the coding agent %s, which a friend resumes in %s with its earlier messages',
+  'lets a friend resume a shared session of the coding agent %s in the agent %s, with the earlier messages',
   { timeout: 600_000 },
   async ([first, second], context) => {
     if (!soak) leaveOut(context, 'runs in the soak suite')

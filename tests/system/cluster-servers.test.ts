@@ -14,7 +14,7 @@ async function query(connectionString: string, sql: string): Promise<unknown[]> 
   }
 }
 
-it('routes writes to the primary and reads to the replica, before and after a failover', {
+it('routes PostgreSQL writes through HAProxy to the current primary, both before and after a failover', {
   timeout: 240_000,
 }, async (context) => {
   requiresPrograms(context, ...clusterPrograms)

@@ -48,7 +48,7 @@ describe('the Docker Compose deployment', () => {
     { file: 'compose.yaml', nodes: 2, published: ['caddy'] },
     { file: 'cluster/compose.yaml', nodes: 3, published: ['haproxy'] },
   ])(
-    '$file has valid node settings, and publishes ports only for its reverse proxy',
+    'has valid VIVIM_* settings, and publishes only the reverse proxy’s ports, in the Compose file $file',
     async ({ file, nodes, published }, context) => {
       requiresPrograms(context, 'docker-compose')
       const services = Object.entries(await config(join(deploy, file), variables))
@@ -79,7 +79,9 @@ describe('the Docker Compose deployment', () => {
   })
 })
 
-it('Kubernetes accepts the manifests under the restricted pod security standard', { timeout: 240_000 }, async (context) => {
+it('Kubernetes accepts the shipped deployment manifests under the “restricted” pod security standard', {
+  timeout: 240_000,
+}, async (context) => {
   requiresPrograms(context, 'etcd', 'kube-apiserver', 'kubectl')
   const folder = testFolder()
   await using etcd = await startEtcd()

@@ -56,7 +56,7 @@ it('refuses to send a request when the server’s encryption key is not signed b
   await expect(createEncryptedFetch(plain, stranger)('/api/v1/devices')).rejects.toThrow('not signed by the paired node')
 })
 
-it('refuses to pair a device that expects a different node', async () => {
+it('refuses to pair a device whose pairing request names a different node’s identity', async () => {
   const secret = (await http.json('pairings.create')).link.split('=')[1]
   const keys = await makeDeviceKeys(crypto)
   if (!keys) throw new Error('no keys')
@@ -86,7 +86,7 @@ it('refuses to pair a device that expects a different node', async () => {
   expect(claimed?.instance).toBe(instance)
 })
 
-it('rejects an unencrypted error response, and an encrypted response that is replayed from an earlier request', async () => {
+it('rejects the response to an encrypted request when it is unencrypted or replayed from an earlier request', async () => {
   let earlier: ArrayBuffer | undefined
   const repeating: Fetch = async (path, init) => {
     if (path !== encryptedPath) return await plain(path, init)
@@ -129,7 +129,7 @@ it('uploads a file after renewing an expired token, and downloads an export, thr
   expect(Buffer.from(file.subarray(-22, -18)).toString('hex'), 'the end of a ZIP file').toBe('504b0506')
 })
 
-it('requires a token for requests over libp2p, and refuses them the recovery phrase and /metrics', async () => {
+it('answers 401 to a libp2p request without a token, and never serves the recovery phrase or /metrics over libp2p', async () => {
   await expect.poll(async () => (await http.json('network.status')).addresses).not.toEqual([])
   const target = targetOf((await http.json('network.status')).addresses[0])
   await using peer = await barePeer()
@@ -149,7 +149,7 @@ it('requires a token for requests over libp2p, and refuses them the recovery phr
   await expect(statusOf('/api/v1/devices', {}, 0, [Buffer.from('GET /metrics HTTP/1.1\r\n\r\n')])).rejects.toThrow()
 })
 
-it('retries a read after the node restarts, but does not retry a write automatically', async () => {
+it('retries an encrypted read request, but not a write, when a node restart has expired the request’s encryption key', async () => {
   const [reader, writer] = [createEncryptedFetch(plain, instance), createEncryptedFetch(plain, instance)]
   for (const send of [reader, writer]) await (await send('/api/v1/devices')).text()
   await node.stop()

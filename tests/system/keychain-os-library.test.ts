@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { classifyKeychainError, describeLoadFailure } from '../../node-core/adapters/keychain-os/classify-error.ts'
 import { openOsKeychain } from '../../node-core/adapters/keychain-os/keychain.ts'
 
-it('reports the keychain as unavailable when the native module is missing', async () => {
+it('fails with “keychain-unavailable” when the OS keychain’s native module is missing', async () => {
   process.env['NAPI_RS_NATIVE_LIBRARY_PATH'] = '/nonexistent/keyring.node'
   const error: unknown = await openOsKeychain({ random: randomBytes }).catch((reason) => reason)
   expect(error).toMatchObject({

@@ -49,7 +49,7 @@ describe('the OS keychain without a Secret Service', () => {
     await expect(open()).rejects.toMatchObject(unavailable)
   })
 
-  it('does not hang when a bus never replies or sends an invalid reply', async () => {
+  it('fails as unavailable, instead of hanging, when D-Bus never replies or sends an invalid reply', async () => {
     const folder = testFolder()
     for (const answer of [undefined, 'HTTP/1.1 400 Bad Request\r\n', 'REJECTED EXTERNAL\r\n']) {
       const path = join(folder, `${answer?.length ?? 0}`)

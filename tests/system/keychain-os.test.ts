@@ -38,7 +38,7 @@ describe('the OS keychain with a Secret Service', () => {
     return { keychain: await open(service), reopen: () => open(service) }
   })
 
-  it('finds its entries after the service restarts', async () => {
+  it('returns a stored secret after the Secret Service restarts', async () => {
     const bus = await running()
     const service = newService()
     await (await open(service)).set('a', secret)

@@ -31,7 +31,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine[Symbol.asyncDispose]())
 
-it('logs and counts a failed import, backup and sign-in, without logging content or a sign-in link', async () => {
+it('records a failed import, backup and sign-in in the log and in /metrics, without logging content or sign-in links', async () => {
   writeFileSync(join(machine.folder, 'walnut.json'), '{"walnut":1}')
   await machine.vivim(['import', 'walnut.json'])
   await machine.vivim(['backup', machine.data])
@@ -45,7 +45,7 @@ it('logs and counts a failed import, backup and sign-in, without logging content
   expect(output).not.toMatch(/walnut|did:key|#link=/)
 })
 
-it('includes the --data option in suggested commands, and does not create a missing data directory for “account phrase”', async (test) => {
+it('adds a shell-quoted --data option to the CLI commands that it suggests when the node has a custom data directory', async (test) => {
   await requires(test, 'terminal')
   expect((await http.json('status.get')).commandOptions).toBe(` --data ${machine.data}`)
   const awkward = "/srv/it's $HOME"
@@ -62,14 +62,17 @@ it('includes the --data option in suggested commands, and does not create a miss
 it.each([
   { declared: { 'content-length': 300 << 20 }, sent: 1 },
   { declared: {}, sent: (16 << 20) + 1 },
-])('answers 413 to an oversized sync request after $sent bytes, without waiting for the rest', async ({ declared, sent }) => {
-  const headers = { 'authorization': `Bearer ${http.token}`, 'content-type': 'application/cbor', ...declared }
-  const unfinished = request(`${origin}/api/v1/sync`, { method: 'POST', headers })
-  unfinished.write(Buffer.alloc(sent))
-  const [response] = await once(unfinished, 'response')
-  unfinished.destroy()
-  expect(response.statusCode).toBe(413)
-})
+])(
+  'answers 413 to an oversized sync request after receiving $sent bytes, without waiting for the rest of the body',
+  async ({ declared, sent }) => {
+    const headers = { 'authorization': `Bearer ${http.token}`, 'content-type': 'application/cbor', ...declared }
+    const unfinished = request(`${origin}/api/v1/sync`, { method: 'POST', headers })
+    unfinished.write(Buffer.alloc(sent))
+    const [response] = await once(unfinished, 'response')
+    unfinished.destroy()
+    expect(response.statusCode).toBe(413)
+  },
+)
 
 it('strips Unicode bidirectional overrides from CLI text output, and escapes them in JSON output', async () => {
   const text = 'invoice \u202egpj.exe'
@@ -82,7 +85,7 @@ it('strips Unicode bidirectional overrides from CLI text output, and escapes the
   expect((await machine.done(['list', '--json'])).stdout).toContain('invoice \\u202egpj.exe')
 })
 
-it('serves a certificate that BoringSSL, which Electron uses, accepts', async (test) => {
+it('serves a local TLS certificate that is accepted by BoringSSL, the TLS library of Electron', async (test) => {
   await requires(test, 'boringssl')
   const secure = origin.replace('http:', 'https:')
   const { certificate = new Uint8Array() } = (await authorityAt(secure, test.signal)) ?? {}

@@ -14,7 +14,7 @@ async function phraseOption(machine: Machine): Promise<string[]> {
   return ['--phrase-file', path]
 }
 
-it('keeps a revoked node’s offline writes, even a note on a deleted conversation, when it rejoins with the recovery phrase', async () => {
+it('syncs a revoked node’s offline writes to the account’s other node after rejoining with the recovery phrase', async () => {
   await using home = await newMachine()
   await using laptop = await newMachine()
   const { origin } = await home.serve()

@@ -37,7 +37,7 @@ pubSubSuite('Redis, between processes', async () => ({
 }))
 presenceSuite('Redis', async () => ({ ...(await open()).presence, put: (await open()).presence.put }))
 
-it('resumes Redis subscriptions after a restart, including those made during the outage', async () => {
+it('resumes pub/sub subscriptions after Redis restarts, including subscriptions made during the outage', async () => {
   const [first, second] = [await open(), await open()]
   const { signal } = new AbortController()
   const received = new Set<unknown>()
@@ -66,7 +66,7 @@ it('resumes Redis subscriptions after a restart, including those made during the
   expect(errors).toHaveLength(6)
 })
 
-it('stays subscribed to a topic that is left and immediately joined again', async () => {
+it('delivers a Redis topic’s messages when a process unsubscribes and immediately subscribes again', async () => {
   const [first, second] = [await open(), await open()]
   const leaving = new AbortController()
   const received = new Set<unknown>()
@@ -91,7 +91,7 @@ it('returns undefined for a rate-limit counter while Redis hangs, and counts req
   await expect.poll(async () => (await rateCounters.hit('hanging', 60_000))?.count, longPoll).toBe(2)
 })
 
-it('shares an address’s rate limit between processes, and falls back to a limit per process while Redis is down', async () => {
+it('shares an IP address’s rate limit between processes, and falls back to a limit per process while Redis is down', async () => {
   async function serve() {
     const app = fastify()
     app.setErrorHandler((_error, _request, reply) => reply.code(429).send())
@@ -114,7 +114,7 @@ it('shares an address’s rate limit between processes, and falls back to a limi
   await redis.service.start()
 })
 
-it('shares presence through a Redis server in cluster mode', async () => {
+it('lets one process read a user’s online status that another process stored, when Redis runs in cluster mode', async () => {
   await using server = await startRedis(['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())])
   const admin = await createClient({ url: server.url }).connect()
   await admin.sendCommand(['CLUSTER', 'ADDSLOTSRANGE', '0', '16383'])

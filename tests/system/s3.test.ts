@@ -35,7 +35,7 @@ async function objectKeys(): Promise<string[]> {
 
 blobsAcceptance('S3', async () => open())
 
-it('uploads a large blob in parts, and completes a read while the same blob is being stored again', async () => {
+it('returns a 9 MiB blob intact from S3 when the same blob is stored again during the read', async () => {
   const blobs = open()
   const bytes = Uint8Array.from(randomBytes(9 * 1024 * 1024))
   const { id } = await blobs.put(alice, inPieces(bytes, 500_000))
@@ -46,7 +46,7 @@ it('uploads a large blob in parts, and completes a read while the same blob is b
   expect(Buffer.concat(pieces).equals(bytes)).toBe(true)
 })
 
-it('stores no plaintext, detects a modified object and repairs it on the next put', async () => {
+it('fails with “storage-corrupt” when a blob’s S3 object was modified, until the blob is stored again', async () => {
   const blobs = open()
   const before = await objectKeys()
   const bytes = new TextEncoder().encode('a private sentence '.repeat(100))
@@ -64,7 +64,7 @@ it('stores no plaintext, detects a modified object and repairs it on the next pu
   expect(await readAll(blobs.read(alice, id))).toEqual(bytes)
 })
 
-it('refuses to delete an S3 object after the process’s lease on the account has expired, but deletes one before that', async () => {
+it('refuses to delete an S3 object once the process’s lease (time-limited lock) on the account has expired', async () => {
   let lease = async () => 600_000
   const blobs = open({ lease: () => lease() })
   const put = async (byte: number) => (await blobs.put(alice, inPieces(Uint8Array.of(byte)))).id

@@ -47,13 +47,13 @@ async function getOverPipe(path: string) {
   return (await windows.script(`require('node:http').get(${request}, (answer) => answer.pipe(process.stdout))`)).json()
 }
 
-it('runs on Windows with its keys in the Credential Manager instead of a file, and answers requests on a named pipe', async () => {
+it('stores the node’s keys in the Windows Credential Manager instead of a file', async () => {
   expect((await windows.script('console.log(process.platform, process.versions.node)')).stdout).toMatch(/^win32 24\./)
   expect(await readdir(windows.pathOf(data))).not.toContain('keychain.json')
   expect(JSON.stringify(await getOverPipe('status'))).toContain('Windows Credential Manager')
 })
 
-it('imports an export from a path with spaces and accents, and finds its words', async () => {
+it('imports a ChatGPT export from a Windows path with spaces and accents, and makes its messages searchable', async () => {
   await mkdir(windows.pathOf(documents))
   const { path, truth } = writeExport(windows.pathOf(documents), 'chatgpt', { seed: 1, conversations: 12 })
   // The generator damages one conversation, which gives exit code 3.
@@ -65,7 +65,7 @@ it('imports an export from a path with spaces and accents, and finds its words',
   expect(await hits('écureuil')).toBeGreaterThan(0)
 })
 
-it('imports a Claude Code session as its file grows, and shares it with “share --last”', async () => {
+it('imports new messages as a watched Claude Code session file grows, and shares the session with “share --last”', async () => {
   const file = windows.pathOf(`.claude\\projects\\${profile.replaceAll(/[^a-zA-Z0-9]/g, '-')}\\session.jsonl`)
   // Editors built on VS Code write the drive letter in lower case.
   const session = { type: 'user', sessionId: 'session', cwd: profile.replace('C:', 'c:'), timestamp: '2026-01-01T00:00:00Z' }
@@ -82,7 +82,7 @@ it('imports a Claude Code session as its file grows, and shares it with “share
   expect(await readFile(windows.pathOf(`${documents}\\séance.html`), 'utf8')).toContain('And hazelnuts?')
 })
 
-it('installs a vivim command that works in cmd.exe', async () => {
+it('installs a vivim.cmd that runs a search and returns the CLI’s exit code when called from cmd.exe', async () => {
   await windows.vivim(['setup', 'command', '--yes'])
   const command = 'AppData\\Local\\Microsoft\\WindowsApps\\vivim.cmd'
   const found = await windows.run(['cmd', '/c', command, 'search', 'hazelnuts', '--json'])
@@ -91,7 +91,7 @@ it('installs a vivim command that works in cmd.exe', async () => {
 })
 
 // Wine 10 rejects socket options that QUIC's module needs, so this shows that the peer starts without it.
-it('answers a Linux peer over TCP, WebSocket and WebRTC, and reports that QUIC is missing', async () => {
+it('answers a Linux peer over TCP, WebSocket and WebRTC when QUIC cannot start under Wine', async () => {
   const status = await ask('peers')
   expect(status.diagnosis).toContainEqual(expect.objectContaining({ text: 'QUIC could not be started.' }))
   const transports = [/tcp\/\d+\/p2p/, /\/ws\//, /\/webrtc-direct/]
@@ -116,7 +116,7 @@ it('exchanges a post and a reply with a Linux node over libp2p', async () => {
   await expect.poll(async () => JSON.stringify(await ask('feed', 'show', post.id)), longPoll).toContain('En été.')
 })
 
-it('imports an exported library into a second data directory on Windows, where a search finds as many results', async () => {
+it('finds as many search results as in the original after a library export is imported into a second data directory', async () => {
   await windows.vivim(['export', `${documents}\\tout.zip`])
   const other = ['--data', `${documents}\\importé`]
   await windows.vivim(['import', `${documents}\\tout.zip`, ...other])
@@ -140,7 +140,7 @@ it('restores a full and an incremental backup into a new directory', async () =>
   await windows.vivim(['doctor', ...restored])
 })
 
-it('keeps its library after a kill, and stops cleanly on Ctrl-C', async () => {
+it('still finds a just-saved text after the node is killed and restarted, and exits with code 0 on Ctrl-C', async () => {
   await windows.vivim(['capture', 'Quinces keep all winter.'])
   await serving.stop('SIGKILL')
   serving = await windows.serve(flags)
