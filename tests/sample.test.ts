@@ -9,7 +9,7 @@ const files = sampleFiles()
 const inside = (folder: string): unknown[] =>
   files.filter(({ path }) => path.startsWith(`sample/${folder}/`)).map(({ content }) => JSON.parse(String(content)))
 
-it('the sample is a valid VIVIM export with accurate counts', () => {
+it('the bundled sample library is a valid VIVIM export whose manifest counts match its content', () => {
   expect(files[0]?.path).toBe('sample/vivim-export.json')
   const { counts } = exportManifest.parse(JSON.parse(String(files[0]?.content)))
   const conversations = inside('conversations').map((one) => {
@@ -28,7 +28,7 @@ it('the sample is a valid VIVIM export with accurate counts', () => {
   })
 })
 
-it('the sample contains every message and conversation that it refers to', () => {
+it('every message or conversation reference in the bundled sample library points to an item in that library', () => {
   const known = new Map(
     inside('conversations')
       .map((one) => exportedConversation.parse(one))
@@ -46,7 +46,7 @@ it('the sample contains every message and conversation that it refers to', () =>
   }
 })
 
-it('the sample stores its image under its content id', () => {
+it('the bundled sample library’s image file is named after the hash of the image’s bytes', () => {
   const [picture] = files.filter(({ path }) => path.includes('/blobs/'))
   const bytes = picture?.content instanceof Uint8Array ? picture.content : new Uint8Array()
   const id = blobIdOf(createHash('sha256').update(bytes).digest())

@@ -12,7 +12,7 @@ const press = (within: Page | Locator, name: string) => keyboard.press(within.ge
 const follow = (within: Page | Locator, name: RegExp) => keyboard.press(within.getByRole('link', { name }).first())
 const tick = (within: Locator, name: string | RegExp) => keyboard.write(within.getByRole('checkbox', { name }).first(), ' ')
 
-it('adds a friend and shares part of a conversation, which the friend finds by search and replies to', {
+it('after a user adds a friend and shares part of a conversation, the friend can find that part by search and reply', {
   timeout: 240_000,
 }, async (test) => {
   await requires(test, 'chromium')

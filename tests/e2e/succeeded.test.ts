@@ -28,7 +28,7 @@ afterAll(async () => {
 })
 const local = (machine: Machine) => socketClient(socketOf(machine), undefined)
 
-it('a machine recovered after a root key replacement can sync only once the phrase is also entered on the other node', async () => {
+it('after a root key change, a node recovered from the recovery phrase syncs only once its peer gets the phrase too', async () => {
   await lost.done(['import', writeExport(lost.folder, 'openwebui', { seed: 22, conversations: 4 }).path])
   const first = await lost.serve()
   const { phrase } = await local(lost).call('account.phrase', {})

@@ -19,8 +19,8 @@ setUpWith('chromium', async (cleanup) => {
   await first.getByRole('button', { name: 'Skip the introduction' }).click()
 })
 
-describe('one browser', () => {
-  it('queues ten exports that are chosen at once, and imports all of them', async () => {
+describe('the web app in a single browser', () => {
+  it('queues and imports all ten export files when the user chooses them at once', async () => {
     const exports = Array.from({ length: 10 }, (_, seed) => writeExport(here.machine.folder, 'grok', { seed, conversations: 30 }))
     await goTo(first, 'Import')
     const [chooser] = await Promise.all([
@@ -32,7 +32,7 @@ describe('one browser', () => {
     await first.getByRole('main').getByText('30 conversations new or updated').nth(9).waitFor()
   })
 
-  it('shows a change made in one of ten open tabs in all the others, also after the first tab is closed', async () => {
+  it('updates all ten open tabs when one tab stars or unstars a conversation, also after the first tab is closed', async () => {
     const pages = [first]
     for (let more = 0; more < 9; more++) pages.push(await here.context.newPage())
     for (const page of pages) {

@@ -39,7 +39,7 @@ async function connect(transport: object) {
 const overHttp = (token: string) =>
   connect(new StreamableHTTPClientTransport(new URL('/mcp', node.url), { requestInit: { headers: bearer(token) } }))
 
-it('gives the reason for refusing a wrong, expired, revoked or under-scoped token', async () => {
+it('answers 401 or 403 with the reason when an API token is wrong, expired, revoked or lacks a permission', async () => {
   const { id, token } = await node.call('tokens.create', { name: 'reader' })
   expect(await rest(token, '/api/v1/conversations')).toMatch(/^200/)
   expect((await node.call('tokens.list', {})).items).toMatchObject([{ name: 'reader', lastUsed: expect.any(Number) }])
@@ -57,7 +57,7 @@ it('gives the reason for refusing a wrong, expired, revoked or under-scoped toke
   expect((await node.call('tokens.list', {})).items).toEqual([])
 })
 
-it('refuses API tokens access to the raw event log, which holds keys', async () => {
+it('refuses a request made with an API token for the account’s raw event log, which holds encryption keys', async () => {
   const { token } = await node.call('tokens.create', { name: 'reader' })
   expect(await rest(token, '/api/v1/sync', {})).toMatch(/^403/)
   const socket = new WebSocket(`${node.url}/ws`, { headers: bearer(token) })
@@ -112,7 +112,7 @@ it('marks a saved post as written by someone else in MCP search results', async 
   expect((await tool('search', { query: 'flamingos' })).items[0]).toMatchObject({ fromSomeoneElse: true })
 })
 
-it('serves MCP over stdio read-only without locking the store, and stores no token secret', async () => {
+it('“vivim mcp” answers a search over stdio, but refuses to save a snippet', async () => {
   await using machine = await newMachine()
   await machine.done(['capture', 'rye needs more water', '--title', 'Bread'])
   const [command = '', ...args] = machine.line(['mcp'])

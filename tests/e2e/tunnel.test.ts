@@ -13,7 +13,7 @@ import { requires } from '../kit/requires.ts'
 // The reachability check refuses to contact a loopback address, so this test sends nothing.
 const ADDRESS = 'https://127.0.0.1:1'
 
-it('shows a warning about the address while a tunnel is being set up, and the public address once the tunnel is on', async (test) => {
+it('the Network page warns that an unnamed Cloudflare tunnel’s address changes, and shows a running tunnel’s address', async (test) => {
   await requires(test, 'chromium')
   await requires(test, 'posix')
   await using machine = await newMachine()

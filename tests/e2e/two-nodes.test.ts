@@ -60,15 +60,15 @@ async function bytesOf({ data }: Machine): Promise<number> {
 const same = () =>
   expect.poll(async () => JSON.stringify(await contentOf(b)) === JSON.stringify(await contentOf(a)), longPoll).toBe(true)
 
-describe('a second node', () => {
-  it('cannot be added without a pairing, or with a made-up pairing code', async () => {
+describe('an account’s second node', () => {
+  it('fails to join the first node when “device add-node” is given no pairing code or a made-up code', async () => {
     const bare = await second.vivim(['device', 'add-node', there.origin])
     expect([bare.code, bare.stderr]).toEqual([2, expect.stringContaining('vivim pair')])
     const wrong = await second.vivim(['device', 'add-node', there.origin, '--code', 'ABCD-EFGH'])
     expect(wrong.code).toBe(1)
   })
 
-  it('is authorized by a link confirmed on the first node, and syncs everything', async () => {
+  it('receives all of the account’s content after its pairing link is confirmed on the first node', async () => {
     const { link, confirm } = await pairing()
     const [fingerprint, joined] = await Promise.all([confirm(), second.done(['device', 'add-node', link, '--json'])])
     expect(joined.stderr).toContain(fingerprint)
@@ -145,7 +145,7 @@ describe('a second node', () => {
     await same()
   })
 
-  it('refuses “device add-node” for a node it already syncs with, but accepts it after “device remove-node”', async () => {
+  it('refuses “device add-node” for an already added node, until “device remove-node” has removed that node', async () => {
     const { code } = await pairing()
     const again = await second.vivim(['device', 'add-node', there.origin, '--code', code])
     expect([again.code, again.stderr]).toEqual([1, expect.stringContaining('already')])
@@ -156,7 +156,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).state, longPoll).toBe('live')
   })
 
-  it('resumes a pairing that was interrupted while copying the data, although the pairing link is used up', async () => {
+  it('finishes pairing on a retry with the same single-use link after the initial data copy was interrupted', async () => {
     const { link, confirm } = await pairing()
     const directory = join(first.folder, 'cut-off')
     const cut = new AbortController()
@@ -208,7 +208,7 @@ describe('a second node', () => {
       expect((await one.json('devices.list')).items.map(({ state }: { state: string }) => state)).toEqual(Array(4).fill('active'))
   })
 
-  it('shows a “revoked” sync error after the first node revokes it', async () => {
+  it('shows a “revoked” sync error after the first node revokes the second node’s device', async () => {
     const { items } = await a.json('devices.list')
     const own = (await b.json('devices.list')).items.find(({ current }: { current: boolean }) => current).did
     expect(items.map(({ did }: { did: string }) => did)).toContain(own)
@@ -216,7 +216,7 @@ describe('a second node', () => {
     await expect.poll(async () => (await nodeOf()).trouble?.code, longPoll).toMatch(/device-revoked|event-revoked/)
   })
 
-  it('needs “--changes bring” to pair again and sync a note that it wrote while it was revoked', async () => {
+  it('pairs again and syncs a note written while its device was revoked only when given “--changes bring”', async () => {
     // It learned only that it is not authorized, and nothing else about the revocation.
     await b.json('notes.create', { text: 'written while it was lost' })
     const before = (await b.json('account.get')).device.did
@@ -244,7 +244,7 @@ describe('a second node', () => {
     expect((await contentOf(a)).notes.join()).toContain('back again')
   })
 
-  it('sends no further data to the first node after revoking that node’s device', async () => {
+  it('stops sending new notes to the first node after revoking the first node’s device', async () => {
     const words = join(first.folder, 'words')
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])

@@ -62,8 +62,8 @@ const filesOf = async (path: string, top: string) =>
     })),
   )
 
-describe('uploading from a page', () => {
-  it('sends several files at once, and shows the progress of each', async () => {
+describe('uploading exports from a browser', () => {
+  it('imports every file when three files are sent at once, and each upload’s progress reaches 100%', async () => {
     const written = [1, 2, 3].map((seed) => writeExport(folder, 'chatgpt', { seed, conversations: 20 }))
     const sent = await Promise.all(
       written.map(async ({ path }, n) =>
@@ -79,7 +79,7 @@ describe('uploading from a page', () => {
   })
 
   it.each(sampled(['claude-code', 'codex', 'chatgpt', 'claude', 'jan', 'gemini', 'lmstudio', 'lechat'] as const, 3))(
-    'imports a folder of %s as one import',
+    'creates a single import for a folder of export files in the format %s',
     async (format) => {
       const { path, truth } = writeExport(folder, format, { seed: 7, conversations: 12 })
       const files = await filesOf(path, 'chosen')
@@ -94,7 +94,7 @@ describe('uploading from a page', () => {
     },
   )
 
-  it('rejects a folder that contains an unsafe file name, and keeps nothing from it', async () => {
+  it('answers 422 and stores nothing when a file name in an uploaded folder contains “..”', async () => {
     const before = (await http.json('imports.list')).items.length
     const { path } = writeExport(folder, 'codex', { seed: 8, conversations: 3 })
     const bad = { path: 'chosen\\..\\up.jsonl', base64: '' }

@@ -39,8 +39,8 @@ async function until<T>(ask: () => Promise<T>, met: (answer: T) => boolean): Pro
 }
 const titles = async () => (await json('list')).items.map(({ title }: { title: string }) => title).sort()
 
-describe('a watched folder', () => {
-  it('is suggested, but not imported until the user turns it on', async () => {
+describe('automatic import from watched folders', () => {
+  it('suggests the Claude Code and Downloads folders, but imports nothing before the user adds a folder', async () => {
     const { items, suggestions } = await json('watch')
     expect(items).toEqual([])
     expect(suggestions).toMatchObject([
@@ -50,7 +50,7 @@ describe('a watched folder', () => {
     expect(await titles()).toEqual([])
   })
 
-  it('has each existing or new session file imported separately, so undoing one import leaves the other', async () => {
+  it('creates a separate import, which can be undone alone, for each existing or new Claude Code session file', async () => {
     expect(await json('watch', 'add', 'claude-code')).toMatchObject({ path: join(project, '..'), kind: 'sessions' })
     expect(await until(titles, (now) => now.length === 1)).toEqual(['Warp the loom'])
     await writeFile(join(project, 's2.jsonl'), session('s2', 'Weft and shed'))
@@ -66,7 +66,7 @@ describe('a watched folder', () => {
     expect((await machine.done(['watch'])).stdout).toMatch(/^(watching|importing) +\S+projects {2}\(2 sessions\)\n/)
   })
 
-  it('imports messages that were added while the node was stopped, and is no longer listed after “watch remove”', async () => {
+  it('imports at the next start the messages that were appended to a session file while the node was stopped', async () => {
     await node.stop()
     await appendFile(join(project, 's1.jsonl'), turn('s1', 2, 'And the selvedge?'))
     await rested('s1.jsonl')
@@ -78,7 +78,7 @@ describe('a watched folder', () => {
     expect((await json('watch')).items).toEqual([])
   })
 
-  it('can be added and removed with the buttons on the Import page', async (test) => {
+  it('starts and stops watching a folder when the user clicks that folder’s buttons on the Import page', async (test) => {
     await requires(test, 'chromium')
     const browser = await launchChromium()
     try {
@@ -103,7 +103,7 @@ describe('a watched folder', () => {
     }
   })
 
-  it('cannot be the data folder or a whole disk, and cannot be set from a browser session once the node has two accounts', async () => {
+  it('refuses to watch the node’s data folder or a whole disk, and answers 403 to browsers on a two-account node', async () => {
     for (const folder of [machine.data, '/', machine.folder])
       expect(await machine.vivim(['watch', 'add', folder])).toMatchObject({ code: 2 })
     const page = await signIn((await machine.done(['link', '--json'])).json().link)

@@ -49,41 +49,48 @@ describe('the end-to-end flow from import to export', () => {
   // A folder cannot be uploaded; of the others every second one is.
   it.each(
     formats.map((format, index) => [format, exportFormats[format] === 'dir' || index % 2 === 0 ? 'vivim' : 'HTTP'] as const),
-  )('imports the format %s through %s, finds a phrase from it and shows the matching message', async (format, way) => {
-    const { path, truth } = writeExport(machine.folder, format, { seed: 101 + formats.indexOf(format), conversations })
-    const phrase = await phraseIn(path)
-    // biome-ignore lint/suspicious/noExplicitAny: a report as it came.
-    let report: any
-    if (way === 'vivim') {
-      const ran = await machine.vivim(['import', '--json', path])
-      expect(ran.code, ran.stderr).toBe(truth.unreadableConversations > 0 ? 3 : 0)
-      report = ran.json()
-    } else {
-      const run = await http.json('imports.upload', { name: basename(path) }, { body: createReadStream(path) })
-      const ended = await importEnds(http, run.id)
-      report = ended.report
-      expect(['waiting', 'checking', 'importing', 'done']).toEqual(expect.arrayContaining(ended.phases))
-    }
-    expect(report.state, JSON.stringify(report.error)).toBe('done')
-    expect(report.format).toBe(truth.format)
-    expect(reported(report)).toEqual(wanted(truth, reported(report)))
-    expect(report.messages.added).toBe(truth.messages)
-    expect(report.attachments.stored).toBe(/^chatgpt(?!-json)/.test(format) ? truth.images : 0)
-    expect(await http.json('imports.report', { import: report.id })).toEqual(report)
+  )(
+    'finds and shows a message by a phrase in its text after an import in the format %s through the %s interface',
+    async (format, way) => {
+      const { path, truth } = writeExport(machine.folder, format, { seed: 101 + formats.indexOf(format), conversations })
+      const phrase = await phraseIn(path)
+      // biome-ignore lint/suspicious/noExplicitAny: a report as it came.
+      let report: any
+      if (way === 'vivim') {
+        const ran = await machine.vivim(['import', '--json', path])
+        expect(ran.code, ran.stderr).toBe(truth.unreadableConversations > 0 ? 3 : 0)
+        report = ran.json()
+      } else {
+        const run = await http.json('imports.upload', { name: basename(path) }, { body: createReadStream(path) })
+        const ended = await importEnds(http, run.id)
+        report = ended.report
+        expect(['waiting', 'checking', 'importing', 'done']).toEqual(expect.arrayContaining(ended.phases))
+      }
+      expect(report.state, JSON.stringify(report.error)).toBe('done')
+      expect(report.format).toBe(truth.format)
+      expect(reported(report)).toEqual(wanted(truth, reported(report)))
+      expect(report.messages.added).toBe(truth.messages)
+      expect(report.attachments.stored).toBe(/^chatgpt(?!-json)/.test(format) ? truth.images : 0)
+      expect(await http.json('imports.report', { import: report.id })).toEqual(report)
 
-    const found = await http.json('search.find', { q: `"${phrase}"`, prefix: false })
-    const [hit] = found.items
-    expect(hit, phrase).toMatchObject({ kind: 'message', conversation: { source: truth.format } })
-    expect(hit.snippet.marks.map(([from, to]: [number, number]) => hit.snippet.text.slice(from, to)).join(' ')).not.toBe('')
-    const page = await http.json('conversations.units', { conversation: hit.conversation.id, leaf: hit.message, start: hit.unit })
-    expect(page.items[0]).toMatchObject({ id: hit.unit, message: hit.message })
-    expect(page.items[0].text.toLowerCase()).toContain(phrase)
+      const found = await http.json('search.find', { q: `"${phrase}"`, prefix: false })
+      const [hit] = found.items
+      expect(hit, phrase).toMatchObject({ kind: 'message', conversation: { source: truth.format } })
+      expect(hit.snippet.marks.map(([from, to]: [number, number]) => hit.snippet.text.slice(from, to)).join(' ')).not.toBe('')
+      const page = await http.json('conversations.units', {
+        conversation: hit.conversation.id,
+        leaf: hit.message,
+        start: hit.unit,
+      })
+      expect(page.items[0]).toMatchObject({ id: hit.unit, message: hit.message })
+      expect(page.items[0].text.toLowerCase()).toContain(phrase)
 
-    const shown = await machine.done(['show', hit.unit])
-    expect(shown.stdout.toLowerCase()).toContain(phrase)
-  })
+      const shown = await machine.done(['show', hit.unit])
+      expect(shown.stdout.toLowerCase()).toContain(phrase)
+    },
+  )
 
-  it('finds the same results by command and by HTTP, and shows a conversation with its branches', async () => {
+  it('returns the same search results on the command line and over HTTP, and shows every branch of a conversation', async () => {
     const byCommand = (await machine.done(['search', '--json', 'garden'])).json()
     const byHttp = await http.json('search.find', { q: 'garden', prefix: false })
     expect(byCommand.total).toBeGreaterThan(5)
@@ -117,7 +124,7 @@ describe('the end-to-end flow from import to export', () => {
     )
   })
 
-  it('exports everything, and an empty node that imports it has the same content', async () => {
+  it('reproduces the same conversations, files, tags and notes when an empty node imports a full export', async () => {
     const all = await http.all('conversations.list')
     const [first, second, third] = all
     const [message] = await http.all('conversations.messages', { conversation: first.id })
@@ -150,7 +157,7 @@ describe('the end-to-end flow from import to export', () => {
     same(await contentOf(there), before)
   })
 
-  it('leaves the stored conversation and message counts unchanged when the node is stopped, and exits with code 0', async () => {
+  it('exits with code 0 when the node is stopped, leaving the stored conversation and message counts unchanged', async () => {
     const before = await http.json('status.get')
     expect(await node.stop()).toBe(0)
     const after = (await machine.done(['status', '--json'])).json()

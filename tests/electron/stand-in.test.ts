@@ -46,7 +46,7 @@ const received = async (what: string): Promise<unknown[]> => {
   return (unpack(answer.text) as unknown[][]).filter(([name]) => name === what).map(([, value]) => value)
 }
 
-describe('a window', () => {
+describe('a window in the Electron stand-in for tests', () => {
   it('loads a page at the app’s URL, and is shown after its first paint', async () => {
     const [window] = await app.drive.windows()
     expect(window).toMatchObject({ url: 'try://host/start?a=1', title: 'Trial', visible: true, focused: true })
@@ -61,7 +61,7 @@ describe('a window', () => {
     expect(await page.evaluate(() => document.hasFocus())).toBe(true)
   })
 
-  it('lets its page call the API that the preload script exposes, passing callbacks, dates and errors across', async () => {
+  it('passes callbacks, dates and errors between its page and the API that the preload script exposes', async () => {
     const seen = await page.evaluate(async () => {
       const { trial } = globalThis as Trial
       const later = await trial.later([1, { two: 2n }])
@@ -92,7 +92,7 @@ describe('a window', () => {
     })
   })
 
-  it('exchanges IPC messages with the app, which can identify the sending frame', async () => {
+  it('passes IPC messages between its page and the main process, which is told the sending frame’s URL', async () => {
     const answer = await page.evaluate(async () => {
       const { args, ...rest } = await (globalThis as Trial).trial.ask(1, [undefined, new Map([['a', new Uint8Array(3)]])])
       return { ...rest, first: args[0], inner: args[1][1].get('a').length, nothing: args[1][0] === undefined }
@@ -200,8 +200,8 @@ describe('a window', () => {
   })
 })
 
-describe('Electron features outside the page', () => {
-  it('menus, tray, dialogs, notifications and shortcuts can be inspected and clicked', async () => {
+describe('the Electron stand-in for tests', () => {
+  it('lets a test inspect and trigger the app’s menus, tray, dialogs, notifications and shortcuts', async () => {
     const { drive } = app
     expect((await drive.menu())?.[0]?.items?.[0]).toMatchObject({ label: 'New', accelerator: 'CmdOrCtrl+N', enabled: true })
     await drive.clickMenu(['View', 'Wide'])
@@ -221,14 +221,14 @@ describe('Electron features outside the page', () => {
     await expect(drive.clickMenu(['File', 'Old'])).rejects.toThrow('The menu has no “File → Old”: New, Quit')
   })
 
-  it('a utility process receives a message sent before it started, and the app gets its exit code when it is killed', async () => {
+  it('delivers a message sent before a utility process started, and gives the app the exit code of a killed process', async () => {
     await expect.poll(() => received('child')).toEqual([{ got: { early: true }, args: ['one'], at: new Date(7) }])
     const pid = (await app.drive.utilities())[0]?.pid ?? 0
     process.kill(pid, 'SIGKILL')
     await expect.poll(() => received('child ended')).toEqual([9])
   })
 
-  it('a second launch passes its arguments to the running app and exits, and File → Quit exits the app with code 0', async () => {
+  it('passes the arguments of a second launch to the running app, and exits with code 0 on File → Quit', async () => {
     const second = await start(['--hand-over'])
     await new Promise((resolve) => second.process.once('exit', resolve))
     // Chromium puts what begins with “-” before the rest.

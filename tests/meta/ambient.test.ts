@@ -68,7 +68,7 @@ const boundNames = (name: ts.BindingName): string[] =>
     : name.elements.flatMap((element) => (ts.isBindingElement(element) ? boundNames(element.name) : []))
 
 describe('direct uses of the clock, randomness, environment variables and the network', () => {
-  it('are each found with their line number in a sample source file', () => {
+  it('are each flagged with a line number when the source check scans a sample file', () => {
     const text = [
       'const a = Date.now() + Math.random()',
       'new Date()',
@@ -89,7 +89,7 @@ describe('direct uses of the clock, randomness, environment variables and the ne
     ])
   })
 
-  it('occur only in the modules that are allowed to use them', () => {
+  it('occur only in adapters, configuration, entry points, the browser extension and tests', () => {
     expect(sources.length).toBeGreaterThan(0)
     const uses = sources.flatMap((path) =>
       ambientUses(path, readFileSync(join(root, path), 'utf8')).map((use) => `${path}: ${use}`),

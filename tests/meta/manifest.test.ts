@@ -20,14 +20,14 @@ const lock = z
   })
   .parse(JSON.parse(read('package-lock.json')))
 
-it('pins every dependency to one version', () => {
+it('package.json pins every dependency to an exact version', () => {
   const { dependencies, devDependencies, optionalDependencies } = manifest
   for (const [name, version] of Object.entries({ ...dependencies, ...devDependencies, ...optionalDependencies })) {
     expect(version, name).toMatch(/^\d+\.\d+\.\d+$/)
   }
 })
 
-it('keeps registry URLs out of the lockfile', () => {
+it('package-lock.json contains no “resolved” registry URLs', () => {
   expect(Object.entries(lock.packages).filter(([, entry]) => entry.resolved !== undefined)).toEqual([])
 })
 
@@ -44,7 +44,7 @@ it('runs every npm script through resources/scripts/run.mjs', () => {
   for (const [name, script] of Object.entries(manifest.scripts)) expect(script).toBe(`node resources/scripts/run.mjs ${name}`)
 })
 
-it('keeps generated files and dependencies out of the repository', () => {
+it('Git tracks no build output, coverage reports, logs or node_modules', () => {
   const tracked = execFileSync('git', ['-c', 'safe.directory=*', 'ls-files'], { cwd: root, encoding: 'utf8' }).split('\n')
   expect(tracked.filter((path) => /^(node_modules|out|dist|coverage)\//.test(path) || /\.(log|tsbuildinfo)$/.test(path))).toEqual(
     [],

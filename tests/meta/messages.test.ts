@@ -146,7 +146,7 @@ describe('the UI translation files', () => {
     }
   })
 
-  it('keep each message’s placeholders when it is pseudo-localized', () => {
+  it('have the same placeholders in each English message before and after pseudo-localization', () => {
     for (const [id, message] of Object.entries(english))
       expect(needsOf(pseudo(message), 'en'), id).toEqual(needsOf(message, 'en'))
   })

@@ -4,7 +4,7 @@ import { suiteOf, testFiles } from '../kit/suites.ts'
 
 const filesOf = (suite?: string): string[] => Object.values(testFiles(suite)).flat()
 
-it('puts every test file in exactly one suite', () => {
+it('every test file belongs to exactly one of the “quick” and “full” test suites', () => {
   expect(filesOf('quick')).toContain('tests/meta/suites.test.ts')
   expect([...filesOf('quick'), ...filesOf('full')].sort()).toEqual([...new Set(filesOf())].sort())
 })

@@ -87,7 +87,7 @@ beforeAll(async () => {
 })
 afterAll(() => cleanup.disposeAsync())
 
-it('allows anonymous posts only when the circle’s owner enables them, it has enough members, and a relay is set', async () => {
+it('allows anonymous posts only when a circle has them enabled and enough members, and the poster has a relay or Tor', async () => {
   await expect(post(bob, 'Early')).rejects.toMatchObject({ code: 'forbidden' })
   await owner.call('circles.edit', { circle, anonymous: true })
   await settled(owner)
@@ -102,7 +102,7 @@ it('allows anonymous posts only when the circle’s owner enables them, it has e
   expect(await textsAt(owner)).toEqual([])
 })
 
-it('delivers an anonymous post to every member through a relay or Tor, without a signed message from the author', async () => {
+it('delivers an anonymous post to every circle member through a relay or Tor, with no signed message from the author', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   using send = vi.spyOn(bob.delivery, 'send')
   await post(bob, 'First')
@@ -118,7 +118,7 @@ it('delivers an anonymous post to every member through a relay or Tor, without a
   expect(tor.connections.filter(({ user }) => user === connection?.user)).toHaveLength(1)
 })
 
-it('refuses a membership proof that was copied to another anonymous post', async () => {
+it('refuses an anonymous post whose proof of circle membership was copied from a different post', async () => {
   const credential = await credentialOf(bob)
   const submission = await submissionBy(bob, credential, credential.epoch, 'Proved')
   await expect(submit({ ...submission, text: 'Moved' })).rejects.toMatchObject({ code: 'proof-invalid' })
@@ -135,7 +135,7 @@ it('includes nothing about the author or their credential in an anonymous post�
   for (let at = 0; at + 8 <= first.length; at++) expect(known.includes(first.subarray(at, at + 8))).toBe(false)
 })
 
-it('lets only the circle’s owner delete an anonymous post, and ignores a replay of the post', async () => {
+it('lets only a circle’s owner delete an anonymous post, which stays deleted when it is submitted again', async () => {
   const credential = await credentialOf(bob)
   const submission = await submissionBy(bob, credential, credential.epoch, 'Unkind')
   await submit(submission)
@@ -147,7 +147,7 @@ it('lets only the circle’s owner delete an anonymous post, and ignores a repla
   for (const node of [owner, carol]) expect(await textsAt(node)).not.toContain('Unkind')
 })
 
-it('refuses an anonymous post from a removed member, and gives a viewer no posting credential', async () => {
+it('refuses an anonymous post from a removed circle member, and issues no new posting credential to a read-only member', async () => {
   const viewers = await credentialOf(dan)
   await owner.call('circles.set-role', { circle, who: dan.did, role: 'viewer' })
   await ready(owner, bob, carol)
@@ -180,7 +180,7 @@ it('answers “too-many-requests” to a sender of many invalid anonymous posts 
   expect([await codeOf(), await codeOf(randomBytes(32).toString('base64url'))]).toEqual(['too-many-requests', 'proof-invalid'])
 })
 
-it('forwards an anonymous post through a relay with an access list only if the sender or recipient is on that list', async () => {
+it('a relay with an access list forwards an anonymous post only if the sender or the recipient is on the list', async () => {
   await using member = await barePeer()
   await using sender = await barePeer()
   await using recipient = await barePeer()
@@ -198,7 +198,7 @@ it('forwards an anonymous post through a relay with an access list only if the s
   expect([await forward(sender, member), await forward(member, recipient)]).toEqual([null, null])
 })
 
-it('refuses anonymous posts once the circle turns them off', async () => {
+it('refuses an anonymous post after the circle’s owner turns anonymous posting off', async () => {
   const credential = await credentialOf(bob)
   await owner.call('circles.edit', { circle, anonymous: false })
   await expect(submit(await submissionBy(bob, credential, credential.epoch, 'Late'))).rejects.toMatchObject({
@@ -206,7 +206,7 @@ it('refuses anonymous posts once the circle turns them off', async () => {
   })
 })
 
-it('hides an anonymous post’s author and size from the circle owner’s node, and refuses to post while that node is offline', async () => {
+it('the circle owner’s node receives an anonymous post padded to a fixed size and with no identifier of the author', async () => {
   await dan.call('network.configure', { relays: [ownersRelay.address] })
   await owner.call('circles.edit', { circle, anonymous: true })
   await ready(bob, dan)

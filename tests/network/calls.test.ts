@@ -92,7 +92,7 @@ it('shows a user’s online or away status to members of the circle that the use
   await ada.page.getByText('Online', { exact: true }).waitFor()
 })
 
-it('tells the caller when the other person has calls turned off or declines, and opens no connection on a decline', async () => {
+it('tells the caller when the person called has turned calls off or declines, and opens no connection on a decline', async () => {
   await bo.call('calls.configure', { enabled: false })
   await press(ada.page, 'Voice call')
   await shows(ada, 'This person does not accept calls')
@@ -106,7 +106,7 @@ it('tells the caller when the other person has calls turned off or declines, and
   expect((await statsOf(ada.page)).sending).toEqual([])
 })
 
-it('makes a direct video call, toggles mute and camera, and sends a file', async () => {
+it('two users with a direct connection can hold a video call, switch microphone and camera off, and send a file', async () => {
   await press(ada.page, 'Video call')
   await press(bo.card, 'Accept')
   for (const user of [ada, bo]) await seesAndHears(user.page)

@@ -14,7 +14,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([alice, bob].map(({ machine }) => machine[Symbol.asyncDispose]())))
 
-it('loses no share and shows none twice when either node is killed', async () => {
+it('delivers every share exactly once when the sending or the receiving node is killed during delivery', async () => {
   const [{ link }, { link: toBob }] = [
     (await alice.machine.done(['invite', '--json'])).json(),
     await bob.call('delivery.invite', {}),
@@ -44,7 +44,7 @@ it('loses no share and shows none twice when either node is killed', async () =>
   expect(alice.output() + bob.output()).not.toMatch(/did:key|tides|alice/)
 })
 
-it('shows a failed federation connectivity check on both nodes after one of them blocks the other’s domain', async () => {
+it('the federation connectivity check fails in both directions after one of two nodes blocks the other node’s domain', async () => {
   expect(alice.output()).toContain('Warning: loopback peers are allowed')
   expect((await alice.machine.done(['home'])).stdout).toContain('(this node)')
   expect((await alice.machine.done(['doctor', 'federation', `bob@${bob.host}`])).stdout).toMatch(/ok +handshake/)

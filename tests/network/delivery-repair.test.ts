@@ -57,7 +57,7 @@ async function befriend(a: ChatNode, b: ChatNode): Promise<void> {
   await settled(a, b)
 }
 
-describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transport) => {
+describe.each(['HTTPS', 'libp2p'] as const)('delivery over the transport %s', (transport) => {
   const hasMailbox = transport === 'libp2p'
   const hasRelay = (node: ChatNode) =>
     eventually(async () => (await node.call('network.status', {})).relays).toMatchObject(hasMailbox ? [{ mailbox: true }] : [])
@@ -82,7 +82,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     return nodes as { [Index in keyof Handles]: ChatNode }
   }
 
-  it('gives a member who comes back online the new circle key and posts, even while the owner and an author are offline', async () => {
+  it('gives a circle member who was offline the missed posts through another member while the circle’s owner is offline', async () => {
     const [owner, ada, bo, cy] = await start(['owner', 'ada', 'bo', 'cy'])
     const circle = await circleOf(owner, ada, bo)
     await befriend(ada, bo)
@@ -116,7 +116,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await feedIds(cy)).not.toContain(excepting)
   })
 
-  it('sends the current circle key to a member who restores a backup from before a key rotation', async () => {
+  it('delivers missed and new circle posts to a member who restores a backup made before the circle’s key was rotated', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(ada)
@@ -130,7 +130,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await held(ada)).toEqual([])
   })
 
-  it('keeps a removed member out of a circle and a group after the owner restores an older backup', async () => {
+  it('sends nothing new to a removed circle or group chat member after the owner restores a pre-removal backup', async () => {
     const [owner, ada, bo] = await start(['owner', 'ada', 'bo'])
     const circle = await circleOf(owner, ada, bo)
     for (const member of [ada, bo]) await befriend(owner, member)
@@ -168,7 +168,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await bo.texts(chat)).toEqual(['before'])
   })
 
-  it('delays a circle post written after a backup restore while a member is offline, until the user chooses to send it', async () => {
+  it('holds back a circle post after a backup restore while a member is offline, until the author chooses to send anyway', async () => {
     const [owner, ada] = await start(['owner', 'ada'])
     const circle = await circleOf(owner, ada)
     await using backup = await backUp(owner)
@@ -183,7 +183,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     await eventually(() => feedIds(ada)).toEqual([post])
   })
 
-  it('recovers posts, replies, own shares and revocations from contacts after a restore', async () => {
+  it('recovers posts, replies, own shares and revocations from contacts after an older backup is restored', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     await befriend(ada, bo)
     const circle = await circleOf(bo, ada)
@@ -206,7 +206,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     await eventually(async () => (await feedIds(bo)).sort()).toEqual(theirs.sort())
   })
 
-  it('recovers the profile, follows, circles and their posts from contacts after recovery from the phrase', async () => {
+  it('restores the profile, follows, circles and posts from contacts after an account is rebuilt from its recovery phrase', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     await befriend(ada, bo)
     await ada.call('profile.set', { name: 'Ada Lovelace' })
@@ -231,7 +231,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     await eventually(() => feedIds(bo)).toContain(next)
   })
 
-  it('delivers a revocation immediately while the recipient is rate-limiting new shares', async () => {
+  it('removes a revoked share from the recipient immediately, even while the recipient is rate-limiting new shares', async () => {
     const [ada, bo] = await start(['ada', 'bo'])
     const people = [await bo.invite()]
     const requests = async () => (await bo.call('requests.list', {})).items.map(({ text }) => text)
@@ -249,7 +249,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
     expect(await requests()).not.toContain('Share 0')
   })
 
-  it('shows in the delivery status that the sender’s clock is two hours fast, and delivers once it is corrected', async () => {
+  it('shows a two-hour offset in the delivery status when the sender’s clock is fast, and delivers once the clock is fixed', async () => {
     let ahead = 0
     const clock = { ...systemClock, now: () => systemClock.now() + ahead }
     const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })
@@ -269,7 +269,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
 
   // Only HTTPS has a handshake.
   if (!hasMailbox)
-    it('shows a recipient that their clock is two hours ahead when their only contact’s clock is two hours behind', async () => {
+    it('tells a recipient that their own clock is two hours ahead when their only contact’s clock is two hours behind', async () => {
       let behind = 0
       const clock = { ...systemClock, now: () => systemClock.now() - behind }
       const [ada, bo] = await start(['ada', 'bo'], { ada: { clock } })
@@ -279,7 +279,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery recovery over %s', (transp
       await eventually(async () => Math.round(((await bo.call('delivery.status', {})).clock?.aheadMs ?? 0) / HOUR)).toBe(2)
     })
 
-  it('opens a share’s image and a chat’s file while their author is offline', async () => {
+  it('lets recipients download a share’s image and a chat attachment while the sender is offline', async () => {
     const [ada, bo, cy] = await start(['ada', 'bo', 'cy'])
     await bo.call('people.follow', { who: await ada.invite() })
     const circle = await circleOf(ada, bo, cy)

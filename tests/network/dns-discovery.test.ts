@@ -7,7 +7,7 @@ import { socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 import { echo, withMessaging } from '../kit/social/messaging.ts'
 
-it('finds an account by its domain’s TXT record in dnsmasq', async (context) => {
+it('resolves a domain name to an account through the domain’s DNS TXT record, served by dnsmasq', async (context) => {
   await requires(context, 'dnsmasq')
   await using bob = await socialNode({ handle: 'bob' }).then(withMessaging)
   const port = await freePort()

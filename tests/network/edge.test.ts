@@ -84,7 +84,7 @@ it('an edge cache serves public posts and media while the origin is offline, but
   expect((await read(`${edge.url}/@alice/${revoked}`)).status).toBe(404)
 })
 
-it('runs the edge and relay roles in one process, but refuses edge without --origin or combined with pds', async () => {
+it('“vivim serve” runs the edge cache and relay roles together, but refuses edge without --origin or with the pds role', async () => {
   await using machine = await newMachine()
   const both = await machine.serveRole('relay,edge', ['--origin', alice.url, '--p2p-listen', '/ip4/127.0.0.1/tcp/0'])
   expect([both.addresses.length, (await read(`${both.url}/@alice`)).status]).toEqual([1, 200])
@@ -121,7 +121,7 @@ describe('an edge cache behind a tunnel', () => {
     }
   }
 
-  it('serves a stale copy while the origin is down, for the configured hours and never past a post’s expiry', async () => {
+  it('serves a stale page while the origin node is down, until the configured hours pass or the page’s post expires', async () => {
     await using edge = await tunnelled({ edgeStaleHours: 5 })
     const lasting = `/@alice/${await publish(alice, 'Lasting')}`
     const brief = `/@alice/${await publish(alice, 'Brief', { public: true, expires: Date.now() + HOUR })}`
@@ -153,7 +153,7 @@ describe('an edge cache behind a tunnel', () => {
     expect((await edge.get(page)).status).toBe(502)
   })
 
-  it('refuses a post that another account has re-signed, at its DID URL or, given an author allowlist, at its handle URL', async () => {
+  it('refuses a post re-signed by another account when the URL names the author’s DID or an author allowlist is set', async () => {
     await using other = await socialNode({ handle: 'alice' })
     await using edge = await tunnelled({ edgeAuthors: [alice.did] })
     await using unlisted = await tunnelled()
@@ -166,7 +166,7 @@ describe('an edge cache behind a tunnel', () => {
     expect((await unlisted.get(`/actor/${alice.did}/posts/${id}`)).status).toBe(502)
   })
 
-  it('caches nothing private, and forwards no credentials to the origin', async () => {
+  it('answers 404 for drafts and link-only posts, and forwards no cookie or Authorization header to the origin node', async () => {
     await using edge = await tunnelled()
     const headers = { authorization: 'Bearer private-token', cookie: 'private-cookie' }
     const link = await publish(alice, 'Hidden', { link: true })
@@ -184,7 +184,7 @@ describe('an edge cache behind a tunnel', () => {
     expect(edge.tunnel.seen.filter((line) => !line.startsWith('/edge/') || line.includes('private-'))).toEqual([])
   })
 
-  it('fetches a page once for concurrent readers, evicts the least recently used page, and rate-limits cache misses', async () => {
+  it('fetches a page once for ten concurrent readers, and evicts the least recently used page when the cache is full', async () => {
     await using edge = await tunnelled({ edgeCacheBytes: 65_536 })
     const paths: string[] = []
     for (let n = 0; n < 8; n++) paths.push(`/@alice/${await publish(alice, `Post ${n} ${'tide '.repeat(990)}`)}`)

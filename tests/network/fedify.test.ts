@@ -32,7 +32,7 @@ const create = (content: string, replyTarget: URL | null = null): Create =>
     object: new Note({ id: newId(), attribution: actor, to: PUBLIC_COLLECTION, cc: person.id, content, replyTarget }),
   })
 
-it('follows and is followed by Fedify, and exchanges posts and replies', async () => {
+it('exchanges follows, posts and replies with a Fedify (ActivityPub) server', async () => {
   const follow = new Follow({ id: newId(), actor, object: person.id })
   await send(follow)
   expect((await arrival(Accept)).objectId).toEqual(follow.id)
@@ -50,7 +50,7 @@ it('follows and is followed by Fedify, and exchanges posts and replies', async (
 })
 
 it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
-  'verifies Fedify’s %s HTTP signature on an activity without an object proof',
+  'accepts an activity that Fedify signed only with an HTTP signature in the format %s',
   async (spec) => {
     const body = JSON.stringify(await create(spec).toJsonLd(loaders))
     const request = new Request(inbox, { method: 'POST', body, headers: { 'content-type': ACTIVITY_JSON } })
@@ -62,7 +62,7 @@ it.each(['rfc9421', 'draft-cavage-http-signatures-12'] as const)(
   },
 )
 
-it('signs an activity so that Fedify verifies it, but rejects it once a VIVIM-specific property is changed', async () => {
+it('Fedify verifies a signed VIVIM activity, and fails to verify it after a VIVIM-specific property is changed', async () => {
   const { id } = await alice.call('shares.create', { comment: 'Proved ✓', policy: { public: true } })
   const activity = await getJson(`${actorOf(alice)}/posts/${id}/activity`)
   expect(await verifyObject(Create, activity, loaders)).toBeInstanceOf(Create)
@@ -70,7 +70,7 @@ it('signs an activity so that Fedify verifies it, but rejects it once a VIVIM-sp
   expect(await verifyObject(Create, activity, loaders)).toBeNull()
 })
 
-it('accepts a forwarded activity that has a valid Fedify object proof, and rejects it if any property was changed', async () => {
+it('accepts a forwarded activity with a valid embedded Fedify signature, but answers 401 if a property was changed', async () => {
   const forwarder = await startFediverse()
   onTestFinished(forwarder.close)
   const inboxId = new URL('/inbox', forwarder.origin)
@@ -92,7 +92,7 @@ it('accepts a forwarded activity that has a valid Fedify object proof, and rejec
   expect(await textsOf(alice)).toContain('Forwarded')
 })
 
-it('serves NodeInfo that Fedify parses strictly', async () => {
+it('serves a NodeInfo document that Fedify’s strict parser accepts', async () => {
   const { links } = await getJson(`${alice.url}/.well-known/nodeinfo`)
   expect(parseNodeInfo(await getJson(links.at(-1).href))).toMatchObject({
     software: { name: 'vivim' },

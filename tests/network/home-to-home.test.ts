@@ -52,7 +52,7 @@ async function importAndShare(page: Page, name: string, buffer: Buffer, title: s
 }
 
 it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
-  'connects two home networks behind %s NATs from one pasted invite, and delivers a conversation, a 1 MB picture and a reply',
+  'two users behind NATs of type %s connect with one pasted invite, and exchange a conversation, a picture and a reply',
   { timeout: 300_000 },
   async (nat, test) => {
     for (const requirement of ['network', 'nat', 'kubo', 'chromium'] as const) await requires(test, requirement)

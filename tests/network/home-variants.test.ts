@@ -41,7 +41,7 @@ async function expectShare(author: ProcessNode, reader: ProcessNode, circle: str
 }
 
 it.for(['cone', 'symmetric'] as const)(
-  'delivers shares between two nodes behind %s NATs, also after both public addresses change',
+  'delivers shares between two nodes behind NATs of type %s, also after both public addresses change',
   async (nat) => {
     await using internet = newInternet()
     await using network = await publicNetwork(internet)
@@ -60,7 +60,7 @@ it.for(['cone', 'symmetric'] as const)(
   },
 )
 
-it('delivers every share when the relay in use stops responding, because each node is registered with three relays', async () => {
+it('still delivers a share when the relay in use, one of three, stops responding', async () => {
   await using internet = newInternet()
   await using network = await publicNetwork(internet, 3)
   await using ada = await network.connected(internet.home('symmetric').host(), 'ada')
@@ -76,7 +76,7 @@ it('delivers every share when the relay in use stops responding, because each no
   await expectShare(ada, bo, circle, 24)
 })
 
-it('lets a public node act as relay and mailbox for its friends, but refuses someone who only follows it', async () => {
+it('a publicly reachable node relays and stores messages for its user’s friends, but refuses a mere follower', async () => {
   await using internet = newInternet()
   const flags = ['--network', 'internet']
   const host = internet.publicHost()

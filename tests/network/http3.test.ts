@@ -102,7 +102,7 @@ it('serves the app, the API, an upload and the event stream over HTTP/3', async 
   expect([...protocols]).toEqual(['h3'])
 })
 
-it('answers a read sent as 0-RTT early data, but answers 425 to a write', async (test) => {
+it('serves a GET sent as HTTP/3 0-RTT early data, but answers 425 to a POST sent the same way', async (test) => {
   requiresPrograms(test, 'gtlsclient')
   const { machine, host, port } = await site(test)
   const body = join(machine.folder, 'body.json')
@@ -141,7 +141,7 @@ it('answers a read sent as 0-RTT early data, but answers 425 to a write', async 
   expect(await statusOf(...write, '--disable-early-data')).toBe(401)
 })
 
-it('keeps client addresses and URLs out of Caddy’s error log', async (test) => {
+it('Caddy’s log contains neither the client’s address nor the URL when a proxied request fails with 502', async (test) => {
   const { node, host, port, log } = await site(test)
   await node.stop()
   const socket = connect({

@@ -46,7 +46,7 @@ it('reads and sends chat messages from an account’s second node, which holds n
   expect([await sessions(laptop), await sessions(server)]).toEqual([4, 0])
 })
 
-it('sends and receives chat messages after the account switches its home node from laptop to server and back', async () => {
+it('sends and receives chat messages after an account moves message delivery from its laptop to its server and back', async () => {
   for (const [home, former] of [
     [server, laptop],
     [laptop, server],
@@ -59,7 +59,7 @@ it('sends and receives chat messages after the account switches its home node fr
   expect([laptop, server, bo].flatMap(({ errors }) => errors)).toEqual([])
 })
 
-it('backs up chat history without its encryption keys, and after a restore rejoins the chat and recovers missed messages', async () => {
+it('after a restore from a backup, which has no chat session keys, rejoins each chat and recovers missed messages', async () => {
   const folder = testFolder()
   await server.stop()
   await using cy = await socialNode({ handle: 'cy' }).then(withChats)

@@ -47,7 +47,7 @@ async function expectSharing(author: ProcessNode, reader: ProcessNode, who: stri
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
 }
 
-it('connects two nodes behind NATs by relay and then directly, and stores messages at the relay while one is offline', async () => {
+it('two nodes behind NATs connect through a relay and then directly, and the relay stores shares for an offline node', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -76,7 +76,7 @@ it('connects two nodes behind NATs by relay and then directly, and stores messag
   await eventually(() => feedText(bob)).toContain('While you were away')
 })
 
-it('keeps using the relay when both nodes are behind symmetric NATs', async () => {
+it('transfers a large share through a relay, not directly, when both nodes are behind symmetric NATs', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -129,7 +129,7 @@ it('connects a node to a relay through each of the relay’s seven IPv4 and IPv6
   }
 })
 
-it('finds an account by its DID alone in a DHT of 20 nodes, and exchanges a share with it', async () => {
+it('follows and shares with an account known only by its DID, by looking the DID up in a DHT of 20 nodes', async () => {
   await using internet = newInternet()
   await using others = new AsyncDisposableStack()
   const host = internet.publicHost()
@@ -146,7 +146,7 @@ it('finds an account by its DID alone in a DHT of 20 nodes, and exchanges a shar
   await expectSharing(bob, alice, alice.did)
 })
 
-it('uses an IPFS node (kubo) as a relay, and uses its DHT to find a contact whose address changed', async (test) => {
+it('reaches a contact whose invite has only a private address, using an IPFS node (kubo) for DHT lookup and as relay', async (test) => {
   await requires(test, 'kubo')
   await using internet = newInternet()
   await using kubo = await kuboOn(internet.publicHost())

@@ -86,7 +86,7 @@ it('delivers a share between onion services, and in Tor-only mode sends no packe
   expect(await leaked()).not.toBe('0')
 })
 
-it('keeps the same I2P address when its tunnel restarts, and routes requests for .i2p hosts through I2P', async (test) => {
+it('a node has the same I2P address after its I2P tunnel restarts, and routes requests for .i2p hosts through I2P', async (test) => {
   requiresPrograms(test, 'i2pd')
   await using internet = newInternet()
   await using node = await userOn(await newMachine(internet.publicHost()), 'alice', [])

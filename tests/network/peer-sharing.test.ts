@@ -29,7 +29,7 @@ afterAll(async () => {
   expect([...alice.errors, ...bob.errors]).toEqual([])
 })
 
-it('tells another circle member a member’s new contact card after that member’s network address changes', async () => {
+it('when a circle member’s network address changes, another member’s node receives the updated contact details', async () => {
   using learn = vi.spyOn(alice.delivery, 'learn')
   // Any change restarts the peer, here on a new port.
   await bob.call('network.configure', { listed: true })
@@ -37,7 +37,7 @@ it('tells another circle member a member’s new contact card after that member�
   await eventually(() => learn.mock.calls.some(([, bytes]) => card.equals(bytes))).toBe(true)
 })
 
-it('streams a large share to a peer with a valid access ticket, and rejects the ticket once the share is revoked', async () => {
+it('streams a large share to a peer that has a valid download ticket, and rejects the ticket once the share is revoked', async () => {
   using request = vi.spyOn(bob.delivery, 'request')
   const texts = Array.from({ length: 20 }, () =>
     randomBytes(30_000)

@@ -30,7 +30,7 @@ it.each([
   ['tcp', '/ip4/127.0.0.1/tcp/0'],
   ['websocket', '/ip4/127.0.0.1/tcp/0/ws'],
   ['quic', '/ip4/127.0.0.1/udp/0/quic-v1'],
-])('transfers a 1 MiB peer request over %s', async (transport, address) => {
+])('echoes a 1 MiB request between two peers intact over the transport %s', async (transport, address) => {
   await using a = await barePeer({ listen: [address] })
   await using b = await barePeer({ listen: [address] })
   await serveRpc(a, echo, (body) => body)
@@ -39,7 +39,7 @@ it.each([
   expect(b.connections()).toMatchObject([{ id: a.id, transport, path: 'lan' }])
 })
 
-it('transfers large frames when Node lacks ChaCha20-Poly1305, as in Electron', async () => {
+it('completes a 5,000-byte request between peers when Node.js lacks the ChaCha20-Poly1305 cipher, as in Electron', async () => {
   const { default: crypto } = await import('node:crypto')
   using _list = vi.spyOn(crypto, 'getCiphers').mockReturnValue([])
   using _cipher = vi.spyOn(crypto, 'createCipheriv').mockImplementation(() => {
@@ -51,7 +51,7 @@ it('transfers large frames when Node lacks ChaCha20-Poly1305, as in Electron', a
   expect(await callRpc(b, a.target, echo, randomBytes(5000))).toHaveLength(5000)
 })
 
-it('keeps an established connection usable after its dial timeout fires', async () => {
+it('an open stream to a peer still gets a reply after the timeout for dialing that peer fires', async () => {
   const deadline = new AbortController()
   using _timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(deadline.signal)
   const stream = await client.open(server.target, echo.protocol)
@@ -95,7 +95,7 @@ describe('peer requests', () => {
     })
   })
 
-  it('are limited to 32 idle streams per peer, while other peers are still served', async () => {
+  it('are capped at 32 open streams when one peer opens 40 idle streams, and a second peer is still served', async () => {
     const streams: (Duplex | undefined)[] = []
     for (let count = 0; count < 40; count++) streams.push(await client.open(server.target, echo.protocol).catch(() => undefined))
     await eventually(() => streams.filter((stream) => stream?.destroyed === false).length).toBe(32)
@@ -108,7 +108,7 @@ describe('files transferred between peers', () => {
   const content = randomBytes(8 << 20)
   const blob = { id: blobIdOf(createHash('sha256').update(content).digest()), size: content.length, ticket: '' }
 
-  it('resume from where an interrupted stream ended', async () => {
+  it('resume at the last received byte when the stream is interrupted', async () => {
     const offsets: number[] = []
     await serveBlobs(server, async ({ offset }) => {
       offsets.push(offset)
@@ -118,7 +118,7 @@ describe('files transferred between peers', () => {
     expect(offsets).toEqual([0, 3 << 20, 6 << 20])
   })
 
-  it('are rejected if one bit differs', async () => {
+  it('are rejected with “blob-mismatch” when one bit differs from the content that was requested by hash', async () => {
     await serveBlobs(server, async () => [Buffer.of(content.readUInt8() ^ 1), content.subarray(1)])
     await expect(buffer(fetchBlob(client, blob, [server.target]))).rejects.toMatchObject({ code: 'blob-mismatch' })
   })
@@ -147,8 +147,8 @@ describe('files transferred between peers', () => {
   })
 })
 
-describe('a gossipsub topic', () => {
-  it('is readable and writable only with the topic’s secret', async () => {
+describe('gossipsub messaging', () => {
+  it('lets a peer read and write a topic’s messages only if the peer knows the topic’s secret', async () => {
     await using outsider = await barePeer()
     const secret = randomBytes(32)
     const name = topicName(secret)
@@ -172,7 +172,7 @@ describe('a gossipsub topic', () => {
     expect(overheard.join()).not.toContain('members only')
   })
 
-  it('stores only a bounded number of subscriptions when a peer sends a million, and frees them on disconnect', async () => {
+  it('stores at most 512 subscriptions when one peer sends a million, and frees them when that peer disconnects', async () => {
     const nameOf = (index: number): string => index.toString().padStart(7, '0')
     const kept = (): number =>
       Array.from({ length: 20_000 }, (_, index) => server.gossip.subscribers(nameOf(index))).flat().length

@@ -25,24 +25,28 @@ async function join(machine: Machine, first: ProcessNode, by: 'link' | 'peerLink
 it.for([
   ['that have no URL', 'peerLink'],
   ['whose URL stopped working', 'link'],
-] as const)('syncs changes live over libp2p between two nodes %s', { timeout: 120_000 }, async ([, by], test) => {
-  await requires(test, 'network')
-  await using internet = newInternet()
-  const host = internet.publicHost()
-  await using first = await userOn(await newMachine(host), 'alice', ['--p2p-listen', '/ip4/127.0.0.1/tcp/4748'])
-  await using machine = await newMachine({ place: host.place })
-  await join(machine, first, by)
-  // The HTTP port changes at each start.
-  await first.stop()
-  await first.start()
-  const bootstrap = by === 'link' ? ['--bootstrap', `/ip4/127.0.0.1/tcp/4748/p2p/${first.peerId}`] : []
-  await machine.serve(['--p2p-listen', LOOPBACK, ...bootstrap])
-  const second = socketClient(socketOf(machine), undefined)
-  await eventually(() => second.call('nodes.list', {})).toMatchObject({ items: [{ state: 'live' }] })
-  for (const node of [first, second]) await node.call('library.capture', { text: 'Written on one node' })
-  for (const node of [first, second])
-    await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
-})
+] as const)(
+  'syncs new conversations both ways over libp2p between two paired nodes (case: nodes %s)',
+  { timeout: 120_000 },
+  async ([, by], test) => {
+    await requires(test, 'network')
+    await using internet = newInternet()
+    const host = internet.publicHost()
+    await using first = await userOn(await newMachine(host), 'alice', ['--p2p-listen', '/ip4/127.0.0.1/tcp/4748'])
+    await using machine = await newMachine({ place: host.place })
+    await join(machine, first, by)
+    // The HTTP port changes at each start.
+    await first.stop()
+    await first.start()
+    const bootstrap = by === 'link' ? ['--bootstrap', `/ip4/127.0.0.1/tcp/4748/p2p/${first.peerId}`] : []
+    await machine.serve(['--p2p-listen', LOOPBACK, ...bootstrap])
+    const second = socketClient(socketOf(machine), undefined)
+    await eventually(() => second.call('nodes.list', {})).toMatchObject({ items: [{ state: 'live' }] })
+    for (const node of [first, second]) await node.call('library.capture', { text: 'Written on one node' })
+    for (const node of [first, second])
+      await eventually(async () => (await node.call('conversations.list', {})).items).toHaveLength(2)
+  },
+)
 
 it('answers 404 to non-sync routes such as /metrics over a libp2p sync stream, and 401 to an unauthenticated account request', async () => {
   await using node = await socialNode({ handle: 'alice', settings: peerSettings })

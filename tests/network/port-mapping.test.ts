@@ -16,7 +16,7 @@ beforeEach(async (test) => {
 })
 
 it.for([1, 2] as const)(
-  'keeps its ports mapped on a UPnP IGDv%i router with 60 address checks and 6 renewal requests an hour',
+  'a node keeps its ports mapped on a UPnP IGDv%i router using 66 requests an hour (address checks and renewals)',
   async (version) => {
     await using internet = newInternet()
     const home = internet.home()
@@ -40,7 +40,7 @@ it.for([1, 2] as const)(
 )
 
 it.for([1, 2] as const)(
-  'becomes publicly reachable through a UPnP IGDv%i router, also after the router’s public address changes',
+  'a node becomes publicly reachable through a UPnP IGDv%i router, also after the router’s public address changes',
   async (version, test) => {
     if (!soak) leaveOut(test, 'runs in the soak suite')
     await using internet = newInternet()

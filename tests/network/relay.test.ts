@@ -47,7 +47,7 @@ it('limits the bytes that a relay stores per sender, per mailbox and in total, a
   await eventually(() => send(other, owner)).toBe('stored')
 })
 
-it('delivers every invitation to an offline node even when its relay mailbox fills up and the relay restarts', async () => {
+it('delivers every circle invitation once an offline node returns, even if its relay mailbox was full in between', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
   await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
   await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
@@ -80,7 +80,7 @@ it('delivers every invitation to an offline node even when its relay mailbox fil
   await eventually(invitations).toBe(5)
 })
 
-it('does not download a rejected message from the relay’s mailbox again each time a new one arrives', async () => {
+it('a node does not download a rejected message from its relay mailbox again each time a new message arrives', async () => {
   await using relay = await loopbackRelay()
   await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
   await using stranger = await barePeer()
@@ -104,7 +104,7 @@ it('does not download a rejected message from the relay’s mailbox again each t
   expect(received.slice(3)).toContain('from the future')
 })
 
-it('relays only for the peers on the access list, but lets anyone connect to those peers', async () => {
+it('a relay with an access list gives relay slots and mailboxes only to listed peers, but accepts mail from anyone', async () => {
   const { privateKey: key } = generateKeyPairSync('ed25519')
   await using relay = await loopbackRelay({ relayAllow: [peerIdOf(didOf(key))] })
   await using member = await barePeer({ key })
@@ -140,7 +140,7 @@ it('lists an account in a relay’s directory only when the account’s own node
   await eventually(() => alice.call('network.status', {})).toMatchObject({ reachability: 'relay' })
 })
 
-it('keeps an account’s current DHT record when a peer writes an older one, an altered one or another account’s', async () => {
+it('the DHT still returns an account’s current record after a peer writes an older, altered or other account’s record', async () => {
   await using relay = await loopbackRelay()
   await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
   await using mallory = await socialNode({ handle: 'mallory', settings: peerSettings })
@@ -166,7 +166,7 @@ it('keeps an account’s current DHT record when a peer writes an older one, an 
   for (const value of [current, stale, altered, await cardOf(mallory)]) expect(await storedAfter(value)).toEqual(current)
 })
 
-it('opens no connection when networking is off, and has the status “failed” when its listen address is in use', async () => {
+it('a node opens no connection when networking is off, and has the status “failed” when its listen address is in use', async () => {
   await using relay = await loopbackRelay()
   await using off = await socialNode({
     handle: 'alice',

@@ -80,7 +80,7 @@ async function showFallbacks(current: ProcessNode, old: ProcessNode, chat: strin
 }
 
 it.for(Object.entries(transports))(
-  'follows, shares, replies, revokes and chats with a node of the last release over %s',
+  'exchanges follows, shares, replies, revocations and chats with a node of the last release over the transport %s',
   async ([, flags], context) => {
     await requires(context, 'release')
     await using old = await userOn(await releasedMachine(), 'old', flags)

@@ -18,7 +18,7 @@ const transports: Record<string, Start> = {
 }
 
 it.each(Object.entries(transports))(
-  'delivers a share only once a person named in it consents, and removes it if they withdraw consent (%s transport)',
+  'delivers a share only after a person named in the share consents, and removes it on withdrawal (transport: %s)',
   async (_name, start) => {
     await using cleanup = new AsyncDisposableStack()
     const nodes: SocialNode[] = []

@@ -6,7 +6,9 @@ import { eventually, feedOf, itemWith, relation, textsOf } from '../kit/social/f
 import { actorOf, type Json } from '../kit/social/fediverse.ts'
 import { startSnac } from '../kit/social/snac.ts'
 
-it('exchanges follows, posts, replies, likes, boosts, edits and deletions with snac2', { timeout: 180_000 }, async (context) => {
+it('exchanges follows, posts, replies, likes, boosts, edits and deletions with the ActivityPub server snac2', {
+  timeout: 180_000,
+}, async (context) => {
   await requires(context, 'snac')
   await using snac = await startSnac('bob')
   context.onTestFailed(() => void process.stderr.write(snac.log()))

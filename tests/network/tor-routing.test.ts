@@ -29,7 +29,7 @@ function outboundWith(settings: Partial<Settings>) {
   return { direct, outbound, get: (url: string) => client.request(url, { limit: 1000 }), [Symbol.dispose]: client.close }
 }
 
-it('never resolves onion or I2P names through DNS, and fails with “Tor is not running” or “I2P is not running”', async () => {
+it('fails a request to an onion or I2P host without any DNS lookup when Tor or I2P is not running', async () => {
   using web = outboundWith({})
   await expect(web.get(`http://${ONION}/`)).rejects.toThrow(/Tor is not running/)
   await expect(web.get('https://Mistyped.ONION./')).rejects.toThrow(/Tor is not running/)

@@ -45,7 +45,7 @@ async function statusOf(port: number, path: string, headers: Record<string, stri
   return (response as IncomingMessage).resume().statusCode
 }
 
-it('gives tunnelled requests no loopback privileges, whatever their headers', async () => {
+it('denies localhost-only routes such as /metrics to tunnelled requests, even when their headers claim to be local', async () => {
   await using node = await socialNode({ settings: { trustedProxies: ['127.0.0.1'], rateLimit: 3 } })
   await node.call('tunnel.up', { provider: 'cloudflared' })
   await eventually(() => status(node)).toMatchObject({ state: 'up' })
@@ -69,7 +69,7 @@ it('gives tunnelled requests no loopback privileges, whatever their headers', as
   await expect(visit('11.2.2.2')).rejects.toThrow(/ECONNREFUSED/)
 })
 
-it('makes a permanent tunnel address the node’s public URL automatically, but a temporary one only if the user opts in', async () => {
+it('uses a permanent tunnel address as the node’s public URL, but a temporary address only if the user opts in', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   const publicUrl = async () => (await node.call('delivery.status', {})).publicUrl
   await node.call('tunnel.up', { provider: 'cloudflared' })
@@ -92,7 +92,7 @@ it('makes a permanent tunnel address the node’s public URL automatically, but 
   expect(node.errors).toEqual([])
 })
 
-it('leaves the tunnel off when its options are invalid or someone other than the operator tries to turn it on', async () => {
+it('refuses to start a tunnel when the options are invalid or the caller is not the node’s operator', async () => {
   await using node = await socialNode()
   const url = 'https://vivim.example.org'
   for (const choice of [
@@ -132,7 +132,7 @@ it('shows the reason in the tunnel status when the relay refuses the node or doe
   await eventually(problem).toContain('offers no public addresses')
 })
 
-it('routes a tunnel connection by its TLS server name, and a slow client gets every byte even if the node closes first', async () => {
+it('a relay routes tunnel connections by TLS server name, and a slow client gets every byte if the node closes first', async () => {
   await using member = await barePeer()
   const ingressNames = [`alice.example.org=${member.id}`]
   await using relay = await loopbackRelay({ ingressDomain: 'relay.test', ingressHost: '127.0.0.1', ingressPort: 0, ingressNames })

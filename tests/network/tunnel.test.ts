@@ -87,7 +87,7 @@ it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs
   expect(await alice.call('delivery.status', {})).toMatchObject({ publicUrl: null })
 })
 
-it('tunnels through OpenSSH, with TLS terminated at the server’s proxy or at the node', async (test) => {
+it('a node behind NAT is reachable over HTTPS through an SSH tunnel, with TLS ending at the SSH server or at the node', async (test) => {
   requiresPrograms(test, 'ssh', 'sshd')
   await using internet = newInternet()
   const server = internet.publicHost()

@@ -13,7 +13,7 @@ function expectValid({ username = '', credential }: IceServer): void {
   expect((Number.parseInt(username, 10) * 1000 - Date.now()) / 3_600_000).toBeCloseTo(6, 1)
 }
 
-it('derives time-limited TURN credentials from the configuration, without naming the account', async () => {
+it('derives six-hour TURN credentials from the configured shared secret, without including the account’s DID', async () => {
   await using node = await socialNode({
     settings: { stunServers: ['127.0.0.1:3478'], turnServers: ['turn:127.0.0.1:3478'], turnSecret },
   })
@@ -23,7 +23,7 @@ it('derives time-limited TURN credentials from the configuration, without naming
   expect(JSON.stringify(iceServers)).not.toContain(node.did.slice(-20))
 })
 
-it('gets TURN credentials from a relay only when the node is one of the relay’s members', async () => {
+it('gets TURN credentials from a relay only when the node is on the relay’s access list', async () => {
   await using member = await socialNode({ handle: 'member', settings: peerSettings })
   await using relay = await loopbackRelay({ stunPort: 3478, turnSecret, relayAllow: [peerIdOf(member.context.instance.did)] })
   await using stranger = await socialNode({ handle: 'stranger', settings: { ...peerSettings, relays: [relay.address] } })

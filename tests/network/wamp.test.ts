@@ -27,7 +27,7 @@ afterAll(async () => {
 })
 
 it.each(['JSONSerializer', 'MsgpackSerializer'])(
-  'answers WAMP calls and subscriptions from the autobahn client using %s',
+  'answers WAMP calls and subscriptions from the autobahn client with the serializer %s',
   async (name) => {
     const serializer = new autobahn.serializer[name]()
     const connection = new autobahn.Connection({
@@ -59,7 +59,7 @@ it.each(['JSONSerializer', 'MsgpackSerializer'])(
 )
 
 it.each(Object.entries({ JsonSerializer, MsgpackSerializer }))(
-  'answers WAMP calls and subscriptions from the wampy client using %s',
+  'answers WAMP calls and subscriptions from the wampy client with the serializer %s',
   async (_, Serializer) => {
     const wampy = new Wampy(url, {
       realm: 'vivim',
@@ -102,7 +102,7 @@ it.each<[string, unknown[][], string]>([
   ['an anonymous client', [[1, 'vivim', {}]], 'not_authorized'],
   ['another realm', [[1, 'realm1', {}]], 'no_such_realm'],
   ['an unknown message', [[999]], 'protocol_violation'],
-])('aborts the WAMP session on %s', async (_, messages, reason) => {
+])('sends ABORT and closes the WAMP connection after the client error “%s”', async (_, messages, reason) => {
   using client = await rawClient()
   let reply: unknown[] = []
   for (const message of messages) reply = await client.send(...message)
@@ -118,7 +118,7 @@ it('refuses a WAMP connection from a foreign origin or with an unknown subprotoc
   expect((await client.closed).code).toBe(1009)
 })
 
-it('limits a WAMP session to its token’s scopes, replays missed events, and closes when the token is revoked', async () => {
+it('refuses WAMP calls beyond an API token’s permissions, and closes the connection when the token is revoked', async () => {
   const created = await ada.call('tokens.create', { name: 'reader', scopes: ['read'] })
   using client = await rawClient({ token: created.token })
   expect((await client.send(1, 'vivim', {}))[0]).toBe(2)

@@ -22,7 +22,7 @@ describe('the packaged desktop app', () => {
     expect(inspectStaged(app)).toEqual([])
   })
 
-  it('fails the package check when a file is missing or unexpected, or refers to something outside the package', () => {
+  it('fails the package check when a file is missing, is unexpected, or imports a module that is not packaged', () => {
     const broken = join(folder, 'broken')
     cpSync(app, broken, { recursive: true })
     const added = {
@@ -53,7 +53,7 @@ describe('the packaged desktop app', () => {
     expect(findings).not.toContain('imports y,')
   })
 
-  it('contains native code only for its own system, for each processor, and no build tools', () => {
+  it('contains, when built for Linux, only Linux native modules, for each CPU architecture, and no C or C++ sources', () => {
     const { dependencies } = JSON.parse(readFileSync(join(app, 'package.json'), 'utf8'))
     const code = filesIn(app).filter((path) => path.endsWith('.node'))
     expect(code.filter((path) => !path.includes('linux'))).toEqual([])
@@ -80,7 +80,7 @@ it('sets the Electron fuses so that the app loads only from its ASAR archive and
   })
 })
 
-it('the fuse check reports every Electron fuse that has the wrong value in a binary', async () => {
+it('the Electron fuse check returns one finding per fuse for a binary in which every fuse has the wrong value', async () => {
   const electron = join(folder, 'electron')
   blankElectron(electron, '0.0.0')
   // The blank binary has every fuse the wrong way round; the settings of the signature are none.
@@ -110,7 +110,7 @@ it('has a Windows uninstall script that deletes every registry key that the inst
   expect(written.filter((key) => !gone.some((one) => key?.startsWith(one ?? '')))).toEqual([])
 })
 
-it('accepts export files dropped on the macOS Dock icon, including folders that Safari has unpacked', () => {
+it('declares ZIP files, JSON files and folders as macOS document types, so they can be dropped on the Dock icon', () => {
   const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0' })
   const endings = [mac?.fileAssociations ?? []].flat().flatMap(({ ext }) => ext)
   expect(endings).toEqual(expect.arrayContaining(['zip', 'json']))

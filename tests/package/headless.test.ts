@@ -48,7 +48,7 @@ it('starts a node from the installed headless package, which serves the web app 
   expect(await serving.stop()).toBe(0)
 })
 
-it('runs commands with the bundled Node.js when launched with Node.js 20, and exits with code 0 when stopped', async (test) => {
+it('the headless package’s launcher switches to its bundled Node.js when it is started with Node.js 20', async (test) => {
   await requires(test, 'posix')
   const launcher = join(installed, 'vivim/resources/package/launcher.mjs')
   const older = ['--import', 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"20.0.0"})']
@@ -72,7 +72,7 @@ it('runs commands with the bundled Node.js when launched with Node.js 20, and ex
   expect(await serving.stop()).toBe(0)
 })
 
-it('lists only the native modules as dependencies, and contains no source maps, tests or other unexpected files', () => {
+it('the headless npm package depends only on native modules, and contains no source maps, tests or unexpected files', () => {
   const manifest = JSON.parse(readFileSync(join(installed, 'vivim/package.json'), 'utf8'))
   expect(Object.keys(manifest.dependencies).sort()).toEqual([...natives].sort())
   const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8', cwd: folder }).trim().split('\n')
@@ -87,7 +87,7 @@ it('lists only the native modules as dependencies, and contains no source maps, 
   expect(files.filter((path) => /\.(map|ts|node)$|test/.test(path))).toEqual([])
 })
 
-it('includes the files that its documentation refers to', () => {
+it('the headless package’s deploy folder contains exactly the deployment files that the package’s README names', () => {
   const text = readFileSync(join(installed, 'vivim/README.md'), 'utf8')
   const named = new Set(
     text.match(
@@ -97,7 +97,7 @@ it('includes the files that its documentation refers to', () => {
   expect([...named].sort()).toEqual(readdirSync(join(installed, 'vivim/deploy')).sort())
 })
 
-it('ships a systemd unit that restricts the node’s privileges', () => {
+it('the systemd unit runs the node as its own user, with no capabilities, a read-only system and no access to /home', () => {
   const text = readFileSync(join(root, 'resources/deploy/vivim.service'), 'utf8')
   const settings = ['NoNewPrivileges=yes', 'ProtectSystem=strict', 'ProtectHome=yes', 'CapabilityBoundingSet=', 'User=vivim']
   for (const line of settings) expect(text.split('\n')).toContain(line)

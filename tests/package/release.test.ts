@@ -46,7 +46,7 @@ it('writes stable and beta update manifests for a stable release, with the right
   ).toBe('VIVIM-2.0.0-linux-arm64.AppImage')
 })
 
-it('publishes a pre-release only to the beta channel, and signs only with a key that the apps trust', () => {
+it('writes only a beta update manifest for a pre-release, and throws if the signing key does not match the app’s key', () => {
   const files = put('VIVIM-2.1.0-beta.1-linux-x86_64.AppImage')
   const made = { folder, files, system: 'linux', version: '2.1.0-beta.1', notes: '', secret, key } as const
   expect(writeReleases(made).map((path) => basename(path))).toEqual(['beta-linux.json'])

@@ -11,7 +11,7 @@ const lock: { packages: Record<string, { name?: string; version: string; dev?: b
 const bill = billOfMaterials({ electron: true })
 const purls = bill.components.map(({ purl }) => purl).sort()
 
-it('lists in the software bill of materials all of the lockfile’s production packages, and no other npm package', () => {
+it('the software bill of materials lists all of the lockfile’s production packages, and no other npm package', () => {
   // npm marks what is there for development alone. The pinned Node runs the repository's scripts; no package brings it.
   const entries = Object.entries(lock.packages).filter(
     ([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && !/\/node-(bin-)?(linux|darwin|win)-/.test(path),
@@ -34,7 +34,7 @@ it('lists Electron and every platform’s native modules in the software bill of
   }
 })
 
-it('generates the same bill of materials twice, with a dependency graph that covers every npm package', () => {
+it('the software bill of materials is identical on a second run, and its dependency graph covers every npm package', () => {
   expect(JSON.stringify(billOfMaterials({ electron: true }))).toBe(JSON.stringify(bill))
   const refs = new Set([bill.metadata.component['bom-ref'], ...purls])
   expect(bill.dependencies.filter(({ ref, dependsOn }) => !refs.has(ref) || dependsOn.some((need) => !refs.has(need)))).toEqual(

@@ -18,8 +18,11 @@ it.each([[[1, 0]], [[1, 1, 1]], [[130]]])(
   },
 )
 
-it.each(['LocalNetwork', 'Camera', 'Microphone'])('declares a macOS permission usage description for %s', (resource) => {
-  expect(configuration({ app: '', output: '', electronVersion: '' }).mac?.extendInfo).toHaveProperty(
-    `NS${resource}UsageDescription`,
-  )
-})
+it.each(['LocalNetwork', 'Camera', 'Microphone'])(
+  'declares a usage description in the macOS Info.plist for the permission %s',
+  (resource) => {
+    expect(configuration({ app: '', output: '', electronVersion: '' }).mac?.extendInfo).toHaveProperty(
+      `NS${resource}UsageDescription`,
+    )
+  },
+)

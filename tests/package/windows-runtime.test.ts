@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { addWindowsRuntime } from '../../resources/package/windows-runtime.mjs'
 import { testFolder } from '../kit/cleanup.ts'
 
-it('copies the Visual C++ runtime next to the native modules that need it, and fails when it is missing', () => {
+it('copies vcruntime140.dll next to each native module that imports the DLL, and throws when the DLL is not found', () => {
   const app = testFolder()
   for (const [name, imports] of Object.entries({ '@napi-rs/keyring': 'VCRUNTIME140.dll', 'sqlite': 'KERNEL32.dll' })) {
     mkdirSync(join(app, 'node_modules', name), { recursive: true })

@@ -400,13 +400,13 @@ beforeAll(async () => {
 })
 afterAll(() => server[Symbol.asyncDispose]())
 
-describe('access control', () => {
-  it('has an entry in the test’s access table for every API method', () => {
+describe('API access control', () => {
+  it('is specified for every API method in this test file’s table of permitted callers', () => {
     expect(Object.keys(table).sort()).toEqual(Object.keys(api).sort())
   })
 
   it.each(Object.entries<Method>(api))(
-    'lets only the callers named in the access table call %s, and only for their own account',
+    'admits only permitted callers to the API method %s, each to their own account, and answers others 401 or 403',
     async (name, method) => {
       const { path, options } = requestFor(name, method)
       const who = table[name]

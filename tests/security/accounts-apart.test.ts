@@ -66,7 +66,7 @@ describe('two accounts on one node', () => {
     expect((await b.ask('notes.create', { text: 'room again' })).status).toBe(200)
   })
 
-  it('are signed out independently: one loses its session, event stream and sign-in link while the other stays signed in', async () => {
+  it('are signed out separately: signing out one account ends its session and leaves the second account signed in', async () => {
     const open = await b.ask('events.stream')
     const link = (await machine.done(['link', '--json', '--account', b.account])).json().link
     await machine.done(['account', 'sign-out', '--account', b.account])
@@ -77,7 +77,7 @@ describe('two accounts on one node', () => {
     b = await signInTo(b.account)
   })
 
-  it('are unlocked separately: if one’s keys are missing, the other still shows its content, with a warning', async () => {
+  it('are unlocked separately: when one account’s keys are missing, the second account still opens, with a warning', async () => {
     const before = await contentOf(a)
     await node.stop()
     const db = lookInto(machine.data)

@@ -39,7 +39,7 @@ afterAll(async () => {
   for (const one of [server, hostile, bystander]) one.close()
 })
 
-describe('HTTP signatures on incoming activities', () => {
+describe('the ActivityPub inbox’s HTTP signature check', () => {
   it.each<readonly [string, Partial<Signing>]>([
     ['another server’s key', mallory.signing],
     ['the key of another user of the same server', neighbour.signing],
@@ -49,12 +49,12 @@ describe('HTTP signatures on incoming activities', () => {
     ['an old date', { date: new Date(Date.now() - 2 * 3_600_000) }],
     ['a future date', { date: new Date(Date.now() + 2 * 3_600_000) }],
     ...['digest', 'date', 'host', '(request-target)'].map((omit) => [`an unsigned ${omit}`, { omit }] as const),
-  ])('answers 401 to an activity signed with %s', async (_name, signing) => {
+  ])('answers 401 to an activity whose signature has the defect “%s”', async (_name, signing) => {
     expect(await bob.send(alice, forged(), signing)).toBe(401)
     await expectUnchanged()
   })
 
-  it('refuses a changed body, a request meant for another host, and a Linked Data signature', async () => {
+  it('answers 401 when the body was changed, another host was signed for, or only a Linked Data signature is present', async () => {
     const body = JSON.stringify({
       ...forged(),
       signature: { type: 'RsaSignature2017', creator: bob.signing.keyId, signatureValue: 'AA' },
@@ -68,7 +68,7 @@ describe('HTTP signatures on incoming activities', () => {
     await expectUnchanged()
   })
 
-  it('does not apply a replayed activity again', async () => {
+  it('answers 409 and adds no follower when a Follow that was already undone is replayed', async () => {
     const activity = bob.activity('Follow', me)
     await bob.send(alice, activity, { keyId: `acct:${bob.address}` })
     expect(await relation(alice, 'followers')).toEqual([bob.id])
@@ -78,16 +78,19 @@ describe('HTTP signatures on incoming activities', () => {
   })
 })
 
-describe('authorization of activities', () => {
-  it.each([mallory, neighbour])('does not let $document.preferredUsername change another actor’s post', async (actor) => {
-    const edited = { ...genuine, content: 'Forged' }
-    for (const nested of [bob.activity('Update', edited), bob.activity('Delete', genuine.id), forged()])
-      expect(await actor.send(alice, actor.activity('Announce', nested, { to: PUBLIC }))).toBe(202)
-    for (const type of ['Create', 'Update']) expect(await actor.send(alice, actor.activity(type, edited))).toBe(403)
-    expect(await actor.send(alice, actor.activity('Undo', bob.activity('Follow', me)))).toBe(403)
-    for (const id of [genuine.id, bob.id]) await actor.send(alice, actor.activity('Delete', id))
-    await expectUnchanged()
-  })
+describe('authorization of incoming ActivityPub activities', () => {
+  it.each([mallory, neighbour])(
+    'leaves a post unchanged when a non-author (actor $document.preferredUsername) tries to edit or delete the post',
+    async (actor) => {
+      const edited = { ...genuine, content: 'Forged' }
+      for (const nested of [bob.activity('Update', edited), bob.activity('Delete', genuine.id), forged()])
+        expect(await actor.send(alice, actor.activity('Announce', nested, { to: PUBLIC }))).toBe(202)
+      for (const type of ['Create', 'Update']) expect(await actor.send(alice, actor.activity(type, edited))).toBe(403)
+      expect(await actor.send(alice, actor.activity('Undo', bob.activity('Follow', me)))).toBe(403)
+      for (const id of [genuine.id, bob.id]) await actor.send(alice, actor.activity('Delete', id))
+      await expectUnchanged()
+    },
+  )
 
   it('ignores an Accept with no matching Follow, and a direct post addressed to someone else', async () => {
     const stranger = hostile.actor('stranger')
@@ -97,7 +100,7 @@ describe('authorization of activities', () => {
     await expectUnchanged()
   })
 
-  it('neither stores posts from nor sends posts to an actor while the follow request is still pending', async () => {
+  it('neither stores posts from nor sends posts to a remote actor while a follow request is awaiting approval', async () => {
     const actor = hostile.actor('pending')
     await alice.call('people.follow', { who: actor.id })
     await next(hostile, 'Follow')
@@ -112,7 +115,7 @@ describe('authorization of activities', () => {
   })
 })
 
-describe('fetching remote documents', () => {
+describe('fetching remote ActivityPub documents', () => {
   const serving = (type: string, document: Json) => (response: ServerResponse) =>
     response.writeHead(200, { 'content-type': type }).end(JSON.stringify(document))
   const redirecting = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end()
@@ -129,13 +132,16 @@ describe('fetching remote documents', () => {
         return redirecting(`${server.origin}/copy`)
       },
     ],
-  ])('rejects the key of an actor document with %s, and fetches that document only once', async (name, change) => {
-    const actor = hostile.actor(name)
-    hostile.documents.set(actor.id, change(actor.document))
-    for (let attempt = 0; attempt < 3; attempt++) expect(await actor.send(alice, actor.activity('Follow', me))).toBe(401)
-    expect(hostile.requests.filter(({ url }) => url === actor.id)).toHaveLength(1)
-    expect(await bob.send(alice, forged(), { key: actor.signing.key })).toBe(401)
-  })
+  ])(
+    'answers 401 when the sender’s actor document has the defect “%s”, and fetches that document only once',
+    async (name, change) => {
+      const actor = hostile.actor(name)
+      hostile.documents.set(actor.id, change(actor.document))
+      for (let attempt = 0; attempt < 3; attempt++) expect(await actor.send(alice, actor.activity('Follow', me))).toBe(401)
+      expect(hostile.requests.filter(({ url }) => url === actor.id)).toHaveLength(1)
+      expect(await bob.send(alice, forged(), { key: actor.signing.key })).toBe(401)
+    },
+  )
 
   it('does not fetch URLs named in an activity’s keyId, @context or collection header, or an unsigned request’s actor', async () => {
     const bait = `${bystander.origin}/bait`
@@ -152,7 +158,7 @@ describe('fetching remote documents', () => {
     expect(bystander.requests).toEqual([])
   })
 
-  it('refuses a WebFinger link to a data: URL', async () => {
+  it('refuses to follow an account whose WebFinger link is a data: URL', async () => {
     const actor = hostile.actor('inline')
     hostile.documents.get(`acct:${actor.address}`).links[0].href =
       `data:application/activity+json,${JSON.stringify(actor.document)}`
@@ -161,7 +167,7 @@ describe('fetching remote documents', () => {
     })
   })
 
-  it('dials no private address that an activity or a WebFinger link names', async () => {
+  it('does not connect to a private IP address that an activity or a WebFinger link points to', async () => {
     const dialled: string[] = []
     const dial: Dialer = async (target, signal) => {
       dialled.push(...target.addresses)
@@ -179,7 +185,7 @@ describe('fetching remote documents', () => {
   })
 })
 
-describe('malformed activities', () => {
+describe('validation of incoming ActivityPub activities', () => {
   it('refuses documents that are oversized, deeply nested or wrongly structured', async () => {
     expect(await bob.send(alice, { ...forged(), padding: 'x'.repeat(300_000) })).toBe(413)
     expect(await bob.send(alice, { ...forged(), nested: JSON.parse('['.repeat(28) + ']'.repeat(28)) })).toBe(400)

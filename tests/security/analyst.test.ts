@@ -67,7 +67,7 @@ const keyOf = (value: unknown): string => (value instanceof Uint8Array ? Buffer.
 const frequencies = (values: readonly string[]): number[] =>
   [...Map.groupBy(values, (value) => value).values()].map((group) => group.length).sort((a, b) => b - a)
 
-describe('a store analysed without its keys', () => {
+describe('a node’s database, read without the encryption keys', () => {
   it('has exactly the tables and columns that are classified in analyst-columns.ts', () => {
     const db = lookInto(machine.data)
     const there: Record<string, string[]> = {}
@@ -120,7 +120,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('does not reveal models, projects, tags or pictures by value length', () => {
+  it('does not reveal models, projects, tags or pictures through the length of their encrypted values', () => {
     const leaks: string[] = []
     // These cells hold little besides the names, so their sizes must not distinguish them.
     for (const { table, column, rows } of cells('sealed')) {
@@ -161,7 +161,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('shares no encrypted or hashed value between two accounts with the same content', () => {
+  it('has no encrypted or hashed value in common between two accounts that imported the same content', () => {
     const leaks: string[] = []
     const [a, b] = (tables.get('account') ?? []).map((row) => row['id'])
     expect(b).toBeDefined()
@@ -220,7 +220,7 @@ describe('a store analysed without its keys', () => {
     expect(leaks).toEqual([])
   })
 
-  it('reuses no nonce, and its encrypted bytes are uniformly distributed', () => {
+  it('has no repeated nonce in its encrypted values, and uniformly distributed ciphertext bytes', () => {
     const leaks: string[] = []
     const nonces = new Set<string>()
     const counts = new Array<number>(256).fill(0)

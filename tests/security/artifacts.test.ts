@@ -161,7 +161,7 @@ describe('a running artifact (model-generated HTML in a sandboxed frame)', () =>
       `try { top.location.href = world.http } catch {} try { parent.location = 'javascript:alert(1)' } catch {}`,
     ],
     ['through the history', `try { parent.history.back() } catch {} history.back()`],
-  ])('cannot navigate %s', async (_, way) => {
+  ])('makes no request and leaves the host page in place when it tries to navigate (case: %s)', async (_, way) => {
     const { page } = await show('live', program(`tell('done'); ${way}`))
     await settled()
     expect(arrived).toEqual([])
@@ -214,7 +214,7 @@ describe('a running artifact (model-generated HTML in a sandboxed frame)', () =>
     await page.close()
   })
 
-  it('runs its own scripts, and cannot block the page by flooding it with messages', async () => {
+  it('still runs its own click handler, and leaves the host page responsive, after posting 20,000 messages', async () => {
     const { page, frame } = await show(
       'live',
       `<!doctype html><body><button onclick="document.querySelector('output').value = count++">n</button><output></output>
@@ -227,7 +227,7 @@ describe('a running artifact (model-generated HTML in a sandboxed frame)', () =>
   })
 })
 
-describe('an artifact that is only displayed', () => {
+describe('an artifact (model-generated HTML) in a static preview', () => {
   it('runs no script and makes no request', async () => {
     const { page, frame, output } = await show(
       'still',
@@ -251,7 +251,7 @@ describe('an artifact that is only displayed', () => {
   })
 })
 
-describe('the network isolation check', () => {
+describe('the check that model-generated HTML frames are cut off from the network', () => {
   const answer = (page: Page) =>
     page.evaluate(
       () =>
@@ -261,14 +261,14 @@ describe('the network isolation check', () => {
         }),
     )
 
-  it('finds that artifacts have no network access when the browser enforces the Connection-Allowlist header', async () => {
+  it('passes when the browser enforces the Connection-Allowlist header', async () => {
     const page = await browser.newPage()
     await page.goto(node.origin)
     expect(await answer(page)).toEqual({ closed: true })
     await page.close()
   })
 
-  it('finds that artifacts are not cut off from the network when the Connection-Allowlist header is removed', async () => {
+  it('fails when the Connection-Allowlist header is removed from the response', async () => {
     const page = await browser.newPage()
     await page.route('**/artifact-check.html', async (route) => {
       const response = await route.fetch()

@@ -67,8 +67,8 @@ const bearer = () => ({ authorization: `Bearer ${http.token}` })
 const local = () =>
   localAddress({ dataDirectory: machine.data, shortDirectory: join(machine.folder, 'run'), platform: process.platform })
 
-describe('the built node', () => {
-  it('refuses a foreign Host header over TCP and its local socket (except for health checks), and a foreign Origin over TCP', async () => {
+describe('a node running the production build', () => {
+  it('answers 421 to a foreign Host header, except on health checks, and 403 to a foreign Origin header', async () => {
     for (const [verb, path] of [['GET', '/'], ['GET', '/metrics'], ['GET', '/api/v1/openapi.json'], ...paths] as [
       string,
       string,
@@ -91,7 +91,7 @@ describe('the built node', () => {
     await own.closed
   })
 
-  it('serves only public routes without a session, and never serves local-only methods over the network', async () => {
+  it('answers 401 on non-public routes without a session, and 403 when a local-socket-only method is called over TCP', async () => {
     for (const [verb, path, operation] of paths) {
       if (operation.security) continue
       expect(await ask(path, { verb }), path).toEqual({ status: 401, code: 'unauthenticated' })
@@ -146,7 +146,7 @@ describe('the built node', () => {
     expect((await http.json('status.get')).account.conversations).toBe(1)
   })
 
-  it('refuses forged or modified tokens and those of an ended session, and closes that session’s streams', async () => {
+  it('answers 401 to a forged or modified access token, and to the token of a session that has ended', async () => {
     const [header, payload, signature] = http.token.split('.')
     const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url')
     const { privateKey } = generateKeyPairSync('ed25519')
@@ -207,7 +207,7 @@ describe('the built node', () => {
     expect((await http.ask('auth.renew', right)).status).toBe(401)
   })
 
-  it('signs a device in with its key, and refuses it as soon as it is revoked', async () => {
+  it('signs a device in by its key signature, and refuses the device’s tokens as soon as the device is revoked', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const device = didOf(publicKey)
     const encryption = Buffer.alloc(32, 1).toString('base64url')

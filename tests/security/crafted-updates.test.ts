@@ -37,17 +37,20 @@ const crafted: Readonly<Record<string, Uint8Array>> = {
   }),
 }
 
-describe('a crafted note update', () => {
-  it.each(Object.entries(crafted))('(%s) is rejected, while a valid update from the same device is stored', async (_, update) => {
-    const store = await testStore()
-    const other = await otherDevice(store, 1)
-    const note = new Uint8Array(16).fill(3)
-    const good = other.make('library.note-written', [
-      { note, target: null, update: of((doc) => doc.getText('note').insert(0, 'good')) },
-    ])
-    const bad = other.make('library.note-written', [{ note, target: null, update }])
-    const outcomes = await store.writer.accept(store.account.id, [other.grant, good, bad], 'any')
-    expect(outcomes.map(({ code }) => code)).toEqual([undefined, undefined, 'event-schema'])
-    expect((await store.call('notes.list', {})).items.map(({ text }) => text)).toEqual(['good'])
-  })
+describe('validation of Yjs note updates from another device', () => {
+  it.each(Object.entries(crafted))(
+    'rejects a malformed update (case: %s), but stores a valid update from the same batch',
+    async (_, update) => {
+      const store = await testStore()
+      const other = await otherDevice(store, 1)
+      const note = new Uint8Array(16).fill(3)
+      const good = other.make('library.note-written', [
+        { note, target: null, update: of((doc) => doc.getText('note').insert(0, 'good')) },
+      ])
+      const bad = other.make('library.note-written', [{ note, target: null, update }])
+      const outcomes = await store.writer.accept(store.account.id, [other.grant, good, bad], 'any')
+      expect(outcomes.map(({ code }) => code)).toEqual([undefined, undefined, 'event-schema'])
+      expect((await store.call('notes.list', {})).items.map(({ text }) => text)).toEqual(['good'])
+    },
+  )
 })

@@ -24,14 +24,14 @@ const places = {
   bundles: read(['out/main/**/*.js', 'out/preload/*.cjs', 'out/renderer/index.html']),
 }
 
-describe.each(Object.entries(places))('Electron’s security checklist, applied to the %s', (_, texts) => {
-  it('includes the main script, the preload script and index.html in the files that it checks', () => {
+describe.each(Object.entries(places))('the check of Electron’s security checklist on the file set “%s”', (_, texts) => {
+  it('scans the main script, the preload script and index.html', () => {
     for (const path of [/main\/main\.[tj]s$/, /preload\/preload\.c?[tj]s$/, /renderer\/index\.html$/])
       expect(Object.keys(texts)).toContainEqual(expect.stringMatching(path))
   })
 
   it.each(points)(
-    'meets recommendation $number ($name), and the check fails when that protection is removed',
+    'passes for recommendation $number ($name), and fails when that protection is removed',
     ({ wrong, without }) => {
       expect(wrong(texts)).toEqual([])
       for (const take of without) {
@@ -43,12 +43,12 @@ describe.each(Object.entries(places))('Electron’s security checklist, applied 
   )
 })
 
-it('meets recommendation 16: Electron is pinned to an exact version of a maintained release line', () => {
+it('Electron is pinned to an exact version, 45 or later (Electron security recommendation 16)', () => {
   expect(manifest.devDependencies.electron).toMatch(/^\d+\.\d+\.\d+$/)
   expect(Number(manifest.devDependencies.electron.split('.')[0])).toBeGreaterThanOrEqual(45)
 })
 
-it('meets recommendation 19: the Electron fuses have the required settings', () => {
+it('the Electron fuses disable running as Node.js and loading code outside the ASAR (security recommendation 19)', () => {
   expect(fuses).toMatchObject({
     runAsNode: false,
     enableCookieEncryption: true,

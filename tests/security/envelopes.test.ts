@@ -53,7 +53,7 @@ const rowCounts = () =>
     ['event', 'delivery_seen', 'delivery_contact'].map((table) => node.context.reader.get(`SELECT count(*) FROM ${table}`)),
   )
 
-it('handles an incoming message once, even when duplicates arrive concurrently or after a restart', async () => {
+it('accepts an incoming message once and rejects duplicates as replays, also when concurrent or after a restart', async () => {
   const message = await envelope(sender, {}, Date.now() - 20 * DAY)
   expect((await Promise.all([post(message), post(message)])).sort()).toEqual(['202', '409 envelope-replayed'])
   await node.stop()
@@ -62,13 +62,13 @@ it('handles an incoming message once, even when duplicates arrive concurrently o
   expect(node.received).toEqual(['secret words'])
 })
 
-it('hides a message’s content, type and exact size in its envelope', async () => {
+it('an encrypted message between nodes reveals neither its content, its type nor its exact size', async () => {
   const [short, long] = [await envelope(), await envelope(sender, { body: toCbor('x'.repeat(800)) })]
   expect(JSON.stringify(short) + fromText(short.object.content.slice(10))).not.toMatch(/secret words|test\.text/)
   expect(short.object.content.length).toBe(long.object.content.length)
 })
 
-it('refuses forged envelopes without storing or fetching anything', async () => {
+it('answers 4xx to a forged message from another node, without storing or fetching anything', async () => {
   const before = await rowCounts()
   const [valid, other] = [await envelope(), stranger()]
   const forgeries = {
@@ -93,7 +93,7 @@ it('refuses forged envelopes without storing or fetching anything', async () => 
   expect([await rowCounts(), node.received, web.dialed]).toEqual([before, [], []])
 })
 
-it('refuses malformed and oversized envelopes', async () => {
+it('rejects a message from another node when the message is malformed or larger than 1 MiB', async () => {
   for (const body of ['', '{', '[]', 'null', `{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`])
     expect(await post(body)).toBe('400 bad-request')
   expect(await post('{}', 'text/plain')).toBe('415 unsupported-media-type')
@@ -104,7 +104,7 @@ it('refuses malformed and oversized envelopes', async () => {
   expect(await post(await envelope(), 'application/ld+json; profile="https://www.w3.org/ns/activitystreams"')).toBe('202')
 })
 
-it('rejects a message with a flipped bit in its envelope, contact card or ciphertext', async () => {
+it('rejects an incoming message when one bit of its JSON, its sender’s contact details or its ciphertext is flipped', async () => {
   const valid = await envelope()
   const [whole, sealed, step] = [bytesOf(valid), fromText(valid.object.content.slice(10)), sized(13, 1)]
   const everyFlip = (bytes: Uint8Array) => [...bytes.keys()].filter((at) => at % step === 0).map((at) => flipped(bytes, at))
@@ -129,7 +129,7 @@ it('answers an encrypted request with a tamper-proof reply, and rejects a replay
   expect(await post(await envelope(sender, { type: echo.type, replyKey }, Date.now() - DAY))).toBe('400 envelope-expired')
 })
 
-it('never has an internal error on an envelope with an arbitrary value in one field, even when it is validly signed', async () => {
+it('accepts or refuses an incoming message, never with an internal error, when one field holds an arbitrary value', async () => {
   const valid = await envelope()
   const fields = fc.constantFrom(...Object.keys(valid), 'urls', 'grants', 'roots', 'key', 'revocations', 'time', 'replyKey')
   const values = fc.oneof(

@@ -206,20 +206,23 @@ const bad: Bad[] = [
 ]
 
 describe('importing a bad file over HTTP', () => {
-  it.each(bad)('fails with a specific error and stores nothing for $what', async ({ name, bytes, code, place }) => {
-    const answer = await http.ask('imports.upload', { name }, { body: await bytes() })
-    const run = (await answer.json()) as { id: string; code?: string; title: string; detail?: string }
-    if (run.code !== undefined) {
-      expect(run.code).toBe(code)
-      expect(`${run.title} ${run.detail}`).toMatch(place)
-    } else {
-      const { report } = await importEnds(http, run.id)
-      expect(report).toMatchObject({ state: 'failed', error: { code } })
-      expect(`${report.error.title} ${report.error.detail}`).toMatch(place)
-      expect((await http.json('imports.get', { import: run.id })).error).toEqual(report.error)
-    }
-    await nothingKept()
-  })
+  it.each(bad)(
+    'fails with the matching error code and stores nothing when the input is $what',
+    async ({ name, bytes, code, place }) => {
+      const answer = await http.ask('imports.upload', { name }, { body: await bytes() })
+      const run = (await answer.json()) as { id: string; code?: string; title: string; detail?: string }
+      if (run.code !== undefined) {
+        expect(run.code).toBe(code)
+        expect(`${run.title} ${run.detail}`).toMatch(place)
+      } else {
+        const { report } = await importEnds(http, run.id)
+        expect(report).toMatchObject({ state: 'failed', error: { code } })
+        expect(`${report.error.title} ${report.error.detail}`).toMatch(place)
+        expect((await http.json('imports.get', { import: run.id })).error).toEqual(report.error)
+      }
+      await nothingKept()
+    },
+  )
 
   it('stores nothing when the sender aborts the upload', async () => {
     const broken = new AbortController()
@@ -236,7 +239,7 @@ describe('importing a bad file over HTTP', () => {
 
 describe('importing a bad file on the command line', () => {
   it.each(bad.filter(({ name }) => /^(empty|letter|truncated|bomb|up|link|long)\./.test(name)))(
-    'exits with 1, names the problem and stores nothing for $what',
+    'exits with code 1, prints the problem and stores nothing when the input is $what',
     async ({ name, bytes, code, place }) => {
       const path = join(machine.folder, name)
       await writeFile(path, await bytes())
@@ -249,7 +252,7 @@ describe('importing a bad file on the command line', () => {
     },
   )
 
-  it('exits with 1 and stores nothing for a missing file, or a folder with symlinks that lead outside it', async () => {
+  it('exits with code 1 and stores nothing for a missing file, or for a folder whose symlinks point outside the folder', async () => {
     const folder = join(machine.folder, 'folder')
     await mkdir(folder)
     await symlink(machine.passphraseFile, join(folder, 'conversations.json'))
@@ -276,7 +279,7 @@ describe('importing an export with one damaged conversation', () => {
       /deep|nest|level/,
     ],
   ])(
-    'lists the conversation with %s as unreadable under its number in the file (#2), and imports the others',
+    'lists a conversation with the defect “%s” as unreadable, with its position, and imports the other conversations',
     async (_what, middle, reason) => {
       const report = await imported(damaged(middle))
       expect(report).toMatchObject({
@@ -288,7 +291,7 @@ describe('importing an export with one damaged conversation', () => {
     },
   )
 
-  it('lists the conversation with invalid UTF-8 as unreadable with the byte offset, and imports the others', async () => {
+  it('lists a conversation with invalid UTF-8 as unreadable, with the byte offset, and imports the other conversations', async () => {
     const bytes = Buffer.from(JSON.stringify({ ...tree('latin', { a: null }, 'a'), title: 'crème caf@' }))
     bytes[bytes.indexOf('@')] = 0xe9
     const whole = damaged(bytes)
@@ -304,7 +307,7 @@ describe('importing an export with one damaged conversation', () => {
     ])
   })
 
-  it('lists the conversation whose messages form a cycle as unreadable, and imports the others', async () => {
+  it('lists a conversation whose messages form a cycle as unreadable, and imports the other conversation', async () => {
     const report = await imported(conversations(tree('beside', { a: null }, 'a'), tree('round', { a: 'c', b: 'a', c: 'b' }, 'c')))
     expect(report).toMatchObject({ state: 'done', conversations: { imported: 1, unreadableTotal: 1 } })
     expect(report.conversations.unreadable[0].ref).toMatch(/conversations\.json #2/)
@@ -323,7 +326,7 @@ describe('importing an export with one damaged conversation', () => {
   })
 })
 
-it('still imports a valid export after all the malicious files, and has logged no errors but the failed imports', async () => {
+it('a node that has rejected a series of malicious files still imports a valid export, and has logged no internal error', async () => {
   const run = await http.json('imports.upload', { name: 'good.zip' }, { body: await plantedClaude() })
   expect((await importEnds(http, run.id)).report).toMatchObject({ state: 'done', conversations: { imported: 1 } })
   expect(node.child.exitCode).toBe(null)

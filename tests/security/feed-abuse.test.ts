@@ -28,7 +28,7 @@ afterAll(async () => {
   remote.close().closeAllConnections()
 })
 
-it('fetches no link, and fetches an image only once and only when it is viewed', async () => {
+it('never fetches the links in a received post, and fetches an attached image once, when the image is first viewed', async () => {
   const post = publicPost(actor('dan'), `${origin}/link ![](${origin}/pixel)`, { mentions: [alice.did] })
   post.content.attachments.push({ kind: 'image', name: 'a.png', mime: 'image/png', size: 0, url: `${origin}/picture` })
   await receive(alice, post.author, postPublish, post)
@@ -39,14 +39,14 @@ it('fetches no link, and fetches an image only once and only when it is viewed',
   expect(fetched).toEqual(['/picture'])
 })
 
-it('does not serve an avatar whose bytes are not an image, whatever type it declares', async () => {
+it('refuses to serve a remote avatar that is declared as PNG but contains SVG markup', async () => {
   await receive(alice, actor('dan'), profileMessage, { handle: 'dan', name: '', bio: '', avatar: `${origin}/svg`, updated: 1 })
   await expect(alice.client().download('people.avatar', { person: actor('dan') })).rejects.toMatchObject({
     code: 'unsupported-media-type',
   })
 })
 
-it('keeps a stranger’s posts out of the feed and the event log, and refuses their direct posts beyond the per-sender limit', async () => {
+it('adds no post from a stranger to the feed or event log, and refuses direct posts beyond the per-sender limit', async () => {
   const before = await logLength(alice)
   const eve = actor('eve')
   await receive(alice, eve, postPublish, publicPost(eve, 'To whom it may concern'))
@@ -84,7 +84,7 @@ it('hides an account’s posts, replies, follow requests, abuse reports and noti
   expect(await events).toEqual([{ event: 'changed', data: { unread: 0, topics: [] } }])
 })
 
-it('turns follows over the hourly limit into requests for approval, and refuses more once one host has too many waiting', async () => {
+it('queues new followers for approval beyond the hourly limit, and refuses them once one host has too many queued', async () => {
   const flood = Array.from({ length: followLimits.perHour + requestLimits.perHost + 10 }, (_, n) =>
     receive(alice, actor(n), followMessage, {}),
   )

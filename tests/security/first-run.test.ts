@@ -26,7 +26,7 @@ async function expectRefused(session: Session, headers = {}) {
     expect(await session(`POST first-run/${route}`, body, headers), route).toMatchObject({ code: 'forbidden' })
 }
 
-it('asks each session for the passphrase before showing it the recovery phrase', async () => {
+it('first-run setup shows the recovery phrase only to a browser session that has entered the passphrase', async () => {
   const session = await browserSession(node)
   expect(await session('POST first-run/state', {})).toEqual({ state: 'needs-passphrase' })
   expect(await session('POST first-run/proof', { passphrase: 'wrong' })).toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -36,13 +36,13 @@ it('asks each session for the passphrase before showing it the recovery phrase',
   await expectRefused(await browserSession(node))
 })
 
-it('refuses a browser session’s request for a sign-in link that grants the computer owner’s rights', async () => {
+it('refuses a browser session’s request for a sign-in link that would skip the first-run passphrase check', async () => {
   const session = await browserSession(node, { proof: true })
   expect(await session('POST links', { proof: true })).toMatchObject({ code: 'forbidden' })
 })
 
 it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { host: 'vivim.example' }])(
-  'refuses an owner’s session that arrives through a proxy or under the public host name: %o',
+  'refuses first-run setup calls, even from the owner, when the request has the proxy or public host header %o',
   async (headers) => {
     const session = await browserSession(node, { proof: true })
     expect(await session('POST first-run/state', {}, headers)).toEqual({ state: 'elsewhere' })
@@ -69,14 +69,14 @@ it('omits hidden folders from the backup folder picker, and refuses the node’s
   expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
 })
 
-it('refuses to show the recovery phrase again during setup once the user has confirmed it', async () => {
+it('refuses to show the recovery phrase again during setup once the user has confirmed the phrase', async () => {
   const session = await browserSession(node, { proof: true })
   await session('POST first-run/phrase/confirm', await session('POST first-run/phrase', {}))
   expect((await node.call('status.get', {})).warnings).toEqual([])
   expect(await session('POST first-run/phrase', {})).toMatchObject({ code: 'phrase-confirmed' })
 })
 
-it('answers “too-many-requests” even to the right passphrase after ten wrong guesses', async () => {
+it('first-run setup answers “too-many-requests” even to the right passphrase after ten wrong guesses', async () => {
   const session = await browserSession(node)
   for (let n = 0; n < 10; n++) await session('POST first-run/proof', { passphrase: 'wrong' })
   expect(await session('POST first-run/proof', { passphrase })).toMatchObject({ code: 'too-many-requests' })

@@ -27,14 +27,17 @@ const endpoints: [string, string][] = [
   }),
 ]
 
-describe.each(endpoints)('the route %s %s', (method, path) => {
-  it.each(['evil.example', 'localhost.evil.example', '127.0.0.1', 'evil.example:4747'])('refuses the host %s', async (host) => {
-    const answer = await server.ask(path, { method, token, headers: { host } })
-    expect(answer.json()).toMatchObject({ status: 421, code: 'foreign-host' })
-    expect((await server.askLocal(path, { method, headers: { host } })).status).toBe(421)
-  })
+describe.each(endpoints)('the HTTP route %s %s', (method, path) => {
+  it.each(['evil.example', 'localhost.evil.example', '127.0.0.1', 'evil.example:4747'])(
+    'answers 421 to a request with the foreign Host header %s',
+    async (host) => {
+      const answer = await server.ask(path, { method, token, headers: { host } })
+      expect(answer.json()).toMatchObject({ status: 421, code: 'foreign-host' })
+      expect((await server.askLocal(path, { method, headers: { host } })).status).toBe(421)
+    },
+  )
   it.each(['http://evil.example', 'null', 'file://', 'https://localhost'])(
-    'refuses requests with the origin %s',
+    'answers 403 to a request with the foreign Origin header %s',
     async (origin) => {
       const answer = await server.ask(path, { method, token, headers: { origin } })
       expect(answer.json()).toMatchObject({ status: 403, code: 'foreign-origin' })
@@ -44,10 +47,13 @@ describe.each(endpoints)('the route %s %s', (method, path) => {
   )
 })
 
-it.each(['/healthz', '/readyz'])('answers the health check %s for any host, but not for pages of other sites', async (path) => {
-  expect((await server.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
-  expect((await server.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
-})
+it.each(['/healthz', '/readyz'])(
+  'the health check route %s answers 200 for any Host header, but 403 for a foreign Origin header',
+  async (path) => {
+    expect((await server.ask(path, { headers: { host: '10.1.2.3:8080' } })).status).toBe(200)
+    expect((await server.ask(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403)
+  },
+)
 
 it('accepts an API request whose Origin header is the node’s own local or public address', async () => {
   const origin = `http://127.0.0.1:${server.port}`
@@ -58,7 +64,7 @@ it('accepts an API request whose Origin header is the node’s own local or publ
   ).toBe(200)
 })
 
-it('refuses a request with no Host header or with two', async () => {
+it('answers 4xx to a request with no Host header or with two Host headers', async () => {
   const raw = (head: string) =>
     new Promise<string>((resolve, reject) => {
       let text = ''

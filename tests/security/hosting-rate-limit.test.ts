@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
-it('rate-limits a hosted user across all their sessions, without limiting other users or the operator', async () => {
+it('applies one rate limit across all sessions of a user on a shared node, without limiting other users or the operator', async () => {
   await using node = await socialNode({ settings: { userRateLimit: 3 } })
   const { code } = await node.call('hosting.create-invite', { uses: 2 })
   const [busy, quiet] = [await signUp(node.url, code), await signUp(node.url, code)]

@@ -25,7 +25,7 @@ const invite = (input: { uses?: number; quota?: number; expires?: number; note?:
 const newUser = async (input?: Parameters<typeof invite>[0]) => await signUp(node.url, (await invite(input)).code)
 const failure = (code: string) => ({ code })
 
-describe('sign-up', () => {
+describe('sign-up on a multi-user node', () => {
   it('is closed until the operator creates an invite code', async () => {
     const { call } = httpCaller(node.url)
     expect(await call('hosting.info', {})).toEqual({ hosting: false })
@@ -48,14 +48,14 @@ describe('sign-up', () => {
     expect((await node.call('hosting.accounts', { cursor: page.next ?? undefined })).items).toEqual(rest)
   })
 
-  it('lets an invite code create only as many accounts as it allows, even with concurrent sign-ups', async () => {
+  it('creates only two accounts when four people sign up concurrently with a two-use invite code', async () => {
     const { code } = await invite({ uses: 2 })
     const results = await Promise.allSettled([1, 2, 3, 4].map(() => signUp(node.url, code)))
     const outcomes = results.map((result) => (result.status === 'fulfilled' ? 'created' : result.reason.code))
     expect(outcomes.sort()).toEqual(['created', 'created', 'invite-invalid', 'invite-invalid'])
   })
 
-  it('refuses revoked and expired codes, and does not spend a code on a failed attempt', async () => {
+  it('refuses revoked and expired invite codes, and leaves a valid code usable after a failed attempt', async () => {
     const { call } = httpCaller(node.url)
     const revoked = await invite()
     await node.call('hosting.revoke-invite', { id: revoked.id })
@@ -78,8 +78,8 @@ describe('sign-up', () => {
   })
 })
 
-describe('a hosted user', () => {
-  it('is refused every method that manages the node, before its input is read', async () => {
+describe('a user on someone else’s node', () => {
+  it('gets “forbidden” from every node administration method, even when the input is invalid', async () => {
     const { did } = await newUser()
     const caller = { kind: 'session', account: did, session: 'test' as SessionId, capabilities } as const
     const managesNode =
@@ -92,7 +92,7 @@ describe('a hosted user', () => {
     }
   })
 
-  it('cannot call any method that takes a file path, or any method that is not on the allow list', () => {
+  it('cannot call any API method that takes a file path or that is missing from the allow list for such users', () => {
     const allowed = Object.entries<Method>(api).filter(([name, method]) =>
       userMayCall(hostedAccess, name, method, { invited: true }),
     )
@@ -104,7 +104,7 @@ describe('a hosted user', () => {
     expect(userMayCall(hostedAccess, 'feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
   })
 
-  it('learns no server path and nothing about other accounts', async () => {
+  it('sees no server path or other account’s DID in the node status, and cannot read another user’s conversation', async () => {
     const [user, other] = [await newUser(), await newUser()]
     const { id: conversation } = await other.call('library.capture', { text: 'private to the other user' })
     await expect(user.call('conversations.get', { conversation })).rejects.toMatchObject(failure('not-found'))
@@ -113,7 +113,7 @@ describe('a hosted user', () => {
     for (const secret of [node.data, node.did, other.did]) expect(status).not.toContain(secret)
   })
 
-  it('has the role “user”, and the operator can change that user’s quota from a browser session', async () => {
+  it('has the role “user”, and a storage quota that the node’s operator can change from a browser session', async () => {
     const operator = await redeem(node.url, node.node.link())
     const user = await newUser()
     expect(await user.call('hosting.role', {})).toEqual({ role: 'user', invited: true })
@@ -122,7 +122,7 @@ describe('a hosted user', () => {
     await expect(operator.call('hosting.delete', { did: node.did })).rejects.toMatchObject(failure('conflict'))
   })
 
-  it('cannot write or upload beyond the quota, until the operator raises it', async () => {
+  it('gets “quota-exceeded” for writes and uploads beyond the storage quota, until the operator raises the quota', async () => {
     const user = await newUser({ quota: 20_000 })
     const write = () => user.call('library.capture', { text: randomBytes(30_000).toString('base64') })
     await expect(write()).rejects.toMatchObject(failure('quota-exceeded'))
@@ -138,7 +138,7 @@ describe('a hosted user', () => {
   })
 })
 
-describe('suspension', () => {
+describe('suspending an account on a multi-user node', () => {
   it('stops sessions, API tokens, streams and public pages immediately, until the account is reinstated', async () => {
     const user = await newUser()
     await user.call('profile.set', { handle: 'suspended' })
@@ -202,11 +202,11 @@ describe('suspension', () => {
   })
 })
 
-describe('account deletion', () => {
+describe('deleting an account on a multi-user node', () => {
   const blobCount = async (): Promise<number> =>
     (await readdir(join(node.data, 'blobs'), { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile()).length
 
-  it('removes the account and its files, and leaves the others alone', async () => {
+  it('removes that account and its files, and leaves another account’s conversation readable', async () => {
     const [user, other] = [await newUser(), await newUser()]
     const { id: conversation } = await other.call('library.capture', { text: 'stays' })
     const before = await blobCount()
@@ -224,14 +224,14 @@ describe('account deletion', () => {
     expect((await (await redeem(node.url, link)).call('conversations.list', {})).items).toEqual([])
   })
 
-  it('requires the user’s own recovery phrase when the user requests it', async () => {
+  it('fails with “phrase-mismatch” when the account’s own user asks for deletion with a wrong recovery phrase', async () => {
     const user = await newUser()
     await expect(user.call('hosting.leave', { phrase: newPhrase(randomBytes) })).rejects.toMatchObject(failure('phrase-mismatch'))
     await user.call('hosting.leave', { phrase: user.phrase })
     expect(node.node.accounts).not.toContain(user.did)
   })
 
-  it('is completed after a crash interrupts it', async () => {
+  it('finishes at the next start when a crash interrupted the deletion', async () => {
     const { did } = await newUser()
     await node.context.writer.execute([
       { sql: "UPDATE hosted_account SET state = 'deleting', pending = 1 WHERE did = ?", parameters: [did] },

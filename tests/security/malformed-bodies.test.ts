@@ -42,7 +42,7 @@ const bodied = Object.entries<Method>(api).filter(
   ([, method]) => method.kind !== 'upload' && method.kind !== 'files' && ['POST', 'PATCH'].includes(addressOf(method).verb),
 )
 
-describe.each(bodied)('the method %s', (_name, method) => {
+describe.each(bodied)('the API method %s', (_name, method) => {
   it.each(bodies)('answers with a status below 500 when the request body is %s', async (_what, body) => {
     const { verb, path } = addressOf(method)
     const message = `${'a'.repeat(26)}`
@@ -90,14 +90,14 @@ it('does not crash on arbitrary bytes, sent as a body or in place of an HTTP req
   expect((await server.ask('/healthz')).status).toBe(200)
 })
 
-it('rejects an oversized body from any caller', async () => {
+it('answers 413 or closes the connection when a 2 MB request body is sent over the node’s local socket', async () => {
   const answer = await server
     .askLocal('/api/v1/auth/link', { method: 'POST', body: `"${'x'.repeat(2_000_000)}"` })
     .catch((error: { code?: string }) => ({ status: error.code }))
   expect([413, 'ECONNRESET', 'EPIPE']).toContain(answer.status)
 })
 
-it('rejects a closed account’s tokens immediately', async () => {
+it('answers “session-expired” to an account’s access token immediately after all of that account’s sessions are ended', async () => {
   const [, account] = server.accounts
   if (!account) throw new Error('a second account is needed')
   const { accessToken } = await server.signIn(account)

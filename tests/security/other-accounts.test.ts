@@ -170,8 +170,8 @@ const taking = Object.entries<Method>(api)
   )
   .map(([name]) => name as keyof Api)
 
-describe('another account’s ids', () => {
-  it('have a test case in this file for every API method that takes an id, apart from the listed exceptions', () => {
+describe('isolation of two accounts on one node', () => {
+  it('has a test case in this file for every API method that takes an id, apart from the listed exceptions', () => {
     for (const [name, method] of Object.entries<Method>(api)) {
       if (method.callers === 'open') continue
       for (const field of Object.keys(method.input.shape))
@@ -193,22 +193,25 @@ describe('another account’s ids', () => {
     ])
   })
 
-  it.each(taking.filter((name) => inputs[name]))('get a 404 or an empty list when passed to %s', async (name) => {
-    for (const input of inputs[name]?.(ids) ?? []) {
-      const answer = await b.ask(name, input)
-      const text = await answer.text()
-      expect(text).not.toContain(plantsOf('chatgpt')['prose'])
-      if (listings.has(name) && answer.status === 200) expect(JSON.parse(text).items, JSON.stringify(input)).toEqual([])
-      else {
-        expect({ input, status: answer.status }).toEqual({ input, status: 404 })
-        expect(['not-found', 'blob-not-found']).toContain(JSON.parse(text).code)
+  it.each(taking.filter((name) => inputs[name]))(
+    'answers 404 or an empty list when one account passes the other account’s id to the API method %s',
+    async (name) => {
+      for (const input of inputs[name]?.(ids) ?? []) {
+        const answer = await b.ask(name, input)
+        const text = await answer.text()
+        expect(text).not.toContain(plantsOf('chatgpt')['prose'])
+        if (listings.has(name) && answer.status === 200) expect(JSON.parse(text).items, JSON.stringify(input)).toEqual([])
+        else {
+          expect({ input, status: answer.status }).toEqual({ input, status: 404 })
+          expect(['not-found', 'blob-not-found']).toContain(JSON.parse(text).code)
+        }
+        // The same request succeeds for the owner, so the account is what caused the refusal.
+        if (api[name].http.startsWith('GET ')) expect((await a.ask(name, input)).status, JSON.stringify(input)).toBe(200)
       }
-      // The same request succeeds for the owner, so the account is what caused the refusal.
-      if (api[name].http.startsWith('GET ')) expect((await a.ask(name, input)).status, JSON.stringify(input)).toBe(200)
-    }
-  })
+    },
+  )
 
-  it('get the same response as ids that do not exist', async () => {
+  it('gives the same response for an id that belongs to the other account as for an id that does not exist', async () => {
     const nobody = {
       ...ids,
       conversation: 'a'.repeat(26),
@@ -231,7 +234,7 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('never appear in what the second account lists, searches, exports or streams', async () => {
+  it('shows none of the first account’s data in the second account’s lists, searches, exports or event streams', async () => {
     for (const name of ['conversations.list', 'tags.list', 'notes.list', 'imports.list'] as const)
       expect((await b.json(name)).items, name).toEqual([])
     expect((await b.json('sessions.list')).items.length).toBe(1)
@@ -270,7 +273,7 @@ describe('another account’s ids', () => {
     expect(received).toEqual(['account.created', 'device.granted', 'library.note-written'])
   })
 
-  it('cannot be used in sync requests to read that account’s data or to store its events', async () => {
+  it('neither returns nor stores the first account’s events when the second account names them in sync requests', async () => {
     const theirs = await a.json('sync.exchange')
     expect(theirs.events.length).toBeGreaterThan(5)
     const { newCursor: cursor, vectorClock } = theirs
@@ -299,13 +302,13 @@ describe('another account’s ids', () => {
     }
   })
 
-  it('cannot be used to change that account’s data: it is the same after all the requests above', async () => {
+  it('leaves the first account’s data unchanged after the second account has tried to edit and delete that data by id', async () => {
     expect(await contentOf(a)).toEqual(before)
     expect((await a.json('imports.list')).items.map(({ state }: { state: string }) => state)).toEqual(['done', 'done'])
     expect((await a.ask('account.get')).status).toBe(200)
   })
 
-  it('stay private when a second account imports the same export: its copy of the conversation gets a different id', async () => {
+  it('gives a conversation a different id in each account when both accounts import the same export', async () => {
     const run = await b.json('imports.upload', { name: 'mine.zip' }, { body: await plantedChatgpt() })
     await importEnds(b, run.id)
     const [{ id }] = await b.all('conversations.list')

@@ -77,7 +77,7 @@ describe('the public IP address check', () => {
     ['Teredo and 6to4', '2001::1', '2001:0:53aa::1', '2002:7f00:1::', '2002:c0a8:101::1', '192.88.99.1'],
     ['documentation', '192.0.2.1', '198.51.100.1', '203.0.113.1', '2001:db8::1', '3fff::1'],
     ['malformed', '', 'localhost', '1.2.3', '127.1', '0x7f.0.0.1', '8.8.8.8 '],
-  ])('rejects addresses that are %s', (_, ...addresses) => {
+  ])('rejects addresses in the category “%s”', (_, ...addresses) => {
     for (const address of addresses) expect(isPublicAddress(address), address).toBe(false)
   })
   it('accepts addresses on the public internet', () => {
@@ -112,7 +112,7 @@ describe('a request to a third-party address', () => {
     expect(await codeOf(get(web, 'https://unknown.example/'))).toBe('unavailable')
   })
 
-  it('connects to the address that was checked, even if DNS then changes', async () => {
+  it('connects to the IP address that passed the public-address check, even if the DNS answer then turns private', async () => {
     answers.set('/one', { body: 'public' })
     const web = webOf({ 'good.example': [[PUBLIC], ['10.0.0.1']] })
     const answer = await get(web, `https://good.example:${port}/one`)
@@ -120,7 +120,7 @@ describe('a request to a third-party address', () => {
     expect(await codeOf(get(web, `https://good.example:${port}/one`))).toBe('forbidden')
   })
 
-  it('is checked again at every redirect', async () => {
+  it('is refused when a redirect points to a private address or a non-HTTPS URL, or after five redirects', async () => {
     answers.set('/on', { status: 302, headers: { location: `https://other.example:${port}/one` } })
     const web = webOf({ 'good.example': [PUBLIC], 'other.example': [PUBLIC], 'private.example': ['10.0.0.1'] })
     expect((await get(web, `https://good.example:${port}/on`)).url).toBe(`https://other.example:${port}/one`)
@@ -170,9 +170,9 @@ describe('a request to a third-party address', () => {
   })
 })
 
-describe('a DID', () => {
+describe('DID resolution', () => {
   const did = newDid()
-  it('of type did:key resolves without a network request', async () => {
+  it('resolves a did:key without a network request', async () => {
     const web = webOf({})
     expect(keysIn(await resolveDid(web, did, signal), 'assertionMethod')).toEqual([did])
     expect(keyDocument(did).id).toBe(did)
@@ -190,7 +190,7 @@ describe('a DID', () => {
     expect(await codeOf(resolveDid(web, weak, signal))).toBe('bad-request')
   })
 
-  it('of type did:web is fetched from its host, and only a document with the same DID is accepted', async () => {
+  it('fetches a did:web document from the DID’s host, and rejects a document that names a different DID', async () => {
     const host = `good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     const serve = (path: string, document: object | string) =>
@@ -213,7 +213,7 @@ describe('a DID', () => {
     expect(keysIn(await resolveDid(web, self, signal), 'authentication')).toEqual([])
   })
 
-  it('document served at a public URL is used to detect whether that URL points to this node or to another one', async () => {
+  it('tells from the DID document at a public URL whether the URL points to this node or to another node', async () => {
     const url = `https://good.example:${port}`
     const web = webOf({ 'good.example': [PUBLIC] })
     answers.set('/.well-known/did.json', { body: JSON.stringify(webDocument(`good.example:${port}`, did)) })
@@ -227,7 +227,7 @@ describe('a DID', () => {
       expect(await probePublicUrl(home, one, did, signal), one).toBe('unknown')
   })
 
-  it('of type did:web maps to the URL that the specification defines', () => {
+  it('maps a did:web to the document URL that the did:web specification defines', () => {
     expect(addressOfDidWeb('did:web:example.org')).toBe('https://example.org/.well-known/did.json')
     expect(addressOfDidWeb('did:web:example.org%3A8443:user:alice')).toBe('https://example.org:8443/user/alice/did.json')
     expect(addressOfDidWeb('did:web:user%40evil.example')).toBeUndefined()

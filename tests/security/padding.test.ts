@@ -7,7 +7,7 @@ import { circleOf, publish } from '../kit/social/feed.ts'
 /** Two lengths in the smallest class of packages, then one in the next. */
 const comments = [1, 1500, 4900].map((length) => 'a'.repeat(length))
 
-it('pads the encrypted content of a link share to hide its size', async () => {
+it('pads the encrypted content of a share-by-link to 4 or 8 KiB, so that its exact size is hidden', async () => {
   await using alice = await socialNode({ handle: 'alice' })
   const sizes: number[] = []
   for (const comment of comments) {
@@ -18,7 +18,7 @@ it('pads the encrypted content of a link share to hide its size', async () => {
   expect(sizes.map((size) => size - wrappedKey)).toEqual([4096, 4096, 8192])
 })
 
-it('pads the envelopes of circle shares, direct shares and replies to hide their size', async () => {
+it('pads the encrypted messages for circle shares, direct shares and replies to a power of two of at least 1 KiB', async () => {
   let sent = ''
   const dial: Dialer = async (target, signal) => {
     expect(target.addresses).toEqual(['127.0.0.1'])

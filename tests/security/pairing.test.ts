@@ -29,7 +29,7 @@ async function paired(name: string) {
 }
 const asDevice = (session: { accessToken: string }) => ({ headers: { authorization: `Bearer ${session.accessToken}` } })
 
-describe('a pairing', () => {
+describe('device pairing', () => {
   it('gives the new device no access before confirmation, and only read, write and share rights afterwards', async () => {
     const { pairing, link, code } = await owner.json('pairings.create')
     expect(code).toMatch(/^[a-z2-7]{8}$/)
@@ -68,7 +68,7 @@ describe('a pairing', () => {
     expect((await owner.ask('conversations.list', {}, asDevice(session))).status).toBe(200)
   })
 
-  it('lets a new node authorize other devices only if the owner confirms it with “full”, and never a phone or browser', async () => {
+  it('grants the right to authorize other devices only to a node confirmed with “full”, never to a phone or browser', async () => {
     const claimed = async (name: string, kind: string) => {
       const { link } = await owner.json('pairings.create')
       await plainDevice(owner, name, kind).claim(secretOf(link))
@@ -90,7 +90,7 @@ describe('a pairing', () => {
     expect(full.device.capabilities).toEqual(['read', 'write', 'share', 'publish', 'grant'])
   })
 
-  it('cannot be created, listed, confirmed or cancelled by an already paired device (403)', async () => {
+  it('answers 403 when a paired phone or tablet tries to create, list, confirm or cancel a pairing', async () => {
     const { session } = await paired('Tablet')
     const { pairing, link } = await owner.json('pairings.create')
     await plainDevice(owner, 'Accomplice').claim(secretOf(link))
@@ -106,7 +106,7 @@ describe('a pairing', () => {
     await owner.json('pairings.cancel', { pairing })
   })
 
-  it('refuses forged or malformed requests to join, and still accepts a valid one afterwards', async () => {
+  it('refuses forged or malformed requests to join, and still accepts a valid request afterwards', async () => {
     const { pairing, link } = await owner.json('pairings.create')
     const secret = secretOf(link)
     const phone = plainDevice(owner)
@@ -122,7 +122,7 @@ describe('a pairing', () => {
     await owner.json('pairings.cancel', { pairing })
   })
 
-  it('sends a “device.granted” event to the owner’s open event stream when it is confirmed', async () => {
+  it('sends a “device.granted” event to the owner’s open event stream when the owner confirms a new device', async () => {
     const leaving = new AbortController()
     const received = Promise.withResolvers<void>()
     const listening = (async () => {
@@ -135,7 +135,7 @@ describe('a pairing', () => {
     await listening
   })
 
-  it('ends when the device is revoked: its tokens stop working, its streams close and it cannot sign in again', async () => {
+  it('rejects a device’s tokens, closes its streams and refuses its sign-in once the device is revoked', async () => {
     const { device, session } = await paired('Lost phone')
     const stream = (async () => {
       const last: { event: string; code?: string }[] = []

@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-it('no plaintext that a device caches or writes appears in its browser’s files', async (test) => {
+it('a paired browser’s profile folder holds no plaintext of the conversations, notes, tags or searches used offline', async (test) => {
   await requires(test, 'chromium')
   const node = await machine.serve()
   const http = await signIn(node.link)

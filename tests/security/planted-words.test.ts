@@ -65,8 +65,8 @@ const inFiles = async () => [
   ...needles.search(Buffer.from(node.output())).map(({ word }) => `what the node printed: ${word}`),
 ]
 
-describe('unique marker words placed in content', () => {
-  it('are searchable by their owner after being imported in every kind of content of every format', async () => {
+describe('unique marker words planted in user data', () => {
+  it('are found by their owner’s search after the exports that contain the words are imported', async () => {
     const paths: Record<string, string> = {}
     for (const [name, bytes] of Object.entries({
       chatgpt: await plantedChatgpt(),
@@ -157,7 +157,7 @@ describe('unique marker words placed in content', () => {
       await machine.done(line)
   })
 
-  it('appear in no file of the browser’s profile', async (test) => {
+  it('appear in no URL, page title, history state or Web Storage while a user searches and reads in a browser', async (test) => {
     await requires(test, 'chromium')
     expect(await chromiumMissing()).toBe(undefined)
     const { items } = (await machine.done(['account', 'list', '--json'])).json()
@@ -192,12 +192,12 @@ describe('unique marker words placed in content', () => {
     expect(kept.some((path) => path.includes('IndexedDB'))).toBe(true)
   })
 
-  it('appear in no file while the node runs', async () => {
+  it('appear unencrypted in no file on disk and in no log output while the node runs', async () => {
     expect(node.output()).toContain('"method":"search.find"')
     expect(await inFiles()).toEqual([])
   })
 
-  it('appear in no file after the node is killed during an upload and during an import', async () => {
+  it('appear unencrypted in no file after the node is killed during an upload or during an import', async () => {
     const { path } = writeExport(exports, 'chatgpt-json', { seed: 77, conversations: 900 })
     const bytes = await readFile(path)
     const words = await wordsIn(path)
@@ -296,7 +296,7 @@ describe('unique marker words placed in content', () => {
     expect((await blobFiles(machine.data)).length).toBe(files - 1)
   })
 
-  it('that are credentials (sign-in secrets, tokens and the passphrase) appear in no data file', async () => {
+  it('appear in no data file when the words are credentials (sign-in secrets, access tokens or the passphrase)', async () => {
     for (const entry of await readdir(machine.folder, { withFileTypes: true, recursive: true })) {
       if (!entry.isFile() || entry.parentPath.includes('profile')) continue
       const bytes = await readFile(join(entry.parentPath, entry.name))

@@ -187,7 +187,7 @@ async function ask<T>(path: string, body?: unknown, method = 'POST'): Promise<T>
   return (answer.status === 204 ? undefined : await answer.json()) as T
 }
 
-it('runs no script from any import format, in any field', async () => {
+it('runs no script injected into an export’s fields when the conversation is opened, for every import format', async () => {
   const { items } = await ask<{ items: { id: string; source: string; title: string | null }[] }>('/conversations?limit=200')
   const sources = new Set(items.map(({ source }) => source))
   expect(sources.size).toBeGreaterThanOrEqual(13)
@@ -212,7 +212,7 @@ it('runs no script from any import format, in any field', async () => {
   expect(await page.title()).toBe('VIVIM')
 })
 
-it('runs no script in the list, search results or artifact previews', async () => {
+it('runs no script from imported content in the conversation list, search results or HTML previews', async () => {
   await page.goto(`${node.origin}/`)
   await page.getByText('onerror=').first().waitFor()
   expect(await suspects()).toEqual([])
@@ -238,7 +238,7 @@ async function shows(words: string | RegExp): Promise<void> {
   expect(wrong, page.url()).toEqual([])
 }
 
-it('runs no script in the reader’s panels, menus and dialogs', async () => {
+it('runs no script from imported content, notes or tags in the conversation view’s panels, menus and dialogs', async () => {
   const { items } = await ask<{ items: { id: string; title: string | null }[] }>('/conversations?limit=200&source=claude')
   const id = items.find(({ title }) => title?.startsWith('<img'))?.id ?? ''
   await ask('/tags', { target: id, tag: hostileLine(world).slice(0, 60) })
@@ -289,7 +289,7 @@ it('runs no script in the reader’s panels, menus and dialogs', async () => {
   expect(await page.title()).toBe('VIVIM')
 })
 
-it('runs no script in import reports, or in the names of tags, models, projects, devices and sessions', async () => {
+it('runs no script injected into import reports, or into the names of tags, models, projects, devices and sessions', async () => {
   await page.goto(`${node.origin}/import`)
   await shows(`${fileName}.zip`)
   const reports = page.getByRole('main').locator('li a[href^="/import/"]')
