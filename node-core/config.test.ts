@@ -11,7 +11,7 @@ beforeEach(() => {
 const read = (given: object = {}) => readConfig({ data, ...given }, {})
 const write = (value: unknown) => writeFileSync(join(data, 'config.json'), JSON.stringify(value))
 
-describe('settings', () => {
+describe('configuration settings', () => {
   it.each<[string, unknown[], unknown[]]>([
     ['host', ['127.0.0.1', '::1'], ['', 'http://a', 5, null]],
     ['port', [0, 65535, '4747'], ['abc', '', -1, 65536, 1.5, '1e3', true, null]],
@@ -29,7 +29,7 @@ describe('settings', () => {
     ['uploadLimit', [1, '1000'], [0, 'much', '1GB', null]],
     ['deviceName', ['shelf'], ['', 'x'.repeat(201), 5]],
     ['logRequests', [true, false], ['true', 1]],
-  ])('accept valid values and reject invalid ones for %s', (key, good, bad) => {
+  ])('pass validation with valid values and fail with invalid values for the setting %s', (key, good, bad) => {
     for (const value of good) expect(validateSetting(key, value), JSON.stringify(value)).toBeUndefined()
     for (const value of bad) {
       const output = validateSetting(key, value)
@@ -38,7 +38,7 @@ describe('settings', () => {
       else expect(output).toContain(`, not “${typeof value === 'string' ? value : JSON.stringify(value)}`.slice(0, 40))
     }
   })
-  it('all have a description', () => {
+  it('each have a description of their accepted values', () => {
     expect(Object.keys(settingExpectations).sort()).toEqual(Object.keys(settings.shape).sort())
     expect(validateSetting('prot', 1)).toMatch(/no setting “prot”; there are: host, port/)
   })

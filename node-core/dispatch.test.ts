@@ -59,7 +59,7 @@ describe('API call dispatch', () => {
     expect(await code('a.get', { wrong: 1 }, { kind: 'open' })).toBe('unauthenticated')
   })
 
-  it('throws an internal error when response validation is on and a handler’s response does not match its schema', async () => {
+  it('throws an internal error when response validation is on and a handler’s response violates the output schema', async () => {
     const first = async (answer: unknown, check: boolean) => {
       const events = (await dispatchTo(answer, check).call('a.stream', { n: 1 }, local, requestContext)) as AsyncIterable<unknown>
       for await (const event of events) return event

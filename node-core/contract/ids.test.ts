@@ -34,7 +34,7 @@ describe('conversation, message and content block ids', () => {
     )
   })
 
-  it('have one canonical spelling, so every string that matches their regular expression can be decoded', () => {
+  it('decode and re-encode to the same string if they match the id pattern, and fail to decode otherwise', () => {
     const letters = fc.string({ unit: fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz234567'), minLength: 26, maxLength: 26 })
     fc.assert(
       fc.property(letters, (text) => {
@@ -46,7 +46,7 @@ describe('conversation, message and content block ids', () => {
   })
 })
 
-it('encodes the same base32 as the reference library, for input of any length', () => {
+it('toBase32 returns the same text as a reference base32 library for random bytes of varying length', () => {
   fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ minLength: 700, maxLength: 710 })), (bytes) => {
       expect(toBase32(bytes)).toBe(base32nopad.encode(bytes).toLowerCase())

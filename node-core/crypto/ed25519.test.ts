@@ -11,7 +11,7 @@ const didWith = (bytes: Uint8Array): Did => `did:key:z${base58.encode(bytes)}` a
 const message = new TextEncoder().encode('message')
 
 describe('Ed25519', () => {
-  it('produces the same signatures as another implementation, and verifies its signatures', () => {
+  it('produces the same public key and signature as an independent implementation for random seeds and messages', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.uint8Array({ maxLength: 200 }), (seed, data) => {
         const key = privateKeyOf(seed)
@@ -25,7 +25,7 @@ describe('Ed25519', () => {
     )
   })
 
-  it('fails verification when any bit of the message or signature is flipped', () => {
+  it('fails verification when a signature bit is flipped, the message is changed or another public key is used', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = sign(message, key)
     for (let bit = 0; bit < 512; bit += 7) {
@@ -38,7 +38,7 @@ describe('Ed25519', () => {
     expect(verify(message, signature, didOf(privateKeyOf(randomBytes(32))))).toBe(false)
   })
 
-  it('refuses keys of small order and encodings that are not canonical', () => {
+  it('throws for a public key that has small order or a non-canonical encoding', () => {
     expect(ED25519_TORSION_SUBGROUP).toHaveLength(8)
     for (const point of ED25519_TORSION_SUBGROUP) {
       for (const sign of [0, 0x80]) {
@@ -67,7 +67,7 @@ describe('Ed25519', () => {
     expect(() => privateKeyOf(new Uint8Array(31))).toThrow(RangeError)
   })
 
-  it('rejects a signature that was made for another purpose (domain separation)', () => {
+  it('rejects a signature made for the purpose “event” when verifying for the purpose “grant” (domain separation)', () => {
     const key = privateKeyOf(randomBytes(32))
     const signature = signFor('event', message, key)
     expect(verifyFor('event', message, signature, didOf(key))).toBe(true)

@@ -76,7 +76,7 @@ describe('a file encrypted in fixed-size frames', () => {
     }
   })
 
-  it('fails to open when it is truncated at any position', async () => {
+  it('fails to open when the file is truncated or has bytes appended', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(2 * FRAME + 100)))
     const lengths = [
       0,
@@ -106,7 +106,7 @@ describe('a file encrypted in fixed-size frames', () => {
     await expect(FrameReader.open(inMemory(one), keys, 'q')).rejects.toMatchObject(broken)
   })
 
-  it('never returns bytes from a frame that fails authentication', async () => {
+  it('throws “seal-broken” when a corrupted frame is read, but still returns the bytes of an intact frame', async () => {
     const sealed = await seal(Uint8Array.from(randomBytes(6 * FRAME)))
     sealed[HEADER + 2 * SEALED] = (sealed[HEADER + 2 * SEALED] ?? 0) ^ 1
     const reader = await FrameReader.open(inMemory(sealed), keys, 'p')

@@ -25,7 +25,7 @@ describe('HPKE', () => {
     expect(Buffer.from(publicKey).toString('hex')).toBe('3948cfe0ad1ddb695d780e59077195da6c56506b027329794ab02bca80815c4d')
   })
 
-  it('decrypts messages encrypted by the third-party HPKE library, and produces messages that the library decrypts', async () => {
+  it('decrypts a third-party HPKE library’s ciphertexts, and produces ciphertexts that the same library decrypts', async () => {
     const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
     const [info, place] = [Buffer.from('vivim/v1/envelope'), Buffer.from('a b')]
     const recipientPublicKey = await suite.kem.deserializePublicKey(recipient.publicKey)
@@ -42,7 +42,7 @@ describe('HPKE', () => {
     }
   })
 
-  it('decrypts only with the matching key and context', async () => {
+  it('fails to decrypt with a wrong private key, different associated data or an altered ciphertext', async () => {
     const sealed = await hpkeSeal('data-key', 'store/1', key, recipient.publicKey)
     expect(sealed).toHaveLength(key.length + 48)
     expect(await hpkeOpen('data-key', 'store/1', sealed, recipient.privateKey)).toEqual(key)

@@ -17,8 +17,8 @@ const rotated: SealerKeys = {
 }
 const broken = expect.objectContaining({ code: 'seal-broken' })
 
-describe('AesSealer', () => {
-  it('decrypts its own ciphertext only with the associated data that it was encrypted with', () => {
+describe('AES encryption of stored values (AesSealer)', () => {
+  it('decrypts a ciphertext only when given the same associated data as during encryption', () => {
     const sealer = AesSealer.from(keys, randomBytes)
     fc.assert(
       fc.property(fc.string(), fc.string(), fc.uint8Array({ maxLength: 3000 }), (place, other, plain) => {
@@ -43,7 +43,7 @@ describe('AesSealer', () => {
       expect(() => sealer.open('t/1/c', sealed.subarray(0, length))).toThrow(broken)
   })
 
-  it('decrypts old data after a key rotation, and encrypts new data so that the old key cannot decrypt it', () => {
+  it('still decrypts old data after a key rotation, and encrypts new data with the new key', () => {
     const old = AesSealer.from(keys, randomBytes).seal('p', Uint8Array.of(9))
     const sealer = AesSealer.from(rotated, randomBytes)
     expect(sealer.open('p', old)).toEqual(Uint8Array.of(9))
@@ -69,7 +69,7 @@ describe('AesSealer', () => {
     expect(AesSealer.from(received, randomBytes).open('p', sealed)).toEqual(Uint8Array.of(5))
   })
 
-  it('throws “keys-missing” on creation when the current key is not among its keys', () => {
+  it('throws “keys-missing” on construction when the key marked as current is not among the supplied keys', () => {
     expect(() => AesSealer.from({ current: 2, keys: keys.keys }, randomBytes)).toThrow(
       expect.objectContaining({ code: 'keys-missing' }),
     )
@@ -86,8 +86,8 @@ describe('keyedHash', () => {
   })
 })
 
-describe('a wrapped key', () => {
-  it('unwraps only with the same key and context', () => {
+describe('a key encrypted with another key (key wrapping)', () => {
+  it('fails to unwrap with a different wrapping key, different associated data or any altered byte', () => {
     const key = Uint8Array.from(randomBytes(32))
     const wrapped = wrapKey(first, 'store/1', key, randomBytes)
     expect(wrapped).toHaveLength(60)

@@ -65,7 +65,7 @@ describe('the test vectors in keys.json', () => {
     )
   })
 
-  it('match the encrypted file and the blob id that the code produces from the given content', async () => {
+  it('match the ciphertext hash and file id that the code computes from each vector’s input', async () => {
     const { frames, blobId } = vectors
     const keys = { current: frames.number, keys: new Map([[frames.number, createSecretKey(bytes(frames.key))]]) }
     const source = async function* () {

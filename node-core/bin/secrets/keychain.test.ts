@@ -66,8 +66,8 @@ const passphraseFile = async (text = 'correct horse battery staple\n'): Promise<
   return path
 }
 
-describe('a passphrase supplied in advance', () => {
-  it('opens the key file without a prompt, or throws “keychain-wrong-passphrase” if it is wrong', async () => {
+describe('a key file’s passphrase supplied in advance', () => {
+  it('unlocks the file without a prompt when correct, and causes “keychain-wrong-passphrase” when wrong', async () => {
     await use(start([], { passphraseFile: await passphraseFile() }))
     const again = start([], { typed: passphraseBytes('correct horse battery staple') })
     expect(await (await use(again)).get('account:a')).toEqual(secret)
@@ -81,7 +81,7 @@ describe('a passphrase supplied in advance', () => {
 })
 
 describe('a new data directory', () => {
-  it('stores its keys in the system keychain when available, and records that choice in keychain.txt', async () => {
+  it('stores its keys in the system keychain when the system has one, and records that choice in keychain.txt', async () => {
     const os = new MemoryKeychain()
     expect(await use(start([], { openOs: async () => os }))).toBe(os)
     expect(await readFile(join(directory, 'keychain.txt'), 'utf8')).toBe('os\n')
@@ -99,7 +99,7 @@ describe('a new data directory', () => {
     expect(await (await use(start(undefined, { credentialsDirectory: credentials }))).get('account:a')).toEqual(secret)
   })
 
-  it('prompts for a passphrase and its confirmation when there is no keychain, and again if they differ or it is too short', async () => {
+  it('prompts for a passphrase when there is no system keychain, and prompts again after a short or mistyped entry', async () => {
     const first = start(['short', 'long enough', 'long enougg', 'long enough', 'long enough'])
     await use(first)
     expect(first.said()).toMatch(/no keychain.*\n.*Enter.*\n/)
@@ -112,21 +112,24 @@ describe('a new data directory', () => {
   it.each([
     ['in a terminal when the user just presses Enter', [''], false],
     ['without a terminal when that is requested', undefined, true],
-  ] as const)('gets a generated passphrase, saved in an owner-only file, %s', async (_, typed, generate) => {
-    const first = start(typed && [...typed], { generate })
-    await use(first)
-    const path = generatedPath(configDirectory, directory)
-    expect(first.said()).toContain(path)
-    if (process.platform !== 'win32') {
-      expect((await stat(path)).mode & 0o777).toBe(0o600)
-      expect((await stat(configDirectory)).mode & 0o777).toBe(0o700)
-    }
-    expect(first.said()).not.toContain((await readFile(path, 'utf8')).trim())
-    // A generated passphrase cannot be guessed, so its key derivation can be cheap.
-    expect(JSON.parse(await readFile(join(directory, 'keychain.json'), 'utf8')).kdf).toMatchObject(randomCost)
-    // From now on it is found, whoever starts.
-    expect(await (await use(start())).get('account:a')).toEqual(secret)
-  })
+  ] as const)(
+    'gets a generated passphrase, saved in an owner-only file, when the app is started %s',
+    async (_, typed, generate) => {
+      const first = start(typed && [...typed], { generate })
+      await use(first)
+      const path = generatedPath(configDirectory, directory)
+      expect(first.said()).toContain(path)
+      if (process.platform !== 'win32') {
+        expect((await stat(path)).mode & 0o777).toBe(0o600)
+        expect((await stat(configDirectory)).mode & 0o777).toBe(0o700)
+      }
+      expect(first.said()).not.toContain((await readFile(path, 'utf8')).trim())
+      // A generated passphrase cannot be guessed, so its key derivation can be cheap.
+      expect(JSON.parse(await readFile(join(directory, 'keychain.json'), 'utf8')).kdf).toMatchObject(randomCost)
+      // From now on it is found, whoever starts.
+      expect(await (await use(start())).get('account:a')).toEqual(secret)
+    },
+  )
 
   it('stays empty, with a “keychain-absent” error, when there is no system keychain and no terminal to prompt on', async () => {
     await expect(openKeychain(start().needs)).rejects.toMatchObject({
@@ -138,7 +141,7 @@ describe('a new data directory', () => {
 })
 
 describe('a data directory that already has keys', () => {
-  it('throws “keychain-unavailable” instead of creating a key file when its system keychain is unavailable', async () => {
+  it('throws “keychain-unavailable” and creates no key file when the system keychain holding the keys is unavailable', async () => {
     await use(start([], { openOs: async () => new MemoryKeychain() }))
     const path = await passphraseFile()
     for (const needs of [{}, { passphraseFile: path }, { generate: true }]) {
@@ -158,7 +161,7 @@ describe('a data directory that already has keys', () => {
     expect(opened.name).toBe('passphrase file')
   })
 
-  it('throws “keys-missing” instead of creating a new key file when the old one is missing', async () => {
+  it('throws “keys-missing” instead of creating a new key file when its key file has been deleted', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     await rm(join(directory, 'keychain.json'))
@@ -187,14 +190,14 @@ describe('a data directory that already has keys', () => {
   it.each([
     ['empty', '\n'],
     ['endless', 'x'.repeat(2000)],
-  ])('refuses a passphrase file that is %s', async (_, text) => {
+  ])('throws “bad-request” for a passphrase file whose content is %s', async (_, text) => {
     const path = await passphraseFile(text)
     await expect(openKeychain(start(undefined, { passphraseFile: path }).needs)).rejects.toMatchObject({ code: 'bad-request' })
   })
 })
 
-describe('choosing the keychain during account recovery', () => {
-  it('keeps using the key file when its passphrase is known', async () => {
+describe('choosing where to store the secret keys during account recovery', () => {
+  it('opens the existing key file when the file’s passphrase is supplied', async () => {
     const path = await passphraseFile()
     await use(start(undefined, { passphraseFile: path }))
     expect(await (await use(start(undefined, { passphraseFile: path }), openKeychainForRecovery)).get('account:a')).toEqual(
@@ -202,7 +205,7 @@ describe('choosing the keychain during account recovery', () => {
     )
   })
 
-  it('renames a key file whose passphrase is unknown, and switches to the system keychain', async () => {
+  it('renames the existing key file and switches to the system keychain after three wrong passphrases', async () => {
     await use(start(undefined, { passphraseFile: await passphraseFile() }))
     const os = new MemoryKeychain()
     expect(await use(start(['a', 'b', 'c', 'y'], { openOs: async () => os }), openKeychainForRecovery)).toBe(os)

@@ -64,7 +64,7 @@ const left = async (os: Keychain): Promise<string[]> => {
 }
 
 describe('moving the secret keys between the system keychain and a key file', () => {
-  it('verifies the new key file and switches to it before deleting the keys from the keychain', async () => {
+  it('writes the new key file and switches to that file before deleting the keys from the keychain', async () => {
     const { directory, os, open, moved, steps } = await store('os')
     const keychain = open()
     const typed = passphrase()
@@ -80,7 +80,7 @@ describe('moving the secret keys between the system keychain and a key file', ()
     expect(await (await openFile(directory)).get('tls:a')).toEqual(Uint8Array.of(7))
   })
 
-  it('asks for the key file’s passphrase, and deletes the file after moving its keys to the keychain', async () => {
+  it('deletes the key file after moving its keys to the keychain, and refuses the move with a wrong passphrase', async () => {
     const { directory, os, open, moved } = await store('file')
     const keychain = open()
     await expect(keychain.moveTo('os', [], passphrase('wrong one'))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -108,7 +108,7 @@ describe('moving the secret keys between the system keychain and a key file', ()
     ['os', 'file', ['filled', 'placed', 'marked', 'emptied']],
     ['file', 'os', ['filled', 'marked', 'emptied']],
   ] as const)(
-    'leaves the keys readable when a move from %s to %s is interrupted at any step, and completes on the next try',
+    'leaves the keys readable, and succeeds on retry, when a move from storage “%s” to “%s” is interrupted at any step',
     async (from, to, steps) => {
       for (const last of steps) {
         const { directory, os, open } = await store(from)
@@ -141,7 +141,7 @@ describe('moving the secret keys between the system keychain and a key file', ()
     },
   )
 
-  it('does not delete a leftover key file during cleanup unless a staging folder shows that a move was interrupted', async () => {
+  it('does not delete an unused key file during cleanup when no move was interrupted', async () => {
     const { directory } = await store('file')
     await writeMarker(directory, 'os')
     await finishMove(directory, 'os')

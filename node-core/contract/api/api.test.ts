@@ -8,27 +8,30 @@ import { type Api, api } from './index.ts'
 const methods: [string, Method][] = Object.entries(api)
 
 describe('the API method definitions', () => {
-  it.each(methods)('give %s a well-formed name and route, and an input schema that rejects unknown fields', (name, method) => {
-    expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
-    expect(method.summary).toMatch(/\.$/)
-    const { path, pathFields } = addressOf(method)
-    expect(path).toMatch(/^\/api\/v1(\/[a-z0-9-]+|\/\{[a-z]+\})+$/)
-    for (const field of pathFields) expect(Object.keys(method.input.shape)).toContain(field)
-    for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
-    // Deny by default: whoever may call without a capability is named here.
-    if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
-    if (method.callers === 'open')
-      expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$|^extension\.info$/)
-    // Unknown fields are refused.
-    expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
-  })
+  it.each(methods)(
+    'give the method %s a well-formed name and route, and an input schema that rejects unknown fields',
+    (name, method) => {
+      expect(name).toMatch(/^[a-z]+(-[a-z]+)*\.[a-z]+(-[a-z]+)*$/)
+      expect(method.summary).toMatch(/\.$/)
+      const { path, pathFields } = addressOf(method)
+      expect(path).toMatch(/^\/api\/v1(\/[a-z0-9-]+|\/\{[a-z]+\})+$/)
+      for (const field of pathFields) expect(Object.keys(method.input.shape)).toContain(field)
+      for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
+      // Deny by default: whoever may call without a capability is named here.
+      if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
+      if (method.callers === 'open')
+        expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$|^extension\.info$/)
+      // Unknown fields are refused.
+      expect(z.toJSONSchema(method.input, { io: 'input' })).toMatchObject({ additionalProperties: false })
+    },
+  )
 
   it('contain no duplicate routes', () => {
     const addresses = methods.map(([, method]) => method.http.replaceAll(/\{\w+\}/g, '{}'))
     expect(new Set(addresses).size).toBe(addresses.length)
   })
 
-  it('give every paginated method a cursor and a limit of at most 200 (conversations.tree: 5,000, conversations.outline: 2,000)', () => {
+  it('give every paginated method a cursor and a page size of at most 200, except conversations.tree and .outline', () => {
     for (const [name, method] of methods) {
       if (!('limit' in method.input.shape)) continue
       expect(Object.keys(method.input.shape), name).toContain('cursor')

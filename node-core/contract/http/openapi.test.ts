@@ -9,7 +9,7 @@ import { openApiPage } from './openapi-page.ts'
 const document: any = JSON.parse(JSON.stringify(openApi(api, '1.2.3')))
 
 describe('the OpenAPI document', () => {
-  it.each(Object.entries<Method>(api))('describes the API method %s', (name, method) => {
+  it.each(Object.entries<Method>(api))('lists the route, input fields and error codes of the API method %s', (name, method) => {
     const { verb, path, pathFields, rest } = addressOf(method)
     const operation = document.paths[path][verb.toLowerCase()]
     expect(operation.operationId).toBe(name)
@@ -38,7 +38,7 @@ describe('the OpenAPI document', () => {
       expect(statuses(path, verb), path).toEqual(expect.arrayContaining(['405', '413', '415', '421']))
   })
 
-  it('says that the health and documentation routes need no authentication, and /metrics a local request or a token', () => {
+  it('marks health and documentation routes as public, and /metrics as requiring a local request or a token', () => {
     for (const path of ['/healthz', '/readyz', '/api/v1/openapi.json', '/api/v1/docs'])
       expect(document.paths[path].get.security, path).toEqual([])
     const { security, description, responses } = document.paths['/metrics'].get

@@ -13,7 +13,7 @@ const scriptIn = (name: string): string => {
     .digest('base64')}`
 }
 
-it('allows an embedded frame’s inline script by its exact hash in the Content-Security-Policy', () => {
+it('allows an embedded frame’s inline script by listing the script’s hash in the frame’s Content-Security-Policy', () => {
   expect(scriptIn('artifact-still.html')).toBe(artifactScript)
   expect(scriptIn('artifact-check.html')).toBe(checkScript)
   expect(pageHeadersOf('/artifact-still.html')['content-security-policy']).toContain(`script-src '${artifactScript}';`)

@@ -30,7 +30,7 @@ describe('messages that explain an import problem', () => {
     expect(wordsOf(importReason('cycle', { message: '{field} $&' }))).toBe('its messages form a cycle (at {field} $&)')
   })
 
-  it('are looked up by code, and the lookup returns undefined for an unknown code or missing parameters', () => {
+  it('are found by their code, but not when the code is unknown or a required parameter is missing', () => {
     const codes = Object.keys(importReasons) as ImportReasonCode[]
     for (const code of codes) {
       const names = [...importReasons[code].matchAll(/\{(\w+)(, number)?\}/g)]

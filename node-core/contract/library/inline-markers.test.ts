@@ -6,7 +6,7 @@ it('removes citation markers from imported text, and replaces an entity marker s
 })
 
 it.each([withoutMarkers, withoutCitationMarkers])(
-  'removes Grok’s card markup from imported text, and keeps the text between the cards',
+  'removes <grok:render> citation elements from imported Grok text, and leaves the surrounding text unchanged',
   (clean) => {
     const card = '<grok:render card_id="a1" card_type="citation_card">\n<argument name="citation_id">4</argument>\n</grok:render>'
     expect(clean(`Pears${card} ripen late.${card}${card}`)).toBe('Pears ripen late.')

@@ -6,7 +6,7 @@ const [key, nonce] = [new Uint8Array(32).fill(1), new Uint8Array(12)]
 const contents = (comment: string) => ({ content: { comment, units: [], attachments: [] }, published: 1, files: [] })
 const invalid = { code: 'package-invalid' }
 
-it('encrypts a 5-character and a 2,000-character share to the same length, and refuses to decrypt an altered one', async () => {
+it('pads shared content so that a 5-character and a 2,000-character comment encrypt to the same length', async () => {
   const sealed = await sealPackage('a', key, contents('short'), nonce)
   expect(await openPackage('a', key, sealed)).toEqual(contents('short'))
   expect(await sealPackage('a', key, contents('long'.repeat(500)), nonce)).toHaveLength(sealed.length)
@@ -15,7 +15,7 @@ it('encrypts a 5-character and a 2,000-character share to the same length, and r
     await expect(openPackage('a', key, sealed.with(at, (sealed[at] ?? 0) ^ 1))).rejects.toMatchObject(invalid)
 })
 
-it('throws “package-invalid” when an encrypted share decrypts correctly but its content is malformed', async () => {
+it('throws “package-invalid” when shared content decrypts correctly but the plaintext is malformed', async () => {
   const framed = fc
     .json()
     .map((json) => new TextEncoder().encode(json))

@@ -25,8 +25,8 @@ async function verified(store: TestStore, signal = new AbortController().signal)
   return events
 }
 
-describe('vivim doctor', () => {
-  it('streams its progress while verifying events and files, and lists a missing attachment file as a problem', async () => {
+describe('the “vivim doctor” command', () => {
+  it('streams progress while verifying stored data, and lists a missing attachment file as a problem', async () => {
     await using store = await testStore()
     const blob = (
       await store.blobs.put(
@@ -77,7 +77,7 @@ describe('vivim doctor', () => {
     await expect(verified(store, AbortSignal.abort())).rejects.toThrow()
   })
 
-  it('refuses repair and verification requests from a browser session when the node has several accounts', async () => {
+  it('refuses repair and verification requests from a browser session when the server has several accounts', async () => {
     await using store = await testStore()
     const asked = { caller: 'session', capabilities: ['admin'], signal: new AbortController().signal } as const
     const alone = handlersOf(store)
@@ -90,7 +90,7 @@ describe('vivim doctor', () => {
     }
   })
 
-  it('changes event timestamps that lie in the future to the current time, and changes none on a second run', async () => {
+  it('resets future timestamps in the event log to the current time, and changes nothing on a second run', async () => {
     await using store = await testStore()
     const newest = async () =>
       (await store.reader.get<{ newest: number }>('SELECT max(milliseconds) AS newest FROM event'))?.newest

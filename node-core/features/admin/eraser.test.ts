@@ -27,7 +27,7 @@ async function createAndDelete(store: TestStore) {
   await store.call('notes.delete', { note: id })
 }
 
-it('purges the data of three deleted items in a single run, and does not purge again after a restart', async () => {
+it('purges the stored data of three deleted notes in a single cleanup run, and does not purge again after a restart', async () => {
   await using store = await testStore()
   const pass = start(store)
   expect(await pass()).toEqual([])
@@ -37,7 +37,7 @@ it('purges the data of three deleted items in a single run, and does not purge a
   expect([await pass(), await pass(), await start(store)()]).toEqual([['leftovers', 'purge'], [], []])
 })
 
-it('retries a failed purge of deleted data on the next run, whether or not the node restarted in between', async () => {
+it('retries a failed purge of deleted data on the next cleanup run, with or without a restart in between', async () => {
   await using store = await testStore()
   const pass = start(store)
   for (const next of [() => pass, () => start(store)]) {
@@ -47,7 +47,7 @@ it('retries a failed purge of deleted data on the next run, whether or not the n
   }
 })
 
-it('also purges a deletion that is made while a purge is running', async () => {
+it('purges deleted data again on the next cleanup run when a note is deleted during a purge', async () => {
   await using store = await testStore()
   const pass = start(store)
   await createAndDelete(store)

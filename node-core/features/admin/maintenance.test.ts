@@ -88,7 +88,7 @@ describe('the cleanup of unused files', () => {
     expect(await kept()).toEqual([true, true])
   })
 
-  it('removes nothing in power-saving mode, and removes the unused file once that mode ends', async () => {
+  it('removes nothing in power-saving mode, and removes an unused file once that mode ends', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     const workPolicy = createWorkPolicy()
@@ -102,7 +102,7 @@ describe('the cleanup of unused files', () => {
     expect(await kept()).toEqual([true, false])
   })
 
-  it('removes nothing while the library is being rebuilt', async () => {
+  it('removes no file while the library’s database tables are being rebuilt from the event log', async () => {
     const { store, clock, begin, kept } = await opened()
     clock.advance(2 * DAY)
     await store.storage.transaction(async (tx) => {
@@ -114,7 +114,7 @@ describe('the cleanup of unused files', () => {
   })
 })
 
-it('tries again to merge the search index when the first attempt fails with a conflict error', async () => {
+it('retries a merge of search index segments when the first attempt fails with a conflict error', async () => {
   const { begin } = await opened()
   let calls = 0
   await begin({}, async () => (calls++ === 0 ? Promise.reject(new VivimError('conflict')) : false))

@@ -3,7 +3,7 @@ import { fakeClock } from '../../../tests/kit/clock.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { createOperations } from './operations.ts'
 
-it('counts every failed operation in a metric, but logs at most ten a minute and omits the error message', async () => {
+it('counts all 51 failed sign-ins in a metric, but logs at most ten failures a minute', async () => {
   const clock = fakeClock()
   const operations = createOperations(clock)
   const lines: object[] = []

@@ -3,7 +3,7 @@ import { testStore } from '../../../tests/kit/store/store.ts'
 import { accounts } from '../../contract/api/account.ts'
 import { statusHandlers } from './status.ts'
 
-it('reports an uptime of 5 seconds when the system clock is set back an hour after 5 seconds of running', async () => {
+it('returns an uptime of 5 seconds in the status after 5 seconds of running, even if the clock is set back an hour', async () => {
   await using store = await testStore()
   const { account, clock } = store
   const handlers = statusHandlers({

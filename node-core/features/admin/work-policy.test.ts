@@ -20,7 +20,7 @@ it('limits background work to sync in power-saving mode, to maintenance when syn
   expect(allowedOf(workPolicy)).toEqual(['sync', 'files', 'maintenance'])
 })
 
-it('aborts file transfers when power-saving mode starts, and lets waiting transfers proceed when it ends', async () => {
+it('aborts file transfers when power-saving mode starts, and lets waiting transfers proceed when the mode ends', async () => {
   const workPolicy = createWorkPolicy()
   let looks = 0
   workPolicy.onPollRequest(() => looks++)
@@ -41,7 +41,7 @@ it('aborts file transfers when power-saving mode starts, and lets waiting transf
   expect(workPolicy.during('files').aborted).toBe(false)
 })
 
-it('stops waiting for permission to run background work when the signal aborts', async () => {
+it('stops waiting for paused background work to be allowed again when the caller’s AbortSignal fires', async () => {
   const workPolicy = createWorkPolicy()
   workPolicy.set({ level: 'paused', sync: true })
   const stop = new AbortController()

@@ -59,7 +59,7 @@ describe('the conversation history passed to a coding agent', () => {
     expect(prompt.split('</earlier_user>')).toHaveLength(2)
   })
 
-  it('stays within the length limit, keeps the first and last message, and says when content was left out', () => {
+  it('is cut to a 2,000-character limit when too long, but includes the first and last message and an omission notice', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 12 }), (lengths) => {
         const messages = lengths.map((length, n) => say(n % 2 ? 'assistant' : 'user', `${n}:`.padEnd(length, 'x')))
@@ -76,7 +76,7 @@ describe('the conversation history passed to a coding agent', () => {
   })
 })
 
-describe('coding agent sessions', () => {
+describe('coding agent session files', () => {
   const history = continuationOf(id, '', [say('user', 'Hello')], 2000)
   const deps = (folder: string, seed: number) => ({
     host,
@@ -86,7 +86,7 @@ describe('coding agent sessions', () => {
   })
 
   it.each(['codex', 'opencode', 'claude-code'] as const)(
-    'are not overwritten when a %s session with the same id is written again',
+    'are not overwritten when a session with the same id is written again for the agent %s',
     async (program) => {
       const { command } = await writeSession(program, history, deps("/it's here", 1))
       expect(command).toMatch(/^cd '\/it'\\''s here' && /)
@@ -95,7 +95,7 @@ describe('coding agent sessions', () => {
   )
 
   it.each(['codex', 'claude-code'] as const)(
-    'are searched by project folder, and the most recently modified %s session is returned',
+    'resolve to a project folder’s most recently modified session when looked up for the agent %s',
     async (program) => {
       const paths = []
       for (const [n, [folder, changed]] of (
@@ -125,8 +125,8 @@ describe('coding agent sessions', () => {
   })
 })
 
-describe('coding agent setup', () => {
-  it('writes a Windows batch file that switches to UTF-8 only if a path has accents outside the user’s profile folder', async () => {
+describe('adding VIVIM to a coding agent’s settings', () => {
+  it('uses a Windows batch file that switches to UTF-8 only if a path outside the user’s profile folder has accents', async () => {
     const profile = 'C:\\Users\\Zoë'
     async function batchFor(dataDirectory: string) {
       const agentFolders = { ...host.agentFolders, home: profile }
@@ -139,22 +139,25 @@ describe('coding agent setup', () => {
     expect(await batchFor('D:\\Données')).toMatch(/^\p{ASCII}*chcp 65001.*D:\\Données.*chcp %VIVIM_CODE_PAGE%/su)
   })
 
-  it.each(setupTargets)('adds the VIVIM entry to the settings of %s only once, and removes it on undo', async (target) => {
-    const { files } = await applySetup(host, target, undefined, true)
-    const read = () => Promise.all(files.map(({ path }) => readFile(path, 'utf8').catch(() => '')))
-    const added = await read()
-    expect(added[0]).toContain('/opt/my app/vivim')
-    await applySetup(host, target, undefined, true)
-    expect([await read(), (await describeSetup(host, target, undefined)).installed]).toEqual([added, true])
-    await applySetup(host, target, undefined, false)
-    expect((await read()).join()).not.toContain('vivim')
-  })
+  it.each(setupTargets)(
+    'writes one VIVIM entry for the target %s even when run twice, and removes the entry on undo',
+    async (target) => {
+      const { files } = await applySetup(host, target, undefined, true)
+      const read = () => Promise.all(files.map(({ path }) => readFile(path, 'utf8').catch(() => '')))
+      const added = await read()
+      expect(added[0]).toContain('/opt/my app/vivim')
+      await applySetup(host, target, undefined, true)
+      expect([await read(), (await describeSetup(host, target, undefined)).installed]).toEqual([added, true])
+      await applySetup(host, target, undefined, false)
+      expect((await read()).join()).not.toContain('vivim')
+    },
+  )
 
   it.each([
     ['codex', '.codex/config.toml', '# mine\nmodel = "x"\n\n[mcp_servers.other]\ncommand = "y" # kept\n'],
     ['opencode', '.config/opencode/opencode.jsonc', '{\n\t// mine\n\t"id": 12345678901234567890\n}\n'],
     ['cursor', '.cursor/mcp.json', '{\n  "mcpServers": {\n    "other": {\n      "command": "y"\n    }\n  }\n}\n'],
-  ] as const)('leaves the settings of %s byte for byte as they were after an undo', async (target, name, content) => {
+  ] as const)('restores the settings file of the agent %s byte for byte when undone', async (target, name, content) => {
     const path = await put(name, content)
     await applySetup(host, target, undefined, true)
     expect(await readFile(path, 'utf8')).toContain('--client')
@@ -169,18 +172,24 @@ describe('coding agent setup', () => {
     ['claude-code', '.claude.json', '{"mcpServers": '],
     ['gemini-cli', '.gemini/settings.json', '{"mcpServers": []}'],
     ['cursor', '.cursor/mcp.json', '{"mcpServers": {"vivim": {"args": ["mcp", "--tag", "work"]}}}'],
-  ] as const)('refuses to set up %s and changes nothing when %s contains %j', async (target, name, content) => {
-    const path = await put(name, content)
-    const before = await readdir(home, { recursive: true })
-    await expect(applySetup(host, target, undefined, true)).rejects.toMatchObject({ detail: expect.stringContaining(path) })
-    expect([await readFile(path, 'utf8'), await readdir(home, { recursive: true })]).toEqual([content, before])
-  })
+  ] as const)(
+    'fails and changes no file for the agent %s when the file %s has the invalid or conflicting content %j',
+    async (target, name, content) => {
+      const path = await put(name, content)
+      const before = await readdir(home, { recursive: true })
+      await expect(applySetup(host, target, undefined, true)).rejects.toMatchObject({ detail: expect.stringContaining(path) })
+      expect([await readFile(path, 'utf8'), await readdir(home, { recursive: true })]).toEqual([content, before])
+    },
+  )
 
-  it.skipIf(process.platform === 'win32')('preserves a settings file’s symbolic link and file mode', async () => {
-    const real = await put('dotfiles/claude.json', '{}')
-    await chmod(real, 0o640)
-    await symlink(real, join(home, '.claude.json'))
-    await applySetup(host, 'claude-code', undefined, true)
-    expect([(await lstat(join(home, '.claude.json'))).isSymbolicLink(), (await stat(real)).mode & 0o777]).toEqual([true, 0o640])
-  })
+  it.skipIf(process.platform === 'win32')(
+    'leaves a symlinked settings file a symbolic link, and does not change the permissions of the link’s target',
+    async () => {
+      const real = await put('dotfiles/claude.json', '{}')
+      await chmod(real, 0o640)
+      await symlink(real, join(home, '.claude.json'))
+      await applySetup(host, 'claude-code', undefined, true)
+      expect([(await lstat(join(home, '.claude.json'))).isSymbolicLink(), (await stat(real)).mode & 0o777]).toEqual([true, 0o640])
+    },
+  )
 })

@@ -5,7 +5,7 @@ it.each([
   '{\n  "model": "x", // why\n  "mcp": {\n    // "old": {}\n  }\n}\n',
   '{\n  "mcp": {\n    "other": {} // why\n    // "old": {}\n  }\n}\n',
   '{\n  "model": "x" // why\n}\n',
-])('keeps the comments in the settings file %j when the VIVIM entry is added and removed', (text) => {
+])('leaves all comments intact in the agent settings JSON %j when a VIVIM entry is added and then removed', (text) => {
   const edit = jsonEdit('opencode.jsonc', 'mcp', { type: 'local', command: ['vivim', '--client'] })
   const undone = edit.apply(edit.apply(text, true), false)
   expect(edit.has(undone)).toBe(false)

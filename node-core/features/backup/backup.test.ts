@@ -190,7 +190,7 @@ describe('a backup', () => {
     ])
   })
 
-  it('opens with the recovery phrase of any account that it contains', async () => {
+  it('can be restored with the second account’s recovery phrase when the backup contains two accounts', async () => {
     const { node, phrase } = await filled()
     const second = newPhrase(random)
     const { did } = await createAccount(node.accountDeps, second)
@@ -226,12 +226,12 @@ describe('a backup', () => {
   })
 })
 
-describe('a backup that is downloaded', () => {
+describe('a backup download', () => {
   const never = new AbortController().signal
   const callOf = (node: TestStore, caller: 'session' | 'local' = 'session') =>
     ({ caller, capabilities: ['admin'], signal: never, account: node.account.did }) as const
 
-  it('restores the same content as the original store, and leaves no temporary files', async () => {
+  it('produces a file that restores the original conversation and attachment, and leaves no temporary files', async () => {
     const { node, blob, phrase } = await filled()
     const names = await namesIn(at('data'))
     const download = await (await handlersOf(node))['backups.get']({}, callOf(node))
@@ -243,7 +243,7 @@ describe('a backup that is downloaded', () => {
     expect(await contentOf(await nodeIn(at('restored'), keychain), blob)).toEqual(await contentOf(node, blob))
   })
 
-  it('causes a second download to be refused while it runs, and leaves no temporary files when the client disconnects', async () => {
+  it('fails with “storage-busy” while another download runs, and leaves no temporary files when the client disconnects', async () => {
     const { node } = await filled()
     const names = await namesIn(at('data'))
     const handlers = await handlersOf(node)
@@ -267,7 +267,7 @@ describe('a backup that is downloaded', () => {
     expect(await namesIn(at('data'))).toEqual(names)
   })
 
-  it('contains only the session’s own account when the node has several', async () => {
+  it('contains only the signed-in account when requested from a browser session on a server with several accounts', async () => {
     const { node, phrase } = await filled()
     const { did } = await createAccount(node.accountDeps, newPhrase(random))
     const accountsIn = async (caller: 'session' | 'local') => {
@@ -282,7 +282,7 @@ describe('a backup that is downloaded', () => {
 })
 
 describe('an invalid backup', () => {
-  it('fails to restore and writes no data when a bit is flipped, it is truncated or a byte is appended', async () => {
+  it('fails to restore and writes no data when the file has a flipped bit, is truncated or has an appended byte', async () => {
     const { node, phrase } = await filled()
     await backupOf(node, at('good'))
     const good = await readFile(at('good'))
@@ -322,7 +322,7 @@ describe('an invalid backup', () => {
     expect((await verifyBackup(at('good'), phrase)).manifest.accounts).toEqual([node.account.did])
   })
 
-  it('fails to restore when its manifest has a wrong hash or size, a duplicate entry, or a path outside the store', async () => {
+  it('fails to restore when its manifest has a wrong hash or size, a duplicate entry, or an unsafe path such as ../evil', async () => {
     const { phrase } = await filled()
     const recovery = x25519Of(deriveSeed(seedOf(phrase), 'recovery')).publicKey
     const content = Buffer.from('content')
@@ -368,7 +368,7 @@ describe('an invalid backup', () => {
 })
 
 describe('restoring a backup', () => {
-  it('does not overwrite an existing store', async () => {
+  it('fails and leaves the existing data intact when the target directory already contains a database', async () => {
     const { node, blob, phrase } = await filled()
     await backupOf(node, at('a.backup'))
     await expect(restoreBackup(at('a.backup'), partsFor(phrase, new MemoryKeychain(), at('data')))).rejects.toMatchObject({

@@ -95,7 +95,7 @@ const blobsIn = async (directory: string) =>
     .sort()
 
 describe('backups into a folder', () => {
-  it('are incremental after the first, and each restores the store as it was when that backup was made', async () => {
+  it('are incremental after the first, and each restores the data as of the time that backup was made', async () => {
     const whole = await backUp()
     await add('second', 'little')
     const second = await backUp()
@@ -123,7 +123,7 @@ describe('backups into a folder', () => {
     expect(nothing.bytes).toBeLessThan(5 * BLOCK)
   })
 
-  it('restore the newest backup even when an older one has a later date', async () => {
+  it('are restored from the last backup made, even when a wrong clock gave an earlier backup a later date', async () => {
     const year = 365 * 24 * 3_600_000
     node.clock.advance(year)
     await backUp()
@@ -148,7 +148,7 @@ describe('backups into a folder', () => {
     expect((await blobsIn(at('restored'))).length).toBe(2)
   })
 
-  it('fall back from incremental to full when the previous backup or the record of earlier backups is missing or damaged', async () => {
+  it('fall back from incremental to full when the previous backup or the local backup history is missing or damaged', async () => {
     const first = await backUp()
     await rename(first.path, at('elsewhere'))
     expect((await backUp()).kind).toBe('whole')
@@ -162,7 +162,7 @@ describe('backups into a folder', () => {
     expect((await backUp()).kind).toBe('increment')
   })
 
-  it('are pruned as whole sets of a full backup and its increments, without deleting unrelated files', async () => {
+  it('are pruned to the two newest full backups and their increments when “keep” is 2, without deleting other files', async () => {
     await writeFile(at('to/vivim-mine.backup'), 'a person’s own')
     await writeFile(at('to/vivim-20200101T000000Z-00000000-000.backup'), 'another node’s')
     const kinds = []
@@ -185,7 +185,7 @@ describe('backups into a folder', () => {
     return last === undefined ? undefined : at(`to/${last}`)
   }
 
-  it('require a folder outside the data directory', async () => {
+  it('fail with “bad-request” when the folder path is relative, does not exist or is inside the data directory', async () => {
     const parts = {
       dataDirectory: at('data'),
       product: '1',
@@ -303,7 +303,7 @@ describe('a chain of incremental backups', () => {
   })
 })
 
-it('an incremental backup contains exactly the changed blocks when a store changes, grows or shrinks', () => {
+it('rebuilds a changed, grown or shrunk database file exactly from its old bytes plus an incremental backup’s blocks', () => {
   const block = fc.uint8Array({ minLength: 1, maxLength: 3 }).map((seed) => Buffer.alloc(BLOCK, Buffer.from(seed)))
   const store = fc
     .tuple(fc.array(block, { maxLength: 8 }), fc.uint8Array({ maxLength: 20 }))

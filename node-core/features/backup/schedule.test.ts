@@ -100,7 +100,7 @@ describe('scheduled backups', () => {
     expect(at.made.length).toBe(12)
   })
 
-  it('keep their schedule after a restart', async () => {
+  it('run 24 hours after the previous daily backup, even when the app restarted in between', async () => {
     const { clock } = setUp(daily)
     const at = setUp(daily, { path: '/to/a', kind: 'whole', bytes: 1, created: clock.now() - 20 * HOUR })
     await at.pass(3)
@@ -112,7 +112,7 @@ describe('scheduled backups', () => {
     expect(late.schedule.status().next).toBe(late.clock.now() + 60_000)
   })
 
-  it('continue after the clock was far ahead and is set back', async () => {
+  it('still run every 24 hours after the system clock is set back a year', async () => {
     const year = 365 * 24 * HOUR
     const started = setUp(daily)
     started.clock.advance(-year)
@@ -135,7 +135,7 @@ describe('scheduled backups', () => {
     expect(little.made).toEqual([])
   })
 
-  it('are retried an hour after a failure, and show the error code in their status until one succeeds', async () => {
+  it('are retried within an hour of a failure, and show the error code in their status until a backup succeeds', async () => {
     const at = setUp(daily)
     at.state.fails = new VivimError('storage-full')
     await at.pass(5)

@@ -56,7 +56,7 @@ const settled = {
   [join(aside, 'keychain.json')]: 'keys',
 }
 
-it('leaves the current store in use while a restore is staged, then swaps it in and keeps the old store in a subfolder', async () => {
+it('replaces the database only when a prepared restore is applied, and moves the old database to a subfolder', async () => {
   const before = newPhrase(random)
   await stageRestore(partsFor(before), undefined)
   await applyStagedRestore(data, keepKeys)
@@ -91,7 +91,7 @@ it('leaves the data directory unchanged when preparing a restore fails or is int
   expect(await filesIn(data)).toEqual({ ...old, ...stays })
 })
 
-it('finishes swapping in a staged restore on the next attempt, whichever step was interrupted', async () => {
+it('finishes replacing the database with a restored backup on the next attempt, whichever step was interrupted', async () => {
   const start = join(data, 'start')
   await put({ ...old, ...stays, ...arrived }, start)
   const outOfTheWay = ['store.db', 'store.db-wal', 'blobs', 'staging', 'backup-chains']
@@ -115,7 +115,7 @@ it('finishes swapping in a staged restore on the next attempt, whichever step wa
   }
 })
 
-it('refuses to apply a staged restore while the store is open, and applies it once the store is closed', async () => {
+it('refuses to apply a prepared restore while the data directory is locked, and succeeds once the lock is released', async () => {
   await put({ ...arrived, ...old })
   const lock = await lockDirectory(data)
   await expect(applyStagedRestore(data, keepKeys)).rejects.toMatchObject({ code: 'store-locked' })
@@ -123,7 +123,7 @@ it('refuses to apply a staged restore while the store is open, and applies it on
   expect(await applyStagedRestore(data, keepKeys)).toBe(join(data, aside))
 })
 
-it('records a notice with the path of the replaced data after a restore, until the notice is cleared', async () => {
+it('returns the folder holding the replaced data as a notice after a backup restore, until that notice is cleared', async () => {
   await put({ ...arrived, ...old })
   expect(await readRestoreNotice(data)).toBeUndefined()
   const kept = join(data, aside)

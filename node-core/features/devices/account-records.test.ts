@@ -91,7 +91,7 @@ describe('an account’s signed public record', () => {
     expect(typeof read(await recordOf())).toBe('object')
   })
 
-  it('is preferred, when signed under a new root key, to a forgery under the old key with a higher sequence number', async () => {
+  it('takes precedence after a root key replacement over a forgery that uses the old key and a higher sequence number', async () => {
     const thief = await otherDevice(store, 1, ['read', 'write', 'publish'])
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
@@ -126,7 +126,7 @@ describe('an account’s signed public record', () => {
     expect(read(signRecord({ ...payload, roots }, store.account.deviceKey))).toBe('record-invalid')
   })
 
-  it('is rejected when its signing device lacks a valid authorization to publish, or it belongs to another account', async () => {
+  it('is rejected when the signing device is not authorized to publish, or when verified against another account', async () => {
     await publish()
     const { sig: _, ...payload } = decode(await recordOf()) as AccountRecord
     const { account, deviceKey } = { account: store.account, deviceKey: store.account.deviceKey }

@@ -113,13 +113,13 @@ beforeEach(async () => {
 const states = async () => (await at.call('devices.list', {})).items.map(({ did, name, state }) => [did, name, state])
 
 describe('an account’s devices', () => {
-  it('initially include only this node', async () => {
+  it('are listed as only the current device when the account is new', async () => {
     const { items } = await at.call('devices.list', {})
     expect(items).toMatchObject([{ did: at.account.device, state: 'active', current: true, granter: at.account.did }])
     expect(at.may(at.account.device)).toEqual(['read', 'write', 'share'])
   })
 
-  it('are authorized by a certificate (grant) signed with this node’s device key', async () => {
+  it('get read and write access and a validly signed certificate when the current device authorizes them', async () => {
     const { device, grant } = await at.call('devices.grant', asked)
     expect(device).toMatchObject({ did: phone, name: 'Phone', state: 'invited', granter: at.account.device, lastSeen: null })
     const signed = grantSchema.parse(decode(Buffer.from(grant, 'base64url')))
@@ -131,7 +131,7 @@ describe('an account’s devices', () => {
     expect(await at.code('devices.grant', { ...asked, device: at.account.did })).toBe('already-there')
   })
 
-  it('get the same authorization back on a repeated request, but an error if revoked or asking for more permissions', async () => {
+  it('get their existing certificate when authorized again, but an error if revoked or asking for more permissions', async () => {
     const first = await at.authorize(asked)
     expect(await at.authorize({ ...asked, name: 'Another', capabilities: ['read'] })).toEqual(first)
     expect((await at.call('devices.list', {})).items).toHaveLength(2)
@@ -205,7 +205,7 @@ describe('an account’s devices', () => {
     expect((await states())[1]).toEqual([elder, 'Lost laptop', 'revoked'])
   })
 
-  it('show the most recently assigned name', async () => {
+  it('are listed under the latest name after being renamed twice', async () => {
     await at.call('devices.grant', asked)
     await at.call('devices.rename', { device: phone, name: 'First' })
     await at.call('devices.rename', { device: phone, name: 'Second' })
@@ -226,7 +226,7 @@ describe('an account’s devices', () => {
     await expect.poll(() => at.gone).toEqual([phone])
   })
 
-  it('trigger a change notification when one is authorized, but not after a conversation import', async () => {
+  it('trigger a change notification when a device is authorized, but not when a conversation is imported', async () => {
     expect(at.changes()).toBe(0)
     await at.import([{ source: 'chatgpt', key: 'a', title: 'A', messages: [] }])
     await at.authorization.refresh(at.account)

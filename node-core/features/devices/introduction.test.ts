@@ -32,7 +32,7 @@ const introduce = async (device: Did, made: MadeEvent): Promise<boolean> => {
   return (await store.reader.get('SELECT id FROM device WHERE did = ?', [device])) !== undefined
 }
 
-it('accepts an unknown device that presents an authorization signed by the account’s root key', async () => {
+it('registers an unknown device in an account when the device presents a certificate signed by the account’s root key', async () => {
   const other = await otherDevice(store, 1)
   expect(await introduce(other.did, other.grant)).toBe(true)
   // A known device is not checked again.
@@ -40,7 +40,7 @@ it('accepts an unknown device that presents an authorization signed by the accou
   expect(given).toBe(1)
 })
 
-it('stores no event from an unknown device except an authorization signed by the account’s root key', async () => {
+it('stores nothing from an unknown device whose first event is not a valid certificate from the account’s root key', async () => {
   const [other, stranger] = [await otherDevice(store, 1), await otherDevice(store, 2)]
   const beginning = { seq: 1, prev: null }
   const [part] = other.grantPart

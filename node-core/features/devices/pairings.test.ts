@@ -64,7 +64,7 @@ beforeEach(() => {
 
 describe('a device pairing invitation', () => {
   it.each(['link', 'code'] as const)(
-    'gives the device that claimed it by %s a signed authorization only after the user confirms',
+    'gives a device that joins by %s a signed authorization only after the user confirms',
     async (way) => {
       const { ticket, account } = at.claim(way === 'link' ? secret : code, key)
       expect(account).toBe(alice)
@@ -80,7 +80,7 @@ describe('a device pairing invitation', () => {
     },
   )
 
-  it('accepts a repeated claim from the same device, but no claim from another, by link or code', async () => {
+  it('accepts a repeated join request from the same device, but rejects a second device by link or by code', async () => {
     const first = at.claim(secret, key)
     expect(at.claim(secret, key)).toEqual(first)
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
@@ -90,7 +90,7 @@ describe('a device pairing invitation', () => {
     expect(await codeOf(() => at.claim(code, key))).toBe('pairing-invalid')
   })
 
-  it('rejects a claim from a device whose event log has forked, then accepts a claim with a new device key', async () => {
+  it('rejects a device whose event log has forked (“device-forked”), but accepts a retry with a new device key', async () => {
     at.forked.add(claimOf(key).device)
     expect(await codeOf(() => at.claim(secret, key))).toBe('device-forked')
     const fresh = newKey()
@@ -98,7 +98,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('rejects a claim signed with a revoked key (error device-revoked), then accepts a claim signed with a new key', async () => {
+  it('rejects a join request signed with a revoked key (“device-revoked”), but accepts a retry with a new key', async () => {
     const { device } = claimOf(key)
     at.revoked.add(device)
     const grant: Grant = {
@@ -119,7 +119,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.list(alice)[0]?.claim?.device).toBe(claimOf(fresh).device)
   })
 
-  it('rejects a claim that the device did not sign for this pairing', async () => {
+  it('rejects a join request whose signature was made for another invitation, device or purpose', async () => {
     const claim = claimOf(key)
     const right = signFor('pairing', claimBytes(secret, claim), key)
     const other = at.pairings.create(alice).secret ?? ''
@@ -137,7 +137,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.claim(secret, claim, right).account).toBe(alice)
   })
 
-  it('can be confirmed only once, by the inviting account, with the verification number of the device that claimed it', async () => {
+  it('can be confirmed only once, only by the inviting account, and only with the joining device’s verification number', async () => {
     expect(await codeOf(() => at.confirm(alice, open.id, numberOf(claimOf(key))))).toBe('conflict')
     at.claim(secret, key)
     const number = numberOf(claimOf(key))
@@ -163,7 +163,7 @@ describe('a device pairing invitation', () => {
     expect(at.pairings.progress(ticket).state).toBe('confirmed')
   })
 
-  it('shows “refused” to the claiming device once cancelled, and can no longer be confirmed or claimed', async () => {
+  it('shows “refused” to the joining device once cancelled, and can no longer be confirmed or used', async () => {
     const { ticket } = at.claim(secret, key)
     expect(await codeOf(() => at.pairings.cancel(bob, open.id))).toBe('not-found')
     at.pairings.cancel(alice, open.id)
@@ -172,7 +172,7 @@ describe('a device pairing invitation', () => {
     expect(await codeOf(() => at.claim(secret, newKey()))).toBe('pairing-invalid')
   })
 
-  it('expires after a time limit that restarts when a device claims it and again when the user confirms it', async () => {
+  it('expires after a time limit, which restarts when a device asks to join and again when the user confirms', async () => {
     at.clock.advance(pairingLifetime - 1)
     const { ticket } = at.claim(secret, key)
     at.clock.advance(pairingLifetime - 1)
@@ -194,7 +194,7 @@ describe('a device pairing invitation', () => {
     expect(at.granted).toHaveLength(1)
   })
 
-  it('disables its code after too many wrong attempts, without affecting its link or other pairings', async () => {
+  it('rejects its correct short code after too many wrong guesses, but still accepts its link', async () => {
     for (let n = 1; n < MAX_WRONG_CODES; n++) expect(await codeOf(() => at.claim('aaaaaaaa', newKey()))).toBe('pairing-invalid')
     expect(at.pairings.list(alice)[0]?.code).toBe(code)
     expect(await codeOf(() => at.claim('bbbbbbbb', newKey()))).toBe('pairing-invalid')
@@ -231,7 +231,7 @@ describe('a pairing code', () => {
 })
 
 describe('a device’s verification number', () => {
-  it('has twelve digits, matches a known value, and changes when the device’s encryption key changes', () => {
+  it('has twelve digits, and changes when the device’s encryption key changes', () => {
     const { device, encryption } = claimOf(key)
     expect(fingerprintOf(device, encryption)).toMatch(/^\d{4} \d{4} \d{4}$/)
     expect(fingerprintOf(device, `${'A'.repeat(42)}E`)).not.toBe(fingerprintOf(device, encryption))

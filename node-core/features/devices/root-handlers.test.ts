@@ -103,7 +103,7 @@ describe('an account’s root key kept offline', () => {
 })
 
 describe('replacing an account’s root key', () => {
-  it('invalidates events that a thief signed with the old root key, and keeps the devices that the user lists', async () => {
+  it('revokes a device that a thief authorized with the old root key, and reactivates the user’s own devices', async () => {
     const phone = await otherDevice(store, 1, [...everything])
     const sold = await otherDevice(store, 2)
     const thief = await otherDevice(store, 3, [...everything])
@@ -175,7 +175,7 @@ describe('replacing an account’s root key', () => {
     })
   }
 
-  it('stops a second node from revoking devices with the old root key once that node has synced', async () => {
+  it('stops a second device from revoking devices with the old root key once that second device has synced', async () => {
     const second = await testStore({ replicaOf: store })
     const there = withMethods(second)
     const carried = async () => {
@@ -219,7 +219,7 @@ describe('replacing an account’s root key', () => {
     expect((await withMethods({ ...second, account: again }).states())[again.device]).toBe('active')
   })
 
-  it('leaves two nodes with the same active and revoked devices after both replace the key while disconnected, then sync', async () => {
+  it('leaves two devices with the same device list after both replace the key while disconnected and then sync', async () => {
     const second = await testStore({ replicaOf: store })
     const there = withMethods(second)
     const both = [store, second] as const
@@ -258,7 +258,7 @@ describe('replacing an account’s root key', () => {
     })
   })
 
-  it('lets the user keep or discard what a revoked machine wrote after its revocation, when it rejoins with the recovery phrase', async () => {
+  it('lets the user keep or discard a note written on a revoked device when that device rejoins with the recovery phrase', async () => {
     for (const vouches of [true, false]) {
       const second = await testStore({ replicaOf: store, seed: `revoked ${vouches}` })
       const { device } = second.account
@@ -281,7 +281,7 @@ describe('replacing an account’s root key', () => {
     }
   })
 
-  it('keeps the data of a machine left off the list of kept devices, once it rejoins with the recovery phrase', async () => {
+  it('hides a dropped device’s conversations until that device rejoins the account with the recovery phrase', async () => {
     const second = await testStore({ replicaOf: store })
     const talk = (key: string, text: string) => ({
       source: 'chatgpt' as const,

@@ -51,7 +51,7 @@ describe('writing a ZIP archive', () => {
     )
   })
 
-  it('holds more than 65,535 files', async () => {
+  it('produces an archive that reads back with all 65,540 files, above the classic ZIP limit of 65,535', async () => {
     const bytes = await bytesOf(
       archiveOf(
         from(
@@ -95,7 +95,7 @@ describe('writing a ZIP archive', () => {
     },
   )
 
-  it('closes the file being added and the list of remaining files when the caller stops reading the archive', async () => {
+  it('closes the current file’s stream and the iterator of files when the caller stops reading the archive', async () => {
     const seen: string[] = []
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       try {

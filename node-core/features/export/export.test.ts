@@ -151,7 +151,7 @@ describe('a library export', () => {
     `)
   })
 
-  it('recreates the library when imported into an empty node, and adds nothing when imported into the node that exported it', async () => {
+  it('recreates the library when imported into an empty account, and adds nothing when imported into the original account', async () => {
     await using node = await testStore({ seed: 2 })
     const blob = await node.put(Buffer.from('bytes'))
     const intake = node.intake()
@@ -193,7 +193,7 @@ describe('a library export', () => {
     expect((await importInto(node, bytes)).conversations).toMatchObject({ imported: 0, updated: 0, unchanged: 2 })
   })
 
-  it('returns randomly generated conversations unchanged when it is read back by the importer', async () => {
+  it('yields identical conversations when read back by the importer, for randomly generated conversations', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(anyConversation, { selector: ({ key }) => key, maxLength: 4 }), async (all) => {
         await using node = await testStore({ seed: 4 })

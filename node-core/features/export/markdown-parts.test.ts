@@ -5,7 +5,7 @@ import { closeOpenFence, fenced, inline, partMarkdown } from './markdown-parts.t
 const file: Attachment = { type: 'attachment', kind: 'file', name: 'a [1].pdf', mime: 'application/pdf', pointer: 'p' }
 
 describe('message parts exported as Markdown', () => {
-  it('close unterminated code blocks', () => {
+  it('get a closing code fence when their text ends inside a code block', () => {
     expect(closeOpenFence('a\n```js\nb')).toBe('a\n```js\nb\n```')
     expect(closeOpenFence('~~~~\n~~~\n')).toBe('~~~~\n~~~\n~~~~')
     expect(closeOpenFence('```\nx\n````')).toBe('```\nx\n````')
@@ -13,14 +13,14 @@ describe('message parts exported as Markdown', () => {
     expect(fenced('a ```` b', 'c++')).toBe('`````c++\na ```` b\n`````')
     expect(fenced('x\n', 'a b')).toBe('```\nx\n```')
   })
-  it('have their HTML tags escaped inside a <details> section, so that they cannot close it', () => {
+  it('have HTML tags escaped when placed inside a <details> element, so that the text cannot close the element', () => {
     expect(partMarkdown({ type: 'reasoning', text: 'a</details><DETAILS>', summary: '<b>' }, () => undefined)).toBe(
       '<details>\n<summary>&lt;b&gt;</summary>\n\na&lt;/details>&lt;DETAILS>\n\n</details>',
     )
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined, true)).toBe('&lt;/details>')
     expect(partMarkdown({ type: 'text', text: '</details>' }, () => undefined)).toBe('</details>')
   })
-  it('link to an attachment that exists, and show “file unavailable” for one that does not', () => {
+  it('link to an attachment’s file when the file exists, and show “file unavailable” when the file is missing', () => {
     expect(partMarkdown(file, () => '../blobs/x y.pdf')).toBe('[a \\[1\\].pdf](../blobs/x%20y.pdf)')
     expect(partMarkdown({ ...file, kind: 'image', text: 'seen' }, () => '../b')).toContain('![a \\[1\\].pdf](../b)\n\n<details>')
     expect(partMarkdown(file, () => undefined)).toBe('*a \\[1\\].pdf (file unavailable)*')

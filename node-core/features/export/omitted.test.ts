@@ -19,8 +19,8 @@ import { exportManifest } from '../../contract/library/export.ts'
 import { conversationIdFor } from '../library/ids.ts'
 import { noteHandlers } from '../notes/handlers.ts'
 
-describe('an export with omitted content', () => {
-  it('leaves out conversations that do not match the filters', async () => {
+describe('a partial library export', () => {
+  it('leaves out conversations that do not match a provider, model, project, tag, date or id filter', async () => {
     await using node = await testStore({ seed: 5 })
     const intake = node.intake()
     const add = (key: string, more: Partial<Conversation>) =>
@@ -55,7 +55,7 @@ describe('an export with omitted content', () => {
     })
   })
 
-  it('lists missing files and damaged messages in its manifest, and the rest can still be imported', async () => {
+  it('lists missing files and damaged messages in its manifest, and its intact messages can still be imported', async () => {
     await using node = await testStore({ seed: 6 })
     const gone = await node.put(Buffer.from('gone'))
     const intake = node.intake()

@@ -36,7 +36,7 @@ it('paginates two merged feeds newest first, returning every item exactly once e
   )
 })
 
-it('finds hashtags in any script, but not in code, links or numbers', () => {
+it('extracts hashtags in any writing system from a post, but not from code spans, URLs or numbers such as #12', () => {
   expect(hashtagsIn('#Tea, #tea [#お弁当](x) #हिन्दी C# #12 `#include` https://a.example/#top &#x27;')).toEqual([
     'tea',
     'お弁当',
@@ -44,7 +44,7 @@ it('finds hashtags in any script, but not in code, links or numbers', () => {
   ])
 })
 
-it('finds mentions, but not e-mail addresses or profile links', () => {
+it('extracts @mentions from a post, but not from e-mail addresses or profile URLs', () => {
   expect(mentionsIn('@Bob@a.example. (@c@127.0.0.1:80) @dan, e@f.example https://a.example/@g')).toEqual([
     'bob@a.example',
     'c@127.0.0.1:80',

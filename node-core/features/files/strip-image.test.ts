@@ -12,7 +12,7 @@ const images: [string, string, (block: string) => string][] = [
 ]
 
 it.each(images)(
-  'removes metadata and trailing bytes from a %s image, and does not throw when one of its bytes is corrupted',
+  'removes metadata and trailing bytes from an image in the format %s, and does not throw if a byte is corrupted',
   (format, block, build) => {
     expect(stripImage(bytes(`${build(block)}trailer`))).toEqual({ mime: `image/${format}`, bytes: bytes(build('')) })
     const image = bytes(build(block))

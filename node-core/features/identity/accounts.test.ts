@@ -35,7 +35,7 @@ describe('accounts', () => {
   const events = async () =>
     (await storage.all<{ type: string }>('SELECT type FROM event ORDER BY account, position')).map(({ type }) => type)
 
-  it('get the ids 1, 2 and 3 when four are created at once and one is rejected for reusing a recovery phrase', async () => {
+  it('get consecutive ids when four are created concurrently and one creation fails for reusing a recovery phrase', async () => {
     const deps = parts()
     const results = await Promise.allSettled(
       [undefined, stranger, stranger, undefined].map((given) => createAccount(deps, given)),
@@ -49,7 +49,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(3)
   })
 
-  it('start with two events, account creation and device authorization, and gain no events when reopened', async () => {
+  it('start with two log events, account creation and device authorization, and gain no events when reopened', async () => {
     const account = await createAccount(parts())
     expect(await events()).toEqual(['account.created', 'device.granted'])
     const { sealer } = createKeyringOf(account)
@@ -76,7 +76,7 @@ describe('accounts', () => {
     expect(await events()).toEqual(['account.created', 'device.granted'])
   })
 
-  it('have separate keys, so that one cannot decrypt another’s data', async () => {
+  it('have separate keys, so that one account cannot decrypt another account’s data', async () => {
     const a = await createAccount(parts())
     const b = await createAccount(parts())
     expect(b.id).not.toBe(a.id)
@@ -88,7 +88,7 @@ describe('accounts', () => {
     expect(one.keyed('kind', 'x')).not.toEqual(other.keyed('kind', 'x'))
   })
 
-  it('allow the recovery phrase to be shown until the user confirms having saved it', async () => {
+  it('return their recovery phrase on request until the user confirms the phrase, and throw “phrase-confirmed” afterwards', async () => {
     const account = await createAccount(parts())
     const phrase = await phraseOf({ keychain }, account.device)
     expect(phrase.split(' ')).toHaveLength(24)
@@ -100,7 +100,7 @@ describe('accounts', () => {
     expect((await openAccounts(parts())).opened).toHaveLength(1)
   })
 
-  it('created from a supplied recovery phrase do not store that phrase, and cannot be created from it a second time', async () => {
+  it('never reveal a user-supplied recovery phrase, and cannot be created twice from the same phrase', async () => {
     const account = await createAccount(parts(), stranger)
     expect(account.did).toBe('did:key:z6MkerPb2b8YQZD4BiGb7ATsr5qo8ZAXF5VDPRWj458eQv6j')
     await expect(phraseOf({ keychain }, account.device)).rejects.toMatchObject({ code: 'phrase-confirmed' })
@@ -108,7 +108,7 @@ describe('accounts', () => {
     await expect(createAccount(parts(), `${stranger.slice(0, -7)}abandon`)).rejects.toMatchObject({ code: 'phrase-invalid' })
   })
 
-  it('have the same first event wherever they are created from the same phrase', async () => {
+  it('have an identical “account.created” event when created from the same recovery phrase in two separate databases', async () => {
     const elsewhere = { ...parts(new MemoryKeychain()), reader: await openMemoryStorage({ migrations }) }
     elsewhere.writer = createWriter({
       storage: elsewhere.reader,

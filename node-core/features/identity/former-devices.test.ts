@@ -7,7 +7,7 @@ import { keepFormerChanges } from './former-devices.ts'
 import { recoverAccount } from './recover-account.ts'
 
 it.each([true, false])(
-  'lets the user choose during account recovery whether to keep a note written on a revoked device (keep: %s)',
+  'keeps or discards a note written on a revoked device during account recovery, as the user chooses (keep: %s)',
   async (keep) => {
     await using home = await testStore()
     await using laptop = await testStore({ replicaOf: home, seed: 'laptop' })

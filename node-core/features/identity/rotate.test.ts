@@ -31,7 +31,7 @@ const open = async () => {
 }
 
 describe('data encryption keys', () => {
-  it('rotate after their usage limit, and data under older keys still decrypts', async () => {
+  it('are replaced once they exceed a maximum number of encryptions, and data under the old key still decrypts', async () => {
     const { parts, account, writer } = await open()
     const sealed = AesSealer.from(account.store, systemRandom).seal('a/1/b', Buffer.from('before'))
     expect(await rotateKeys(parts, account, 1000)).toBeUndefined()
@@ -52,7 +52,7 @@ describe('data encryption keys', () => {
     expect([...(again?.store.keys.keys() ?? [])].sort()).toEqual([1, 2])
   })
 
-  it('cannot be unwrapped with a different keychain key', async () => {
+  it('fail to decrypt with “seal-broken” when the keychain entry is replaced with another account’s entry', async () => {
     const { parts, account } = await open()
     const stored = await parts.keychain.get(`device:${account.device}`)
     if (!stored) throw new Error('no entry')

@@ -36,7 +36,7 @@ it('converts an import problem to a report entry with its location, error code a
   expect(findingOf({ ref: 'x'.repeat(1000), reason: importReason('empty') }).ref).toHaveLength(301)
 })
 
-it('converts the plain-text warnings of an import report from an earlier version, keeping their wording', () => {
+it('converts plain-string warnings in an old-format import report to objects with the same text', () => {
   expect(upgradeStoredReport({ ...report, warnings: ['a.json: something was put right'] })).toEqual({
     ...report,
     warnings: [{ ref: '', reason: 'a.json: something was put right' }],

@@ -34,7 +34,7 @@ describe('a folder uploaded file by file', () => {
     })
   })
 
-  it('drops hidden files as a local import does, but accepts a hidden top-level folder', async () => {
+  it('is packed without hidden files such as .DS_Store, but with the files of app folders such as .claude and .codex', async () => {
     const kept = ['.lmstudio/a.json', '.claude/.deep/b.jsonl', 'home/.codex/c.jsonl', 'd.json']
     const names = [...kept, '.lmstudio/.hidden/e.json', '.dotted', 'home/.ssh/id', 'home/.DS_Store', '__MACOSX/f']
     expect(Object.keys(await packed(filesOf(...names)))).toEqual(kept)
@@ -47,7 +47,7 @@ describe('a folder uploaded file by file', () => {
     },
   )
 
-  it('rejects duplicate names, too many files and an empty upload', async () => {
+  it('is rejected when two files have the same path, or when there are too many files or none', async () => {
     await expect(packed(filesOf('a/b', 'a//./b'))).rejects.toSatisfy((error) => isVivimError(error, 'import-unsafe-name'))
     await expect(packed(filesOf('a', 'b', 'c'), { ...defaultLimits, entries: 2 })).rejects.toSatisfy((error) =>
       isVivimError(error, 'import-bomb'),

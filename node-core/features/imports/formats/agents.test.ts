@@ -28,7 +28,7 @@ async function storeAsIs(conversation: Conversation) {
 }
 
 for (const { file, right, expect: wanted } of JSON.parse(readFileSync(join(folder, 'cases.json'), 'utf8')))
-  it(`imports ${file} with the expected content: ${right}`, async () => {
+  it(`imports the coding agent sample file ${file} with the expected result “${right}”`, async () => {
     const { report, conversations } = await importInto(store, join(folder, file))
     const [conversation] = conversations
     expect(await listed()).toHaveLength(wanted.conversations)
@@ -64,7 +64,7 @@ describe('importing Codex sessions', () => {
   const first = jsonLines(meta(0), ...turn(1, 'one'))
   const second = jsonLines(meta(10, base(3)), ...turn(11, 'two'), ...turn(13, 'three'))
 
-  it('extends the stored conversation when its next session file arrives in a separate import', async () => {
+  it('appends to a stored conversation when the session’s continuation file arrives in a later import', async () => {
     await read({ 'a.jsonl': first })
     await read({ 'b.jsonl': second })
     expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0, created: Date.parse(at(0)) }])
@@ -93,7 +93,7 @@ describe('importing Codex sessions', () => {
     expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0 }])
   })
 
-  it('creates a branch where a later session file rewinds the conversation, and stores a copied file only once', async () => {
+  it('creates a branch when a later session file rewinds the conversation, and ignores a duplicate copy of a file', async () => {
     const whole = jsonLines(meta(0), ...turn(1, 'one'), ...turn(3, 'dropped'))
     const [thread] = await read({ 'a.jsonl': whole, 'copy/a.jsonl': whole, 'b.jsonl': second })
     expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
@@ -115,7 +115,7 @@ describe('importing Codex sessions', () => {
     expect(shownTurns(thread)).toEqual([`user: ${own}`])
   })
 
-  it('marks a subagent’s previously imported conversation as archived when it is imported again with its parent session', async () => {
+  it('archives a subagent’s already imported conversation when the subagent is imported again with its parent session', async () => {
     const source = { subagent: { thread_spawn: { parent_thread_id: 't' } } }
     const child = jsonLines(meta(5, { id: 'c', source }), ...turn(6, 'task'))
     await read({ 'c.jsonl': child })
@@ -150,12 +150,12 @@ describe('importing Claude Code sessions', () => {
   })
   const start = jsonLines(line(1, 'user', 'one'), line(2, 'assistant', 'working'), queued('enqueue', 'also two'))
 
-  it('imports a prompt that appears only in the session’s prompt queue', async () => {
+  it('imports a queued prompt as a user message when the session file records the prompt only as a queue operation', async () => {
     const [session] = await read({ 's.jsonl': start + jsonLines(queued('remove'), line(3, 'assistant', 'done')) })
     expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two', 'assistant: done'])
   })
 
-  it('does not duplicate a prompt that was still queued at the first import and had been sent by the second', async () => {
+  it('does not duplicate a prompt that was still queued at the first import and had been sent by the second import', async () => {
     await read({ 's.jsonl': start })
     const [session] = await read({ 's.jsonl': start + jsonLines(queued('dequeue'), line(3, 'user', 'also two')) })
     expect(shownTurns(session)).toEqual(['user: one', 'assistant: working', 'user: also two'])
@@ -180,7 +180,7 @@ describe('importing Claude Code sessions', () => {
   })
 })
 
-it('keeps the ids of stored LM Studio messages on re-import after an earlier message was deleted in that app', async () => {
+it('leaves stored message ids unchanged when an LM Studio chat is re-imported after a message was deleted in LM Studio', async () => {
   const chat = (...texts: string[]) => ({
     'a.conversation.json': {
       name: 'Chat',
@@ -236,7 +236,7 @@ it('imports an image from a Cline user as a visible message, and a tool’s scre
   expect(task?.messages[2]?.parts.map(({ type }) => type)).toEqual(['attachment'])
 })
 
-it('shows only the second of two alternative answers in a pi agent session when the model was changed between them', async () => {
+it('shows only the later of two alternative answers in an imported Pi agent session with a model change between them', async () => {
   const entry = (id: string, parentId: string | null, role: string) => ({
     type: 'message',
     id,
@@ -270,7 +270,7 @@ it.each([
 it.each([
   ['conversation', ['A,01,AI,2', 'A,01,Human,1', 'B,04,AI,4', 'B,04,Human,3', 'B,03,AI,2', 'B,03,Human,1']],
   ['time', ['A,01,AI,2', 'A,01,Human,1', 'B,03,AI,2', 'B,03,Human,1', 'B,04,AI,4', 'B,04,Human,3']],
-])('puts each question before its answer in a Copilot CSV sorted by %s', async (_, rows) => {
+])('puts each question before its answer when importing a Copilot CSV sorted by the column %s', async (_, rows) => {
   const csv = ['Conversation,Time,Author,Message', ...rows.map((row) => row.replace(/,(\d\d),/, ',2026-09-$1T10:00:00,'))].join(
     '\n',
   )

@@ -52,7 +52,7 @@ it('imports committed rows but not uncommitted ones from an SQLite database that
 })
 
 it.each(['wal', 'delete'])(
-  'reads a consistent snapshot of a database in %s mode without blocking the program that writes it',
+  'reads a consistent snapshot of an SQLite database in journal mode %s without blocking another program’s writes',
   async (journal) => {
     runOpencode(journal)
     using snapshot = await openSnapshot({ ...memoryFile('opencode.db', 'x'), local: path })
@@ -61,7 +61,7 @@ it.each(['wal', 'delete'])(
   },
 )
 
-it('imports the changes in an uploaded SQLite database’s -wal file, and warns when that file is not included', async () => {
+it('imports changes from an uploaded SQLite database’s -wal file, and warns when the upload lacks the -wal file', async () => {
   runOpencode()
   addPrompt(1)
   const alone = await importInto(store, sourceOf({ 'opencode.db': readFileSync(path) }))
@@ -73,7 +73,7 @@ it('imports the changes in an uploaded SQLite database’s -wal file, and warns 
   expect(both.report).toMatchObject({ messages: { total: 3, added: 1 }, warnings: [] })
 })
 
-it('fails the import with database-locked when another program holds an exclusive lock on the database', async () => {
+it('fails an import with “database-locked” when another program holds an exclusive lock on the SQLite file', async () => {
   runOpencode('delete').exec('BEGIN EXCLUSIVE')
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'database-locked', fault: { ref: 'opencode.db' } })
 }, 20_000)
@@ -82,19 +82,19 @@ it.each([
   ['opencode.db', readFileSync(fixture).subarray(0, 1500)],
   ['renamed.sqlite', readFileSync(fixture).fill(0xff, 100, 512)],
   ['state.vscdb', Buffer.alloc(4096, 7)],
-])('fails the import with database-damaged for the corrupt database %s', async (name, bytes) => {
+])('fails an import with “database-damaged” for the corrupt SQLite file %s', async (name, bytes) => {
   writeFileSync(join(data, name), bytes)
   await expect(importInto(store, join(data, name))).rejects.toMatchObject({
     fault: { ref: name, reason: { code: 'database-damaged' } },
   })
 })
 
-it('does not execute an SQL view that has the name of an expected table', async () => {
+it('fails an import with “import-unknown-format” when an SQLite database has a view in place of an expected table', async () => {
   runOpencode('delete').exec(`DROP TABLE session; CREATE VIEW session AS SELECT 'ses_bca23028' AS id`)
   await expect(importInto(store, path)).rejects.toMatchObject({ code: 'import-unknown-format' })
 })
 
-it('merges an opencode child session into its parent, and lists a row with invalid JSON as unreadable', async () => {
+it('merges a child session into its parent when importing an opencode database, and lists invalid JSON as unreadable', async () => {
   runOpencode().exec(`INSERT INTO session (id, parent_id) VALUES ('child', 'ses_bca23028');
     INSERT INTO part VALUES ('broken', 'msg_1', '', 0, 0, '{')`)
   addPrompt(1, 'child')
@@ -126,7 +126,7 @@ it('imports a session from Goose’s SQLite database with its prompt, tool call 
   ])
 })
 
-it('imports Zed threads stored as JSON or zstd, and lists one with corrupt data as unreadable', async () => {
+it('imports Zed editor chats stored as JSON or zstd, and lists a chat with corrupt data as unreadable', async () => {
   program = new Database(join(data, 'threads.db')).exec('CREATE TABLE threads (id, summary, updated_at, data_type, data)')
   const insert = program.prepare("INSERT INTO threads VALUES (?, 'Beds', '2026-09-08T09:00:00Z', ?, ?)")
   const messages = [

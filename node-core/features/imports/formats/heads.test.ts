@@ -12,7 +12,7 @@ describe('summarizing the structure of a JSON file', () => {
       ['[].chat.history.ok', 'true'],
     ])
   })
-  it('ignores JSON-like text inside strings', () => {
+  it('does not list a key that appears only as JSON-like text inside a string value', () => {
     expect([...shapeOf('{"text":"{\\"mapping\\": 1, \\\\","n":1}').keys()]).toEqual(['text', 'n'])
   })
   it('never returns a key that the full document lacks, wherever the text is truncated', () => {
@@ -23,7 +23,7 @@ describe('summarizing the structure of a JSON file', () => {
     }
     expect(keys).toEqual(['a', 'a[].b', 'a[].e', 'a[].e.f', 'g'])
   })
-  it('does not crash on arbitrarily deep nesting', () => {
+  it('returns an empty summary instead of overflowing the stack for 100,000 nested arrays', () => {
     expect(shapeOf('['.repeat(100_000)).size).toBe(0)
   })
   it('still returns the “type” field of a JSONL file’s last line when that line is cut off', () => {

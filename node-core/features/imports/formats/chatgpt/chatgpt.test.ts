@@ -5,7 +5,7 @@ import { idOfPointer } from './assets.ts'
 import { chatgpt } from './chatgpt.ts'
 
 describe('importing ChatGPT messages', () => {
-  it('takes an answer’s AI model from its own metadata, or from the conversation’s default model if it names none', async () => {
+  it('takes an answer’s AI model from the answer’s metadata, and falls back to the conversation’s default model', async () => {
     const { conversations } = await read(
       conversation(
         [
@@ -38,7 +38,7 @@ describe('importing ChatGPT messages', () => {
       extra: { novelty: { a: 1 }, author: { metadata: { real: 1 } } },
     })
   })
-  it('keeps a non-default status, weight, end_turn and channel in the message’s extra fields', async () => {
+  it('copies status, weight, end_turn and channel to the imported message’s metadata when they have non-default values', async () => {
     expect(
       (
         await one(
@@ -55,7 +55,7 @@ describe('importing ChatGPT messages', () => {
 
 describe('importing ChatGPT conversations', () => {
   const hello = raw('m', { content_type: 'text', parts: ['x'] })
-  it('reads the timestamps, project, and archived and starred flags, and keeps unknown fields as extra data', async () => {
+  it('imports timestamps, project and archived and starred flags, and copies unrecognized fields to the metadata', async () => {
     const { conversations } = await read(
       conversation([hello], {
         title: null,
@@ -88,7 +88,7 @@ describe('importing ChatGPT conversations', () => {
       extra: { gizmo_id: 'g-abc' },
     })
   })
-  it('skips a conversation that is null, has no messages or has a parent cycle, and lists it by its position in the file', async () => {
+  it('skips a conversation that is null, has no messages or has a parent cycle, and lists its position as unreadable', async () => {
     const cycle = conversation([hello])
     cycle['mapping'] = { a: { parent: 'b', message: hello }, b: { parent: 'a', message: hello } }
     const lost = conversation([hello], { conversation_id: 'lost' })
@@ -105,7 +105,7 @@ describe('importing ChatGPT conversations', () => {
       ['n', 'm'],
     ])
   })
-  it('keeps the newer copy of a duplicated conversation', async () => {
+  it('reads a repeated conversation id again only when the later copy has a newer update time', async () => {
     const { conversations } = await read(
       conversation([hello], { title: 'A' }),
       conversation([hello], { title: 'B' }),
@@ -113,12 +113,12 @@ describe('importing ChatGPT conversations', () => {
     )
     expect(conversations.map(({ title }) => title)).toEqual(['A', 'C'])
   })
-  it('accepts a file of any name whose list is wrapped in a “conversations” object', async () => {
+  it('imports a file of any name when the conversation array is wrapped as {"conversations": […]}', async () => {
     const source = sourceOf({ 'backup.txt': { conversations: [conversation([hello])] } })
     expect(await chatgpt.detect(source)).toBe(1)
     expect((await readAll(chatgpt, source)).conversations).toHaveLength(1)
   })
-  it('reads ratings, shared links, group chats and documents from the export’s other files', async () => {
+  it('imports ratings, shared links, group chats and documents from the files beside conversations.json', async () => {
     const { conversations, documents, unreadable } = await readAll(
       chatgpt,
       sourceOf({
@@ -162,7 +162,7 @@ describe('importing ChatGPT conversations', () => {
       },
     ])
   })
-  it('reports no error for an empty group chat file', async () => {
+  it('lists nothing as unreadable when group_chats.json contains no chats', async () => {
     const { conversations, unreadable } = await readAll(
       chatgpt,
       sourceOf({ 'conversations.json': [conversation([hello])], 'group_chats.json': { chats: [] } }),
@@ -196,7 +196,7 @@ describe('importing ChatGPT attachments', () => {
       { 'library_files.json': { x: { id: 'libfile_7', file_id: 'file_1', file_name: 'cat.png' } } },
     ],
     ['sediment://abc#file_1#p_0.jpg', 'file_1.dat', {}],
-  ])('resolves the asset pointer %s to the exported file %s', async (pointer, path, tables) => {
+  ])('resolves the attachment URL %s to the exported file %s', async (pointer, path, tables) => {
     const { conversations, attached } = await readAll(
       chatgpt,
       sourceOf({ 'conversations.json': [conversation([picture(pointer)])], [path]: png, ...tables }),
@@ -221,6 +221,6 @@ describe('importing ChatGPT attachments', () => {
       { type: 'attachment', kind: 'image', name: 'file_1', mime: 'application/octet-stream', pointer: 'sediment://file_1' },
     ])
   })
-  it('extracts the file id from an asset pointer', () =>
+  it('extracts the file id from an attachment URL, such as “file_1” from sediment://file_1', () =>
     expect(['sediment://file_1', 'file-service://file-Ab9', 'custom://x'].map(idOfPointer)).toEqual(['file_1', 'file-Ab9', 'x']))
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { one, raw } from '../../../../../tests/kit/exports/chatgpt.ts'
 
 describe('importing ChatGPT message content', () => {
-  it('converts text content to text parts without the empty ones, and code content to a code part with its language', async () => {
+  it('converts each non-empty string to a text part, and code content to a code part with its language', async () => {
     expect(await one(raw('m', { content_type: 'text', parts: ['Hi', '', 'there'] }))).toEqual({
       id: 'm',
       parent: null,
@@ -17,7 +17,7 @@ describe('importing ChatGPT message content', () => {
       (await one(raw('m', { content_type: 'code', language: 'python', text: '6*7' }, { recipient: 'python' }))).parts,
     ).toEqual([{ type: 'code', language: 'python', text: '6*7' }])
   })
-  it('takes an image’s name and type from the attachment metadata, and appends files that only the metadata lists', async () => {
+  it('takes an image’s name and MIME type from the message’s attachment list, and adds files found only in that list', async () => {
     const message = await one(
       raw(
         'm',
@@ -127,7 +127,7 @@ describe('importing ChatGPT message content', () => {
       extra: { content: { snippet: 's' } },
     })
   })
-  it('reads custom instructions as collapsed text, and records which field each came from', async () => {
+  it('imports a user’s custom instructions as a hidden, collapsed message with one text part per field', async () => {
     expect(
       await one(
         raw(
@@ -172,7 +172,7 @@ describe('importing ChatGPT message content', () => {
       parts: [part],
     })
   })
-  it('keeps the images that a tool returned', async () => {
+  it('does not collapse a tool’s message when the message contains an image', async () => {
     const message = await one(
       raw(
         'm',
@@ -182,7 +182,7 @@ describe('importing ChatGPT message content', () => {
     )
     expect(message.folded).toBeUndefined()
   })
-  it('converts code addressed to a tool into a tool call, and a canvas document into an artifact', async () => {
+  it('converts code addressed to a tool into a tool call, and a canvas document into an “artifact” part with its text', async () => {
     expect(await one(raw('m', { content_type: 'code', language: 'json', text: '{"q":1}' }, { recipient: 'web' }))).toMatchObject({
       folded: true,
       parts: [{ type: 'tool-call', name: 'web', input: '{"q":1}' }],
@@ -201,11 +201,11 @@ describe('importing ChatGPT message content', () => {
       ).parts,
     ).toEqual([{ type: 'artifact', id: 'd1', kind: 'code/python', title: 'Plan', language: 'python', text: 'x = 1', raw: body }])
   })
-  it('keeps content of an unknown type unchanged, as an unknown part', async () => {
+  it('stores content of an unrecognized type unchanged in a message part of type “unknown”', async () => {
     const content = { content_type: 'smell_o_vision', notes: ['oak'] }
     expect((await one(raw('m', content))).parts).toEqual([{ type: 'unknown', kind: 'smell_o_vision', raw: content }])
   })
-  it('attaches citations to the text, or keeps them as metadata when there is no text', async () => {
+  it('attaches citations to a message’s text part, or stores the citations as message metadata when the text is empty', async () => {
     const metadata = { citations: [{ start_ix: 0 }], content_references: [{ type: 'webpage' }] }
     expect((await one(raw('m', { content_type: 'text', parts: ['x'] }, { metadata }))).parts).toEqual([
       { type: 'text', text: 'x', citations: [{ start_ix: 0 }, { type: 'webpage' }] },

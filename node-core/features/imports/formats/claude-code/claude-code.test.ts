@@ -77,7 +77,7 @@ describe('importing Claude Code sessions', () => {
     })
   })
 
-  it('keeps user text that accompanies a tool result as a user message', async () => {
+  it('imports user text as a separate user message when the text shares a JSONL line with a tool result', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', call('t1', 'Edit', {})),
@@ -92,7 +92,7 @@ describe('importing Claude Code sessions', () => {
     expect(conversation.messages[2]?.parts).toEqual([{ type: 'text', text: 'Try another way' }])
   })
 
-  it('keeps a result without a matching call as a collapsed tool message', async () => {
+  it('imports a tool result as a collapsed tool message when no tool call matches the result', async () => {
     const { conversation } = await readOne(user('u1', null, 'Go'), user('r1', 'u1', [result('gone', [makeMessage('done')])]))
     expect(conversation.messages[1]).toMatchObject({
       role: 'tool',
@@ -102,7 +102,7 @@ describe('importing Claude Code sessions', () => {
     })
   })
 
-  it('keeps the branch that the user abandoned by rewinding', async () => {
+  it('imports an abandoned prompt as an inactive branch when the user rewound the session', async () => {
     const { conversation } = await readOne(
       user('u1', null, 'Go'),
       answer('a1', 'u1', 'm1', makeMessage('Left')),
@@ -138,7 +138,7 @@ describe('importing Claude Code sessions', () => {
     ])
   })
 
-  it('stores images from messages and results as files, without their encoded text', async () => {
+  it('stores base64 images from prompts and tool results as files, and leaves the base64 text out of the conversation', async () => {
     const data = Buffer.from('picture').toString('base64')
     const image = { type: 'image', source: { type: 'base64', media_type: 'image/png', data } }
     const { conversation, attached } = await readOne(
@@ -153,7 +153,7 @@ describe('importing Claude Code sessions', () => {
     expect(JSON.stringify(conversation)).not.toContain(data)
   })
 
-  it('prefers a custom title, then the latest AI title, then the agent name, then the summary', async () => {
+  it('takes the title from a custom title if present, else the latest AI title, else the agent name, else the summary', async () => {
     const lines = [user('u1', null, 'Go'), answer('a1', 'u1', 'm1', makeMessage('Yes'))]
     const summary = { type: 'summary', summary: 'Summed up', leafUuid: 'a1' }
     const agent = { type: 'agent-name', agentName: 'Named', sessionId: id }
@@ -198,7 +198,7 @@ describe('importing Claude Code sessions', () => {
     expect(read.unreadable).toEqual([])
   })
 
-  it('attaches subagent conversations below the tool calls that started them, collapsed and outside the main branch', async () => {
+  it('nests a subagent’s messages, collapsed and off the main branch, under the answer that started the subagent', async () => {
     const agentLine = (uuid: string, parent: string | null, type: 'user' | 'assistant', text: string, agentId: string) =>
       type === 'user'
         ? user(uuid, parent, text, { isSidechain: true, agentId })
@@ -271,7 +271,7 @@ describe('importing Claude Code sessions', () => {
     expect(inline.conversation.messages.find(({ id }) => id === 's1')).toMatchObject({ parent: 'a1', folded: true })
   })
 
-  it('keeps lines of an unknown type and the text of a truncated line in the conversation’s extra data', async () => {
+  it('stores JSONL lines that are truncated or of an unknown type in the imported conversation’s metadata', async () => {
     const snapshot = { type: 'file-history-snapshot', messageId: 'u1', snapshot: { trackedFileBackups: {} } }
     const { conversation, unreadable } = await readOne(
       snapshot,
@@ -303,13 +303,13 @@ describe('importing Claude Code sessions', () => {
     ])
   })
 
-  it('drops duplicated lines, but keeps different lines that share an id', async () => {
+  it('imports identical JSONL lines once, but imports both lines when they share an id and differ in content', async () => {
     const first = user('u1', null, 'Go')
     const { conversation } = await readOne(first, first, user('u1', null, 'Something else'))
     expect(conversation.messages.map(({ id }) => id)).toEqual(['u1', 'u1#2'])
   })
 
-  it('detects the format even when the first line is longer than the prefix that detection reads', async () => {
+  it('recognizes and imports a session file even when its first line is 250,000 characters long', async () => {
     const { uuid, ...first } = {
       parentUuid: null,
       sessionId: id,
@@ -322,7 +322,7 @@ describe('importing Claude Code sessions', () => {
     expect((await readAll(claudeCode, source)).conversations[0]?.messages).toHaveLength(1)
   })
 
-  it('imports the claude-code-log sample sessions without errors, including one with malformed lines', async () => {
+  it('imports the claude-code-log project’s sample sessions without errors, including a session with malformed lines', async () => {
     const read = async (name: string) => {
       const file = readFileSync(new URL(`../../../../../tests/fixtures/claude-code-log/${name}.jsonl`, import.meta.url))
       const {

@@ -99,10 +99,10 @@ describe('importing Claude messages', () => {
       },
     })
   })
-  it('reads the plain text field of old exports', async () => {
+  it('imports the plain “text” field when a message has no content blocks, as in old exports', async () => {
     expect((await one({ ...message('m', []), text: 'plain', sender: 'human' })).parts).toEqual([{ type: 'text', text: 'plain' }])
   })
-  it('imports a PDF attachment with its extracted text, and an image that the export only names without content', async () => {
+  it('imports a PDF attachment with its extracted text, and an image missing from the export as a name without a file', async () => {
     const found = await one(
       message('m', [{ type: 'text', text: 'see' }], {
         sender: 'human',
@@ -121,7 +121,7 @@ describe('importing Claude messages', () => {
       micros: { time: 901 },
     })
   })
-  it('applies each update to an artifact, and keeps every version', async () => {
+  it('imports each edit of a Claude artifact (a generated document) as a new version with the full updated text', async () => {
     const call = (input: Raw) => ({ type: 'tool_use', id: 't', name: 'artifacts', input: { id: 'art', ...input } })
     const found = (
       await read(
@@ -164,7 +164,7 @@ describe('importing Claude conversations', () => {
   const text = [{ type: 'text', text: 'x' }]
   const parents = async (raw: Raw) =>
     (await read(raw)).conversations[0]?.messages.map(({ id, parent }) => `${parent ?? ''}>${id}`)
-  it('keeps branches when messages have parent ids', async () => {
+  it('imports two messages as alternative branches when both have the same parent id', async () => {
     expect(
       await parents(
         conversation([
@@ -184,7 +184,7 @@ describe('importing Claude conversations', () => {
     const { chat_messages, ...old } = conversation([message('a', text), message('b', text)])
     expect(await parents({ ...old, messages: chat_messages })).toEqual(['>a', 'a>b'])
   })
-  it('imports a conversation’s title, dates, model, star and project, and keeps unknown fields as extra data', async () => {
+  it('imports a conversation’s title, dates, model, star and project, and copies unrecognized fields to its metadata', async () => {
     const { conversations } = await readAll(
       claude,
       sourceOf({
@@ -237,8 +237,8 @@ describe('importing Claude conversations', () => {
   })
 })
 
-describe('importing the other files of a Claude export', () => {
-  it('reads projects and memories as documents', async () => {
+describe('importing a Claude export’s files other than conversations.json', () => {
+  it('imports projects.json and memories.json as documents, not as conversations', async () => {
     const { conversations, documents } = await readAll(
       claude,
       sourceOf({
@@ -295,7 +295,7 @@ describe('importing the other files of a Claude export', () => {
     ])
     expect(documents.every(({ messages }) => messages.every(({ folded }) => folded === undefined))).toBe(true)
   })
-  it('reads design chats as conversations', async () => {
+  it('imports a file in design_chats/ as a conversation with its attachments, reasoning and tool calls', async () => {
     const source = sourceOf({
       'design_chats/d.json': {
         uuid: 'd',

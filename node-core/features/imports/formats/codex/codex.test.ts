@@ -28,7 +28,7 @@ async function readOne(files: Record<string, unknown>) {
 }
 
 describe('importing Codex sessions', () => {
-  it('attaches reasoning, tool calls and tool results to the answer that they belong to', async () => {
+  it('merges an answer’s reasoning, tool calls, tool results and text into one assistant message', async () => {
     const { conversation } = await readOne({
       [file]: jsonl(
         meta,

@@ -13,7 +13,7 @@ const newest = [
 const read = async (...rows: string[]) => await readAll(copilot, sourceOf({ 'copilot.csv': csv(...rows) }))
 
 describe('importing a Copilot CSV export', () => {
-  it('imports a newest-first CSV oldest message first, even when two rows have the same timestamp', async () => {
+  it('orders messages oldest first when the CSV lists them newest first, even if two rows have the same timestamp', async () => {
     const { conversations } = await read(...newest)
     const trip = conversations.find(({ title }) => title === 'Trip')
     expect(trip).toMatchObject({
@@ -29,7 +29,7 @@ describe('importing a Copilot CSV export', () => {
     expect(conversations).toHaveLength(2)
   })
 
-  it('gives messages the same ids when a later export has newer rows or lacks the oldest ones', async () => {
+  it('gives messages the same ids when a later export adds newer rows or lacks the oldest rows', async () => {
     const repeated = ['Trip,2025-06-15T10:00:03,AI,Same', 'Trip,2025-06-15T10:00:03,AI,Same', ...newest.slice(2)]
     const ids = async (...rows: string[]) =>
       (await read(...rows)).conversations.find(({ title }) => title === 'Trip')?.messages.map(({ id }) => id) ?? []
@@ -39,7 +39,7 @@ describe('importing a Copilot CSV export', () => {
     expect(await ids(...repeated.slice(0, 3))).toEqual(before.slice(1))
   })
 
-  it('reads an oldest-first file with the columns CreatedAt, MessageContent, Author and ChatName in its original order', async () => {
+  it('imports rows in file order when the CSV is oldest first and uses alternative column names such as ChatName', async () => {
     const other =
       'CreatedAt,MessageContent,Author,ChatName\n6/15/2025 10:00:01 +00:00,Hi,user,Trip\n6/15/2025 10:00:03 +00:00,Hello,Microsoft Copilot,Trip\n'
     const {

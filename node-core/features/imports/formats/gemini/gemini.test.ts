@@ -28,7 +28,7 @@ const shown = ({ conversations }: Awaited<ReturnType<typeof read>>) =>
   )
 
 describe('Gemini conversations grouped from activity records', () => {
-  it('are split at a gap of over 30 minutes, marked as inferred, and keep their messages in time order', async () => {
+  it('are split when two records are over 30 minutes apart, and list their messages in time order', async () => {
     const found = await read(record(0, 'one'), record(29, 'two'), record(60, 'three'))
     expect(shown(found)).toEqual(['u:three a:answer to three', 'u:one a:answer to one u:two a:answer to two'])
     expect(found.conversations[1]).toMatchObject({
@@ -43,7 +43,7 @@ describe('Gemini conversations grouped from activity records', () => {
       ...(found.conversations[1]?.messages ?? []).slice(0, 3).map(({ id }) => id),
     ])
   })
-  it('keep their identifier and earlier messages when a later export adds records', async () => {
+  it('have the same id and the same earlier messages when a later export adds records', async () => {
     const before = await read(record(0, 'one'), record(10, 'two'))
     const after = await read(record(0, 'one'), record(10, 'two'), record(20, 'three'), record(500, 'four'))
     const grown = after.conversations.find(({ key }) => key === before.conversations[0]?.key)
@@ -92,7 +92,7 @@ describe('Gemini conversations grouped from activity records', () => {
 })
 
 describe('Gemini activity records', () => {
-  it('that are not conversation turns are skipped', async () => {
+  it('are skipped when they are not chat turns, such as “Gave feedback” or “Used Gemini Apps”', async () => {
     const other = [
       'Gave feedback: Good response',
       'Used Gemini Apps',
@@ -107,7 +107,7 @@ describe('Gemini activity records', () => {
     )
     expect(shown(found)).toEqual(['u:real a:answer to real'])
   })
-  it('without an answer are imported as a user message alone', async () => {
+  it('are imported as a lone user message when they have no answer', async () => {
     expect(shown(await read(record(0, 'nobody there', { safeHtmlItem: undefined })))).toEqual(['u:nobody there'])
   })
   it('are imported with their citations, attachments and unknown fields', async () => {
@@ -146,7 +146,7 @@ describe('Gemini activity records', () => {
       },
     ])
   })
-  it('with the answer in a plain text field instead of HTML are imported with that text unchanged', async () => {
+  it('are imported with the answer’s text unchanged when the answer is plain text instead of HTML', async () => {
     const found = await read(record(0, 'q', { safeHtmlItem: undefined, text: 'a < b' }))
     expect(found.conversations[0]?.messages[1]?.parts[0]).toMatchObject({ type: 'text', text: expect.stringContaining('a < b') })
   })
@@ -160,7 +160,7 @@ describe('a Gemini export in HTML', () => {
       'Takeout/Meine Aktivitäten/Gemini-Apps/MeineAktivitäten.html': `<html><head><style>${'p{} '.repeat(30_000)}</style></head><body>${cells.join('')}</body></html>`,
       'Takeout/Meine Aktivitäten/Gemini-Apps/foto.png': new Uint8Array(2),
     })
-  it('is parsed when written in German, including its dates, attachments and multi-line prompts', async () => {
+  it('is imported with its dates, attachments and multi-line prompts when written in German', async () => {
     const source = page(
       cell(
         'Eingegebener Prompt: Zweite &amp; letzte<br>Frage<br>1 Datei angehängt.<br>- <a href="foto.png">foto.png</a><br>15.03.2026, 18:05:00 MEZ<br><p>Ja<br>klar</p><div>Ende</div>',
@@ -178,7 +178,7 @@ describe('a Gemini export in HTML', () => {
       { role: 'assistant', parts: [{ text: expect.stringMatching(/^Ja\s+klar\s+Ende$/) }] },
     ])
   })
-  it('yields its turns oldest first even when their timestamps cannot be parsed', async () => {
+  it('is imported oldest turn first even when the timestamps cannot be parsed', async () => {
     const found = await readAll(
       gemini,
       page(cell('Prompted two<br>gestern<br><p>b</p>'), cell('Prompted one<br>vorgestern<br><p>a</p>')),
@@ -193,7 +193,7 @@ describe('a Gemini export in HTML', () => {
   })
 })
 
-describe('readTitle', () => {
+describe('parsing the title of a Gemini activity record', () => {
   it.each([
     ['Prompted what now', 'what now'],
     ['Prompted\u00a0what', 'what'],
@@ -217,7 +217,7 @@ describe('readTitle', () => {
   })
 })
 
-describe('parseActivityTime', () => {
+describe('parsing the timestamp of a Gemini activity record', () => {
   const utc = (text: string) => Date.parse(text)
   it.each([
     ['Jan 15, 2024, 12:33:45\u202fPM UTC', '2024-01-15T12:33:45Z'],

@@ -34,7 +34,7 @@ const backend = (responses: unknown[], head: object = {}) => ({
 })
 
 describe('importing a Grok export', () => {
-  it('maps the senders “human”, “ASSISTANT” and “grok-3” to roles, and reads branches, reasoning, citations and files', async () => {
+  it('imports a conversation’s messages with their roles, branches, reasoning, citations and attached files', async () => {
     const {
       conversations: [conversation],
       attached,
@@ -80,7 +80,7 @@ describe('importing a Grok export', () => {
     expect(attached).toEqual([`x/prod-mc-asset-server/${asset}/content`, `x/prod-mc-asset-server/${asset}/content`])
   })
 
-  it('links messages in sequence when an old export has no parent ids, and continues after an invalid entry', async () => {
+  it('links messages in file order when an old export has no parent ids, and lists an entry with no id as unreadable', async () => {
     const whole = {
       conversations: [
         { conversation: { title: 'No id' } },
