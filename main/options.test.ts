@@ -37,7 +37,7 @@ it('throws a RangeError for an invalid --port (65536, -1, x) or an empty --data'
   expect(() => optionsOf(['--data'], folder)).toThrow(RangeError)
 })
 
-it('resolves file arguments to absolute paths, and keeps vivim:// links unchanged', () => {
+it('resolves command-line file arguments to absolute paths, and passes vivim:// link arguments on unchanged', () => {
   const args = ['--data', 'notes', '--lang=de', 'export.zip', 'vivim://open/x', resolve('/tmp/b.json'), '--hidden']
   expect(parseLaunchRequest(args, folder)).toEqual({
     data: resolve('/home/person/notes'),
@@ -81,7 +81,7 @@ it('does not treat flags, web URLs or overlong arguments as files to open, and t
   ).toHaveLength(200)
 })
 
-it('parses the command line sent by a second app instance, and opens no files when that data is malformed', () => {
+it('parses the command line forwarded by a second app instance, and opens no files when the forwarded data is malformed', () => {
   const args = ['--data', 'notes', '--hidden', 'export.zip']
   expect(parseSecondInstance({ args, folder })).toEqual(parseLaunchRequest(args, folder))
   for (const data of [undefined, null, {}, { args: 'x', folder }, { args: [1], folder }, { args }])
@@ -105,7 +105,7 @@ it('relaunches with the same options, and reopens only the files and links that 
   expect(parseLaunchRequest(relaunchArguments(before, [{ files: [], links: [], show: 'nothing' }]), folder).show).toBe('nothing')
 })
 
-it('queues opened files and links until the app handles them', () => {
+it('queues requests to open files or links until a handler is registered, then delivers the requests in order', () => {
   const handover = createLaunchQueue()
   const one: LaunchRequest = { files: ['/a'], links: [], show: 'library' }
   const two: LaunchRequest = { files: [], links: ['vivim://x'], show: 'library' }

@@ -33,7 +33,7 @@ it('throws and leaves a file’s old content in place when its replacement canno
   expect(readFileSync(path, 'utf8')).toBe('old')
 })
 
-it('does not throw when the window state and preferences cannot be saved', () => {
+it('does not throw when window positions or settings are saved to a path that cannot be written', () => {
   writeWindows(nowhere, { zoom: 1, windows: [defaultWindowState] })
   expect(readWindows(nowhere).zoom).toBe(0)
   const choices = createComputerSettings(nowhere)
@@ -51,7 +51,7 @@ it('stores a secret in the keychain even when the file that lists the secrets’
   expect(await server.answer({ do: 'delete', entry: 'device:a' })).toEqual({})
 })
 
-it('retries a rename while Windows reports the file as open', () => {
+it('retries a file rename that fails with EBUSY on Windows until the rename succeeds', () => {
   let attempts = 0
   const attempt = () => {
     if (++attempts < 3) throw Object.assign(new Error('open'), { code: 'EBUSY' })

@@ -37,7 +37,7 @@ describe('the global keyboard shortcut', () => {
     return { shortcut, pressed: () => count }
   }
 
-  it('is off by default, runs its action once keys are chosen, and is registered again after an app restart', () => {
+  it('is off by default, and runs its action once the user has chosen a key combination', () => {
     const first = system()
     const { shortcut, pressed } = make(first)
     expect(shortcut.state()).toEqual({ keys: null, is: 'off' })
@@ -60,7 +60,7 @@ describe('the global keyboard shortcut', () => {
     expect(given.held.size).toBe(0)
   })
 
-  it('gets the status “taken” when the system refuses to register it, and “wayland” when a Wayland desktop cannot support it', () => {
+  it('gets the status “taken” when the system refuses the key combination, and “wayland” on an unsupported Wayland desktop', () => {
     expect(make(system('Alt+Shift+V')).shortcut.choose('Alt+Shift+V').is).toBe('taken')
     expect(make(system(), true).shortcut.choose('Alt+Shift+V').is).toBe('wayland')
     expect(make(system()).shortcut.choose('Alt+F24').is).toBe('taken')

@@ -37,7 +37,7 @@ it('records the names of secrets stored in the keychain, and preloads those secr
   expect(await createKeychainProxy(async () => keychain, openEntryNames(file, '/other')).held()).toEqual([])
 })
 
-it('preloads no secrets when the keychain fails to open, and answers later requests with the keychain’s error', async () => {
+it('preloads no secrets when the keychain fails to open, and answers later requests for a secret with the same error', async () => {
   const file = newFile()
   openEntryNames(file, '').add('device:a')
   let locked = true

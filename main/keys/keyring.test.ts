@@ -109,7 +109,7 @@ it('unlocks the app’s windows only with the right passphrase, even while the n
   expect(keyring.locks.state.is).toBe('open')
 })
 
-it('refuses to unlock the app’s windows without the passphrase when the node process has failed to start', async () => {
+it('refuses to unlock the app’s windows without a passphrase, even when the node process has failed to start', async () => {
   const { keyring, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -121,7 +121,7 @@ it('refuses to unlock the app’s windows without the passphrase when the node p
   expect(keyring.locks.state.is).toBe('windows')
 })
 
-it('restarts the node process only for the right passphrase once repeated crashes have ended its automatic restarts', async () => {
+it('restarts the node process only when the right passphrase is entered, after repeated crashes ended automatic restarts', async () => {
   const { keyring, nodes, last, timers, typed, unlock } = await stage()
   await typed()
   keyring.locks.lockWindows()
@@ -140,7 +140,7 @@ it('restarts the node process only for the right passphrase once repeated crashe
   expect(nodes.length).toBe(started + 1)
 })
 
-it('unlocks a fully locked app and starts the node process only after system authentication succeeds', async () => {
+it('unlocks a fully locked app (node process stopped) only after authentication by the operating system succeeds', async () => {
   const answers: (Error | undefined)[] = []
   let asked = 0
   const { keyring, nodes, last, ready, unlock, handlers } = await stage(async () => {
@@ -180,7 +180,7 @@ it('rejects an unlock with “conflict” when the app is locked again while sys
 
 const phrase = () => new TextEncoder().encode('all my words')
 
-it('shows the recovery phrase after the passphrase is entered, and hides it when the app locks', async () => {
+it('shows the recovery phrase after the right passphrase is entered, and hides the phrase when the app locks', async () => {
   const asked: string[] = []
   const { keyring, typed, show, shown, answer, unlock } = await stage(async (why) => void asked.push(why))
   await typed()
@@ -234,7 +234,7 @@ it('refuses to show the recovery phrase when system authentication fails or the 
   await expect(show()).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('makes callers wait for the node’s address while an account is being restored', async () => {
+it('leaves a request for the node’s HTTP address unanswered while an account is being restored', async () => {
   const { keyring, last, ready, handlers, answer } = await stage()
   await ready('os')
   const inProgress = handlers['restore.begin']({ phrase: 'all my words', from: 'words' }, { sender: {} as Electron.WebContents })

@@ -26,7 +26,7 @@ function stage(held: StartKeys['held'] = []) {
 }
 const inFile = { type: 'keys-place', place: { backend: 'file', name: 'passphrase file' } } as const
 
-it('zeroes the secrets once the node has started, and does not pass the recovery phrase to the next node start', async () => {
+it('zeroes the passphrase, recovery phrase and key buffers passed to the node process once that process has started', async () => {
   const secret = Uint8Array.of(1, 2, 3)
   const { keys, answer } = stage([{ entry: 'device:a', secret }])
   keys.recover('all my words', 'long enough')
@@ -42,7 +42,7 @@ it('zeroes the secrets once the node has started, and does not pass the recovery
   expect(keys.recovering).toBe(false)
 })
 
-it('does not reuse a passphrase at the next node start after the node rejected it or forget() was called', async () => {
+it('passes no passphrase to the next node process after the passphrase was rejected as wrong or erased from memory', async () => {
   const { keys, answer } = stage()
   keys.give('wrong')
   await keys.gather()
@@ -57,7 +57,7 @@ it('does not reuse a passphrase at the next node start after the node rejected i
   expect((await keys.gather()).keys).toEqual({ held: [] })
 })
 
-it('remembers a new passphrase only when the passphrase change succeeded', async () => {
+it('starts the next node process with the new passphrase after a successful change, and with the old after a failed change', async () => {
   const { keys, output, answer } = stage()
   keys.give('the old one')
   await keys.gather()
@@ -94,7 +94,7 @@ it('rejects a passphrase check with “unavailable” when the node process is n
   await expect(asked).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-it('tells the node to lock when it issues a new session token while the app’s windows are locked', () => {
+it('sends the node a “lock” message when a new session token arrives while the app’s windows are locked', () => {
   const { keys, output, answer, lock } = stage()
   keys.onMessage({ type: 'session', token: 't', expiresAt: 1 }, answer)
   expect(output).toEqual([])

@@ -46,7 +46,7 @@ it('does not lock the app when the user declines to interrupt the node’s runni
   expect([locks.state.is, done]).toEqual(['open', []])
 })
 
-it('finishes locking (stops the node, erases the keys) before restarting the node when the user unlocks too early', async () => {
+it('waits for a lock in progress (node stopped, keys erased) to finish before restarting the node when the user unlocks', async () => {
   const { locks, done, end } = stage()
   locks.lockWindows()
   const locked = locks.lockEverything()
@@ -60,7 +60,7 @@ it('finishes locking (stops the node, erases the keys) before restarting the nod
   expect(done.slice(4)).toEqual(['forget', 'start'])
 })
 
-it('locks and unlocks the app’s windows with the system’s screen lock, and locks them after the idle timeout', () => {
+it('locks the app’s windows when the system’s screen locks, or when the user has been idle for the configured time', () => {
   const { locks } = stage()
   let settings: LockSettings = { idleMinutes: 5, withSystem: true }
   const received = new Map<string, () => void>()
@@ -110,7 +110,7 @@ it('locks and unlocks the app’s windows with the system’s screen lock, and l
   expect(locks.state.is).toBe('open')
 })
 
-it('stays locked across an app restart after a manual or idle lock, unless startup asks for a passphrase anyway', async () => {
+it('starts the app locked if the last run ended in a manual or idle lock, unless startup asks for a passphrase anyway', async () => {
   const folder = testFolder()
   const begin = (asked = false) => {
     const { locks } = stage()

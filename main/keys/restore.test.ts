@@ -76,7 +76,7 @@ const half = { type: 'restoring', done: 1, total: 2 } as const
 const opening = { type: 'restoring', done: 0, total: 0 } as const
 const damaged = { is: 'failed', code: 'storage-corrupt', text: '' } as const
 
-it('checks the recovery phrase, asks for a backup file, then restarts the node process to restore that backup', async () => {
+it('restores a backup by checking the recovery phrase, asking for the backup file and then restarting the node process', async () => {
   const { restore, did, begin, started, say, become } = stage()
   await started()
   expect(did).toEqual(['check-phrase', 'choose file', `next: ${words} /media/usb/a.backup`, 'restart'])
@@ -127,7 +127,7 @@ it('fails a backup restore with “phrase-mismatch” for a wrong recovery phras
   expect(restore.state).toEqual({ is: 'not-restored', code: 'backup-damaged', text: 'It breaks off.' })
 })
 
-it('stays on the corrupt-database screen when a backup restore started from it fails on an invalid recovery phrase', async () => {
+it('keeps showing the “database is damaged” screen while a backup restore fails on an invalid recovery phrase', async () => {
   const { restore, did, begin, show, say, become } = stage()
   show(damaged)
   const wrong = begin('file')
@@ -149,7 +149,7 @@ it('shows no error after the user cancels a backup restore', async () => {
   expect(restore.state).toBeUndefined()
 })
 
-it('fails a backup restore with “unavailable” when the node process restarts before finishing it', async () => {
+it('fails a backup restore with “unavailable” when the node process restarts in the middle of the restore', async () => {
   const { restore, did, begin, started, become } = stage()
   await started()
   become({ state: 'starting' })

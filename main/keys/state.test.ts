@@ -18,7 +18,7 @@ it('returns the app state “open” when the node process is ready, and “open
   expect(stateOf({ ...facts, node: { state: 'starting' } })).toEqual({ is: 'opening' })
 })
 
-it('returns the app state “locked” when only the windows are locked, and “closed” after a full lock', () => {
+it('returns the app state “locked” when only the windows are locked, and “closed” when locking also stopped the node', () => {
   expect(stateOf({ ...facts, lock: { is: 'windows', by: 'idle' }, how: 'touch' })).toEqual({
     is: 'locked',
     by: 'idle',
@@ -48,7 +48,7 @@ it('maps each node start error (no keychain, locked keychain, lost keys, wrong p
   expect(stateOf({ ...facts, node: failed('store-too-new') })).toMatchObject({ is: 'failed', code: 'store-too-new' })
 })
 
-it('classifies a keychain error by its message as no keychain, locked, no response or a KWallet problem', () => {
+it('classifies a keychain error as “none” (no keychain), “locked” or “silent” (no response) from the error’s message', () => {
   const because = (message: string) =>
     classifyKeychainError(new VivimError('keychain-unavailable', undefined, { cause: new Error(message) }))
   expect(because('Platform failure: DBus error: The name org.freedesktop.secrets was not provided by any .service files')).toBe(

@@ -13,14 +13,14 @@ import { createComputerSettings } from './settings.ts'
 
 const folder = fileFolder()
 
-describe('after the last window closes', () => {
-  it('keeps the app running by default if it has a tray icon or runs on macOS, and otherwise asks whether to quit', () => {
+describe('closing the last window', () => {
+  it('leaves the app running by default when there is a tray icon or on macOS, and otherwise asks whether to quit', () => {
     const linux = { platform: 'linux', ordinary: true, whenClosed: 'auto' } as const
     expect(afterLastWindow({ ...linux, tray: true })).toBe('stay')
     expect(afterLastWindow({ ...linux, tray: false })).toBe('ask')
     expect(afterLastWindow({ ...linux, platform: 'darwin', tray: false })).toBe('stay')
   })
-  it('keeps the app running or quits according to the user’s saved setting, on every platform', () => {
+  it('leaves the app running when the user’s setting is “stay”, and quits when the setting is “quit”, on every platform', () => {
     for (const whenClosed of ['stay', 'quit'] as const)
       for (const tray of [true, false])
         for (const platform of ['linux', 'win32', 'darwin'] as const)
@@ -28,7 +28,7 @@ describe('after the last window closes', () => {
   })
 })
 
-it('keeps the app running when its last open window was the quick capture popup, even with “quit on close” set', () => {
+it('keeps the app running when the last window to close is the quick capture popup, even with “quit on close” set', () => {
   for (const whenClosed of ['auto', 'stay', 'quit'] as const)
     expect(afterLastWindow({ platform: 'linux', tray: false, ordinary: false, whenClosed })).toBe('stay')
 })
@@ -57,7 +57,7 @@ it('asks for confirmation on every quit that would lose work, and quits only whe
   }
 })
 
-describe('starting at system login', () => {
+describe('enabling start at login for a portable Windows build', () => {
   const items = () => {
     const asked: object[] = []
     const take = (given: object) => void asked.push(given)
@@ -70,7 +70,7 @@ describe('starting at system login', () => {
       setLoginItemSettings: take,
     }
   }
-  it('registers a portable app’s original executable instead of its running copy', () => {
+  it('registers the path of the original .exe file as the login item, with the --hidden flag', () => {
     const own = items()
     const login = systemLogin(own, [], 'D:\\VIVIM.exe')
     login.set(true)
@@ -86,7 +86,7 @@ describe('starting at system login', () => {
 })
 
 describe('the user’s startup and close settings', () => {
-  it('persist across a restart, and an invalid saved value falls back to its default without resetting the others', () => {
+  it('are loaded from disk after a restart, with only an invalid saved value replaced by its default', () => {
     const path = join(folder, 'computer.json')
     const choices = createComputerSettings(path)
     expect(choices.now).toEqual({
@@ -133,7 +133,7 @@ function argumentsOf(entry: string): string[] {
 }
 
 describe('the Linux autostart .desktop file', () => {
-  it('quotes any program and arguments so that they parse back unchanged', () => {
+  it('quotes a command that contains special characters so that the program and its arguments parse back unchanged', () => {
     const sign = fc.constantFrom('\\', '"', '`', '$', '%', ' ', '\n', '\r', '\t', 'n', 's', 'é', '=', ';', '#', '💾')
     fc.assert(
       fc.property(fc.array(fc.string({ unit: sign, maxLength: 12 }), { minLength: 1, maxLength: 4 }), (command) => {
@@ -144,7 +144,7 @@ describe('the Linux autostart .desktop file', () => {
     expect(argumentsOf(desktopEntry(odd))).toEqual(odd)
   })
 
-  it('is written when autostart is enabled, deleted when disabled, and read as off if the desktop disabled it', () => {
+  it('is written when the user enables autostart, and deleted when the user disables autostart', () => {
     const path = join(folder, 'autostart', 'vivim.desktop')
     const login = entryLogin(path, ['/opt/VIVIM/vivim'])
     expect(login.on).toBe(false)
@@ -160,7 +160,7 @@ describe('the Linux autostart .desktop file', () => {
   })
 })
 
-it('drops the APPIMAGE environment variable when the app’s executable is not inside that AppImage', () => {
+it('drops an inherited APPIMAGE environment variable when the app’s executable is outside the AppImage named there', () => {
   const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
   expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
   // From the terminal of an editor that is an AppImage.
@@ -168,7 +168,7 @@ it('drops the APPIMAGE environment variable when the app’s executable is not i
   expect(withoutForeignAppImage({ APPIMAGE: '/a' }, '/opt/VIVIM/vivim-desktop')).toEqual({})
 })
 
-it('relaunches an AppImage with its arguments after the app exits', async (test) => {
+it('launches an AppImage with the given arguments only after the process that requested the relaunch has exited', async (test) => {
   await requires(test, 'posix')
   const output = join(folder, 'said')
   const image = join(folder, 'VIVIM 1.AppImage')

@@ -19,7 +19,7 @@ describe('the node’s background work level', () => {
     [{ ...awake, asleep: true }, { ...usual, anyNetwork: true }, 'paused', true],
     [awake, { ...usual, paused: true }, 'normal', false],
   ] as const)(
-    'is “paused” while the computer sleeps, and “saving” by default on battery or a metered network (system %o, settings %o)',
+    'is “paused” during sleep, and “saving” by default on battery or a metered network (power state %o, settings %o)',
     (facts, wishes, level, sync) => {
       expect(workPolicyFor(facts, wishes)).toEqual({ type: 'work-policy', level, sync })
     },
@@ -64,8 +64,8 @@ function stage() {
 }
 const workPolicy = (level: 'normal' | 'saving' | 'paused', sync = true) => ({ type: 'work-policy', level, sync })
 
-describe('the node is notified', () => {
-  it('to pause background work when the computer sleeps, and to resume it when the computer wakes', async () => {
+describe('the desktop app', () => {
+  it('tells the node to pause background work when the computer sleeps, and to resume when the computer wakes', async () => {
     const { change, output } = stage()
     await settled()
     output()
@@ -75,7 +75,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('that the system woke from sleep, even when the system sent no wake event', async () => {
+  it('tells the node to resume background work when timers run again after sleep, even if no wake event arrived', async () => {
     const { change, output, tick } = stage()
     await settled()
     change('suspend')
@@ -86,7 +86,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('normal'), { type: 'look' }])
   })
 
-  it('to reduce background work on battery or a metered network, unless the user’s settings allow full speed', async () => {
+  it('tells the node to reduce background work on battery or a metered network, unless a setting allows full speed', async () => {
     const { change, output, tick, machine, choices, pacing } = stage()
     await settled()
     output()
@@ -117,7 +117,7 @@ describe('the node is notified', () => {
     expect(output()).toEqual([workPolicy('saving')])
   })
 
-  it('when the user pauses and resumes sync', async () => {
+  it('tells the node to stop syncing when the user pauses sync, and to sync again when the user resumes', async () => {
     const { output, pacing } = stage()
     await settled()
     output()

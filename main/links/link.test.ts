@@ -5,7 +5,7 @@ import { parseDeepLink, pathOf } from './link.ts'
 const conversation = 'a'.repeat(26)
 const unit = `${conversation}-${'b'.repeat(12)}a-0`
 
-it('maps vivim://extension/ID and vivim://share/ID to their import screens, and rejects them when the id is malformed', () => {
+it('maps vivim://extension/ID and vivim://share/ID links to import screens, and rejects a link with a malformed ID', () => {
   for (const [kind, id] of [
     ['extension', 'f'.repeat(64)],
     ['share', 'a'.repeat(26)],
@@ -62,11 +62,11 @@ describe('vivim:// deep links', () => {
     `vivim://search?q=a&x=${'-'.repeat(2000)}`,
     'vivim://__proto__',
     'vivim://search?__proto__=x&q=a',
-  ])('are rejected when invalid: %s', (text) => {
+  ])('are rejected when malformed or unsupported, as in the URL %s', (text) => {
     expect(parseDeepLink(text)).toBeUndefined()
   })
 
-  it('can only lead to the app’s own screens', () => {
+  it('are either rejected or mapped to a conversation, search or settings screen, for randomly generated link text', () => {
     const piece = fc.constantFrom(
       'vivim://',
       'open',

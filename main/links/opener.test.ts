@@ -6,7 +6,7 @@ import type { NodeState } from '../node/node-state.ts'
 import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
-it('starts one import per opened file, and a single import for a multi-part export', () => {
+it('groups opened files into one import per file, except that the files of a multi-part export share one import', () => {
   expect(groupPaths(['/a/x.zip', '/b/y.zip'])).toEqual([['/a/x.zip'], ['/b/y.zip']])
   expect(groupPaths(['/a/manifest-1.json', '/a/part-1.zip'])).toEqual([['/a/manifest-1.json', '/a/part-1.zip']])
   expect(groupPaths(['/manifest-x.json'])).toEqual([['/manifest-x.json']])
@@ -40,7 +40,7 @@ function stage() {
 }
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-it('passes opened file paths to the node once it is ready, and matches each reply to its request', async () => {
+it('gives each request to open a file its own reply when the node answers two requests in reverse order', async () => {
   const { open, output, ready, answer, subscribers, listeners } = stage()
   const one = open(['/a'])
   const two = open(['/b'])

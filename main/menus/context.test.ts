@@ -55,7 +55,7 @@ describe('the context menu', () => {
     expect(open({ isEditable: true, misspelledWord: 'teh', learns: false }).names).not.toContain('learn')
   })
 
-  it('offers to copy the selection or search the library for it', () => {
+  it('offers “Copy” and “Search the library for …” when text is selected', () => {
     const long = `night & day ${'x'.repeat(300)}`
     const { names, items, click } = open({ selectionText: `  ${long}` })
     expect(names).toEqual(['copy', 'separator', 'search'])
@@ -63,7 +63,7 @@ describe('the context menu', () => {
     expect(click('search')).toEqual({ do: 'search', words: long.slice(0, 200) })
   })
 
-  it('opens app links in a window, other links externally, and dangerous links not at all', () => {
+  it('offers to open an app link in a window and an https link externally, and is empty for a file: or javascript: link', () => {
     expect(open({ linkURL: 'app://vivim/c/1' }).names).toEqual(['open-window'])
     const { names, click } = open({ linkURL: 'https://example.org/' })
     expect(names).toEqual(['open-outside', 'copy-link'])

@@ -10,7 +10,7 @@ const template = (mac: boolean, enabled: readonly string[] = [], act: (id: strin
 const all = (items: readonly MenuItemConstructorOptions[]): MenuItemConstructorOptions[] =>
   items.flatMap((item) => [item, ...(Array.isArray(item.submenu) ? all(item.submenu) : [])])
 
-describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
+describe.each([true, false])('the application menu (on macOS: %s)', (mac) => {
   it('lists every command once, with a label and its shortcut', () => {
     const items = all(template(mac))
     for (const { id } of commandTable) {
@@ -34,7 +34,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
     expect(items.find(({ id }) => id === 'settings-backup')?.label).toBe('Backup && more')
   })
 
-  it('includes the system’s standard commands in the user’s language', () => {
+  it('includes standard items such as Undo, Copy and Quit, with Undo labelled in German when the language is German', () => {
     const german = all(template(mac, [], undefined, 'de'))
     const roles = german.flatMap(({ role }) => (role ? [role] : []))
     expect(roles).toEqual(
@@ -58,7 +58,7 @@ describe.each([true, false])('the application menu (Mac: %s)', (mac) => {
   })
 })
 
-it('no two commands have the same shortcut', () => {
+it('assigns no keyboard shortcut to more than one menu command, on macOS and on other platforms', () => {
   for (const mac of [true, false]) {
     const keys = commandTable.flatMap(
       (row: { id: CommandId; keys?: string; macKeys?: string }) => (mac && row.macKeys) || row.keys || [],

@@ -8,9 +8,9 @@ import ja from './ja.json' with { type: 'json' }
 
 const places = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort()
 
-describe('the desktop app’s messages', () => {
+describe('the desktop app’s UI strings', () => {
   it.each(Object.entries({ ar, de, es, ja }))(
-    'have a translation in %s for every English message, with the same placeholders as in English',
+    'have a translation in the language %s for every English string, with the same placeholders as in English',
     (_, catalogue) => {
       expect(Object.keys(catalogue).sort()).toEqual(Object.keys(en).sort())
       for (const [id, text] of Object.entries(en)) expect(places(Object(catalogue)[id])).toEqual(places(text))

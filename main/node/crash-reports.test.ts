@@ -15,7 +15,7 @@ const crash = {
   words: 'Error: EIO, /home/ada/x',
 } as const
 
-it('keeps the twenty most recent crash reports, newest first', () => {
+it('lists only the 20 most recent crash reports, newest first, after more than 20 have been written', () => {
   const folder = join(root, 'some')
   const reports = createCrashReports(folder, about)
   expect(reports.list()).toEqual([])

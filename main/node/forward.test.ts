@@ -22,8 +22,8 @@ afterAll(() => new Promise((resolve) => server.close(resolve)))
 
 const node = { address: async () => ({ origin, token: 'secret' }), refused: () => {} }
 
-describe('proxying the page’s API requests to the node', () => {
-  it('adds the session token and drops headers that the page may not set', async () => {
+describe('proxying a window’s API request to the node', () => {
+  it('adds the session token as the Authorization header, and drops request headers that are not on the allowlist', async () => {
     const headers = { 'content-type': 'application/json', 'range': 'bytes=0-1', 'x-other': '1', 'authorization': 'Bearer page' }
     const request = new Request('http://page/', { method: 'POST', body: '{"a":1}', headers })
     const answer = await forward(request, '/api/v1/search?q=a%20b', node, fetch)
@@ -59,7 +59,7 @@ describe('proxying the page’s API requests to the node', () => {
     expect(await answer.json()).toMatchObject({ code: 'store-locked', status: 503 })
   })
 
-  it('retries with a new session when the current session was ended by another client', async () => {
+  it('retries a GET request with a new session token when the node answers 401 to the current token', async () => {
     const refused: string[] = []
     const two = {
       address: async () => ({ origin, token: refused.length === 0 ? 'ended' : 'next' }),

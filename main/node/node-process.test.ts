@@ -91,7 +91,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('restarts only after the failed process has exited, when a start is requested before that', async () => {
+  it('is started again only after the failed process has exited, when a start is requested between the failure and the exit', async () => {
     const { node, child, children, ready } = stage()
     child(0).say({ type: 'failed', code: 'keychain-wrong-passphrase', text: '' })
     node.start()
@@ -102,7 +102,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('opened')
   })
 
-  it('may issue a session token while a lock request is pending, but callers get the one issued after the lock', async () => {
+  it('gives callers the session token issued after locking, not a token issued while the lock request was pending', async () => {
     const { node, child, ready, received } = stage()
     ready(0, 'one')
     node.post({ type: 'lock' })
@@ -115,7 +115,7 @@ describe('the node’s child process', () => {
     expect(received).toEqual(['ready', 'session', 'session', 'locked', 'session'])
   })
 
-  it('is asked once for a new session token when the current one is rejected, and callers wait for the new token', async () => {
+  it('is asked only once for a new session token when the current token is reported twice as rejected', async () => {
     const { node, child, ready } = stage()
     ready(0, 'one')
     node.refused('an older one')
@@ -128,7 +128,7 @@ describe('the node’s child process', () => {
     expect((await asked).token).toBe('two')
   })
 
-  it('receives its start options, and its address is available once it is ready', async () => {
+  it('receives its data folder in a “start” message, and gives waiting callers its URL and session token once ready', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     await settled()
@@ -139,7 +139,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('two')
   })
 
-  it('cannot set the session token with a malformed IPC message or before it is ready', async () => {
+  it('has its session token ignored when the token is sent before a valid “ready” message', async () => {
     const { node, child, ready } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'ready', origin: 'http://example.org:80' })
@@ -149,7 +149,7 @@ describe('the node’s child process', () => {
     expect((await asked).token).toBe('good')
   })
 
-  it('restarts with increasing delays after crashes, and waiting callers get the new address', async () => {
+  it('is restarted after 0.5, 1 and then 2 seconds when it crashes three times in a row', async () => {
     const { node, child, ready, timers, clock } = stage()
     ready(0, 'one')
     child(0).exit()
@@ -168,7 +168,7 @@ describe('the node’s child process', () => {
     expect(timers[3]?.milliseconds).toBe(500)
   })
 
-  it('is not restarted when the database is from a newer app version, and callers get that error', async () => {
+  it('is not restarted when the database is from a newer app version, and callers get “store-too-new”', async () => {
     const { node, child, timers } = stage()
     const asked = node.address(never)
     child(0).say({ type: 'failed', code: 'store-too-new', text: 'Update the app.' })
@@ -178,7 +178,7 @@ describe('the node’s child process', () => {
     expect(timers).toEqual([])
   })
 
-  it('is restarted when it failed because another process had the database open', async () => {
+  it('is restarted automatically after failing with “store-locked” (another process has the database open)', async () => {
     const { node, child, ready, timers } = stage()
     child(0).say({ type: 'failed', code: 'store-locked', text: '' })
     child(0).exit()
@@ -188,7 +188,7 @@ describe('the node’s child process', () => {
     expect((await node.address(never)).token).toBe('late')
   })
 
-  it('exits on a stop request, and is killed when it ignores the request', async () => {
+  it('is killed when it ignores a stop request until the timeout, but not when it exits in time', async () => {
     const calm = stage()
     const calmStop = calm.node.stop()
     expect(calm.child(0).received.at(-1)).toEqual({ type: 'stop' })
@@ -205,7 +205,7 @@ describe('the node’s child process', () => {
     expect(stuck.child(0).killed).toBe(true)
   })
 
-  it('fails pending requests for its address with “unavailable” when it is stopped before it is ready', async () => {
+  it('fails pending requests for its URL with “unavailable” when stopped before startup has finished', async () => {
     const { node, child } = stage()
     const gone = new AbortController()
     const cancelled = node.address(gone.signal)
@@ -218,7 +218,7 @@ describe('the node’s child process', () => {
     await expect(closing).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('produces a crash report with its last output when it crashes, and is not restarted after the fifth crash', async () => {
+  it('is no longer restarted automatically after five crashes in quick succession', async () => {
     const { node, child, ready, timers, crashes, clock, states } = stage()
     ready(0, 'one')
     clock.now += 1000
@@ -244,7 +244,7 @@ describe('the node’s child process', () => {
     expect(node.state.state).toBe('starting')
   })
 
-  it('is restarted after each of 20 crashes when they are a minute apart', () => {
+  it('is restarted after each of 20 crashes when the crashes are a minute apart', () => {
     const { node, child, ready, timers, clock } = stage()
     for (let n = 0; n < 20; n++) {
       ready(n, 'x')
@@ -255,7 +255,7 @@ describe('the node’s child process', () => {
     }
   })
 
-  it('enters the “failed” state when its start options cannot be read, and starts once a retry can read them', async () => {
+  it('enters the “failed” state when reading its start options throws, and starts when a later retry succeeds', async () => {
     let locked = true
     const { node, child, ready, timers, crashes } = stage(async () => {
       if (locked) throw new VivimError('storage-full')
@@ -273,7 +273,7 @@ describe('the node’s child process', () => {
     expect(node.state).toEqual({ state: 'ready' })
   })
 
-  it('restarts on request, and callers in the meantime wait for the new process', async () => {
+  it('is restarted once for two simultaneous restart requests, and waiting callers get the new process’s session token', async () => {
     const { node, child, ready, children, states, crashes } = stage()
     ready(0, 'one')
     const both = [node.restart(), node.restart()]

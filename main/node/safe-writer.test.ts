@@ -2,7 +2,7 @@ import { PassThrough, Writable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { createSafeWriter } from './safe-writer.ts'
 
-it('continues to read the node’s output after forwarding it to a closed terminal fails with EPIPE', async () => {
+it('keeps reading the node’s output after a write to a closed terminal fails with EPIPE', async () => {
   const closed = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' })
   const terminal = new Writable({ write: (_, __, done) => done(closed) })
   const source = new PassThrough({ encoding: 'utf8' })

@@ -23,7 +23,7 @@ function stage(platform: NodeJS.Platform) {
   return { app, badge, counts, windows }
 }
 
-it('shows the app icon’s badge as a number on macOS and Linux', () => {
+it('sets the app icon’s badge count to the given number on Linux, without marking any window', () => {
   const { badge, counts, windows } = stage('linux')
   badge(3)
   badge(0)
@@ -43,7 +43,7 @@ it('shows the badge on Windows as a dot on each window’s taskbar button, inclu
   expect(windows.map(({ marked }) => marked)).toEqual(['', ''])
 })
 
-it('draws the badge as a circle: opaque in the middle, transparent in the corners', () => {
+it('draws the taskbar badge as a circle: opaque in the middle, transparent in the corners', () => {
   const bitmap = dotBitmap(16)
   expect(bitmap).toHaveLength(16 * 16 * 4)
   const opacityAt = (x: number, y: number) => bitmap[(y * 16 + x) * 4 + 3]

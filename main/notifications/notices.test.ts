@@ -4,7 +4,7 @@ import { badgeCount, isBusy, type NodeSnapshot, noticesOf } from './notices.ts'
 const nothing: NodeSnapshot = { imports: [], waiting: [], pairing: false, nodes: [], backupFailed: null }
 const run = (id: string, state: string, conversations = 2) => ({ id, name: `${id}.zip`, state, conversations, format: 'chatgpt' })
 
-it('notifies once when an import finishes or fails, and combines imports that finish together into one notification', () => {
+it('shows one notification when an import finishes or fails, and one combined notification when two finish together', () => {
   const before: NodeSnapshot = { ...nothing, imports: [run('a', 'importing'), run('b', 'waiting'), run('old', 'done')] }
   expect(noticesOf(undefined, { ...nothing, imports: [run('old', 'done')] })).toEqual([])
   expect(noticesOf(before, before)).toEqual([])
@@ -29,13 +29,13 @@ it('shows no notification when a watched Claude Code session is imported automat
   expect(kindsOf({ ...run('download', 'done'), watched: true })).toEqual(['import-done'])
 })
 
-it('notifies once when a new device is waiting to be paired, even on the first status check after startup', () => {
+it('shows one notification when a new device is waiting to be paired, even on the first status check after startup', () => {
   const now: NodeSnapshot = { ...nothing, waiting: [{ pairing: 'p', name: 'phone' }], pairing: true }
   expect(noticesOf(undefined, now)).toMatchObject([{ kind: 'pairing', names: ['phone'], path: '/settings/devices' }])
   expect(noticesOf(now, now)).toEqual([])
 })
 
-it('notifies once when syncing with another node starts failing, and once for each new backup failure', () => {
+it('shows one notification when syncing with another node starts failing, and one for each new backup failure', () => {
   const fine: NodeSnapshot = { ...nothing, nodes: [{ id: 'n', url: 'https://n', trouble: false }] }
   const bad: NodeSnapshot = { ...fine, nodes: [{ id: 'n', url: 'https://n', trouble: true }], backupFailed: 5 }
   expect(noticesOf(fine, bad).map(({ kind }) => kind)).toEqual(['sync', 'backup'])

@@ -34,7 +34,7 @@ it('merges successive preference changes into one file, and rejects a change tha
   expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ language: 'de', theme: 'dark' })
 })
 
-it('rejects malformed preference values', () => {
+it('rejects a request to save preferences when the input is not a flat JSON object or exceeds the size limit', () => {
   const { input } = shellMethods['preferences.save']
   for (const other of [{ theme: 'light' }, 'no JSON', '[1]', '{"a":{"b":1}}', `{"a":"${'x'.repeat(2001)}"}`, undefined])
     expect(input.safeParse(other).success).toBe(false)
@@ -45,7 +45,7 @@ it('returns no preferences when the preferences file is damaged', () => {
   expect(createPreferences(path, () => undefined).handlers['preferences.load'](undefined, page)).toBe(null)
 })
 
-it('notifies listeners only when the saved UI language changes, and loads that language at the next start', () => {
+it('notifies language listeners when a different UI language is saved, but not when the same language is saved again', () => {
   const preferences = createPreferences(path, () => undefined)
   const received: (string | undefined)[] = []
   preferences.onLanguage(() => received.push(preferences.language))

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { fileNameOf } from './file-name.ts'
 
-it('turns any title into a file name that cannot escape the target folder', () => {
+it('turns any title into a non-empty file name without path separators, control characters or a leading dot', () => {
   expect(fileNameOf('A plan: night / train?')).toBe('A plan night train')
   expect(fileNameOf('../../etc/passwd')).toBe('etc passwd')
   expect(fileNameOf('con')).toBe('con_')

@@ -12,7 +12,7 @@ const some: Partial<ShellHandlers> = {
 // Every other method is refused before its handler would be called.
 const handlers = some as ShellHandlers
 
-it('accepts IPC calls only from the app’s own page, not from frames inside it', async () => {
+it('answers an IPC call with “forbidden” when the sender is an embedded frame or a page from another origin', async () => {
   expect(isTrustedSender(page)).toBe(true)
   for (const senderFrame of [
     { url: 'app://vivim/artifact.html', parent: {} },
@@ -25,7 +25,7 @@ it('accepts IPC calls only from the app’s own page, not from frames inside it'
   }
 })
 
-it('returns the result of a desktop method to the calling page', async () => {
+it('answers an IPC call from the app’s own page with the return value of the called method’s handler', async () => {
   expect(await dispatchShellCall(handlers, page, 'preferences.load', undefined)).toEqual({ value: null })
   expect(await dispatchShellCall(handlers, page, 'preferences.save', '{"theme":"dark"}')).toEqual({ value: undefined })
   expect(saved).toEqual(['{"theme":"dark"}'])
@@ -39,7 +39,7 @@ it('answers an IPC call with “not-found” for an unknown method, and with “
   expect(saved).toHaveLength(1)
 })
 
-it('reports errors to the page with predefined messages only, without internal details', async () => {
+it('answers an IPC call with “internal”, without the original error message, when the handler throws an unexpected error', async () => {
   const failing = (error: unknown): ShellHandlers => ({
     ...handlers,
     'preferences.load': () => {

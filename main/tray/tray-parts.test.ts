@@ -13,7 +13,7 @@ const calm: NodeView = { network: false, importing: false, trouble: false, nodes
 const facts: TrayFacts = { node: { state: 'ready' }, locked: false, paused: false, view: calm, titles: true }
 const failed: NodeState = { state: 'failed', error: new VivimError('store-locked'), again: true }
 
-describe('the tray summary', () => {
+describe('the system tray', () => {
   it.each([
     [{}, 'local', 'on'],
     [{ view: { ...calm, network: true } }, 'network', 'on'],
@@ -32,17 +32,17 @@ describe('the tray summary', () => {
     [{ node: failed }, 'failed', 'trouble'],
     [{ node: { state: 'given-up', ends: 5 } }, 'given-up', 'trouble'],
     [{ node: { state: 'stopped' } }, 'stopped', 'on'],
-  ] as const)('for the app state %o has the status line “%s” and the icon “%s”', (more, line, picture) => {
+  ] as const)('shows, for the app state %o, the status line “%s” and the icon “%s”', (more, line, picture) => {
     expect(trayState({ ...facts, ...more } as TrayFacts)).toMatchObject({ line, picture })
   })
 
-  it('shows no conversation titles while the app is locked, while the node is stopped, or when titles are turned off', () => {
+  it('lists no recent conversations when the app is locked, the node has failed or the user has turned titles off', () => {
     expect(trayState(facts).recent).toEqual(calm.recent)
     for (const more of [{ locked: true }, { titles: false }, { node: failed }])
       expect(trayState({ ...facts, ...more }).recent).toEqual([])
   })
 
-  it('has an image file for each tray icon in both the “outlined” and the “template” variant', () => {
+  it('has a PNG file for every status icon, in both the “outlined” and the “template” image style', () => {
     for (const picture of trayIcons)
       for (const variant of ['outlined', 'template'])
         expect(existsSync(join(import.meta.dirname, `../../resources/tray/${picture}-${variant}.png`))).toBe(true)
@@ -83,7 +83,7 @@ describe('the tray’s menu', () => {
     expect(ids(menu({}, { paused: false, syncs: false, lockable: true }))).not.toContain('pause')
   })
 
-  it('escapes & in a conversation title, shortens it to one line, and shows “Untitled” when there is none', () => {
+  it('shows a conversation title on one shortened line with & escaped, and “Untitled” for a conversation without a title', () => {
     const title = `Cats &\u202e dogs\n\t${'long '.repeat(40)}`
     const recent = [
       { id, title },
@@ -165,7 +165,7 @@ describe('the node’s status in the tray', () => {
     }
   }
 
-  it('is not fetched again immediately when the node sends five events in a row', async () => {
+  it('is refetched after a 3-second delay, not immediately, when the node sends five events in a row', async () => {
     const { watch, asked, wanted, next, onMessage, event, changes } = stage()
     expect(watch.view).toBeUndefined()
     onMessage({ state: 'ready' })

@@ -37,7 +37,7 @@ it.each([
   [{ paused: true }, false],
   [{ typed: true }, false],
 ] as const)(
-  'forbids restarting for an update if the user locked the app, paused sync or typed a passphrase (state %o, allowed: %s)',
+  'allows an update restart unless the user locked the app, paused sync or typed a passphrase (state %o, allowed: %s)',
   (change, expected) => {
     expect(restartPreservesState({ typed: false, paused: false, lock: { is: 'open' }, ...change })).toBe(expected)
   },

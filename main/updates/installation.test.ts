@@ -23,7 +23,7 @@ it('enables self-update only for a packaged AppImage, macOS or installed Windows
   expect(updatedByOf({ ...image, platform: 'win32', environment: { PORTABLE_EXECUTABLE_DIR: 'D:\\' } })).toBe('portable')
 })
 
-it('reads the update URL and key from the app’s package manifest, and ignores them if the URL is not HTTPS', () => {
+it('reads the update URL and signing key from package.json, and returns neither when the URL is not HTTPS', () => {
   const updates = { url: 'https://updates.example/', key: 'k' }
   expect(parseUpdateFeed(JSON.stringify({ name: 'x', updates }))).toEqual(updates)
   for (const text of [

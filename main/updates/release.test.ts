@@ -26,7 +26,7 @@ describe('an update’s release manifest', () => {
     expect(of({ files: [{ ...release.files[0], arch: 'arm64' }] })).toBeUndefined()
   })
 
-  it('is refused unless its version is newer than the installed one, which prevents downgrades', () => {
+  it('yields no update offer when its version is the same as or older than the installed version', () => {
     for (const version of ['1.2.0', '1.1.9', '0.9.0']) expect(of({ version })).toBeUndefined()
     expect(of({ version: '1.2.0-beta.9', channel: 'beta' }, { channel: 'beta' })).toBeUndefined()
   })
@@ -65,7 +65,7 @@ describe('an update’s release manifest', () => {
       expect(() => offerOf(one, key, installation), one.slice(0, 80)).toThrow(expect.objectContaining({ why: 'untrusted' }))
   })
 
-  it('is refused when it is validly signed but has the wrong channel or system, or invalid fields', () => {
+  it('is refused as “untrusted” when validly signed but for another release channel or OS, or with invalid fields', () => {
     const refused = expect.objectContaining({ why: 'untrusted' })
     expect(() => of({ channel: 'beta' })).toThrow(refused)
     expect(() => of({ system: 'win32' })).toThrow(refused)
@@ -94,8 +94,8 @@ describe('an update’s release manifest', () => {
   })
 })
 
-describe('versions', () => {
-  it('are ordered by semantic versioning', () => {
+describe('app version numbers', () => {
+  it('are ordered by semantic versioning precedence, such as 1.0.0-beta.2 before 1.0.0-beta.11 before 1.0.0', () => {
     // The order of semver.org, rule 11.
     const rising = [
       '0.9.9',

@@ -69,7 +69,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
   return { updates, done, reported, world, pass, settle, file }
 }
 
-it('checks for updates at most daily, and only when enabled', async () => {
+it('checks for updates once a day when update checks are on, and never when they are off', async () => {
   const on = stage({ find: async () => void on.done.push('find') as undefined })
   await on.pass(day / 2)
   expect(on.done).toEqual(['find'])
@@ -81,7 +81,7 @@ it('checks for updates at most daily, and only when enabled', async () => {
   expect(JSON.parse(readFileSync(on.file, 'utf8')).looked).toBeGreaterThan(1000 * day)
 })
 
-it('downloads an update, reports progress, and installs it when the app quits', async () => {
+it('downloads an available update automatically, and installs the update when the app quits', async () => {
   const { updates, done, reported, pass } = stage()
   await pass(day / 4)
   expect(reported.map(({ phase }) => phase.is)).toEqual(['looking', 'loading', 'loading', 'ready'])
@@ -99,7 +99,7 @@ it('shows an update’s release notes once the app is running the new version', 
   expect(stage({}, { kept }).updates.state()).not.toHaveProperty('notes')
 })
 
-it('shows an update as failed when the old version still runs after installing, and does not restart to retry it', async () => {
+it('marks an update as failed when the app still starts with the old version after the installation', async () => {
   const kept = { installed: { version: '2.0.0', notes: 'new' } }
   for (const version of ['2.0.0', '2.1.0']) expect(stage({}, { kept, version }).updates.state().phase).toEqual({ is: 'idle' })
   expect(stage({}, { kept: { installed: { version: 'damaged', notes: '' } } }).updates.state().phase).toEqual({ is: 'idle' })
@@ -112,7 +112,7 @@ it('shows an update as failed when the old version still runs after installing, 
   expect(done).toEqual(['find stable', 'load', 'install'])
 })
 
-it('restarts for an update automatically only when the app is idle, and then starts without a window', async () => {
+it('restarts to install a downloaded update only once the app is idle, and relaunches without a window', async () => {
   const { updates, done, pass, world } = stage()
   await pass(day / 4)
   expect(done).not.toContain('quit')
@@ -136,7 +136,7 @@ it('tells the update installer to relaunch the app when the user opens a file wh
   expect(final.updates.startLate(late)).toBe(false)
 })
 
-it('calls the system updater’s restart function, if there is one, only after the app has shut down for the update', async () => {
+it('calls the operating system updater’s restart function only after the app has shut down for an update', async () => {
   const { updates, done, pass, world } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   world.idle = true
@@ -148,7 +148,7 @@ it('calls the system updater’s restart function, if there is one, only after t
   expect(done.at(-1)).toBe('quit')
 })
 
-it('does not ask the operating system to relaunch the app after the user quits', async () => {
+it('does not call the operating system updater’s restart function when the user quits with an update downloaded', async () => {
   const { updates, done, pass } = stage({ restart: () => void done.push('restart') })
   await pass(day / 4)
   updates.end()
@@ -166,7 +166,7 @@ it('does not restart automatically for an update when the user would have to typ
   expect(done).toContain('quit')
 })
 
-it('does not relaunch the app on a later quit after the user cancelled an update’s restart', async () => {
+it('installs an update on quit without relaunching the app when the user earlier cancelled the restart for that update', async () => {
   const { updates, done, pass } = stage()
   await pass(day / 4)
   updates.handlers['updates.restart'](undefined, from)
@@ -217,7 +217,7 @@ it('discards a pending update when the user disables updates or changes the rele
   expect(ready.done).not.toContain('install')
 })
 
-it('still shows an update as ready after the user disables updates, if the operating system has already queued it', async () => {
+it('still shows an update as ready after the user disables updates, if the operating system has queued the installation', async () => {
   const { updates, done, pass } = stage({ final: true })
   await pass(day / 4)
   updates.handlers['updates.choose']({ on: false }, from)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createCrashes } from './crashes.ts'
 
-it('reloads a crashed page twice, and shows an explanation on the third crash within five minutes', () => {
+it('reloads a window’s page after two crashes, but shows an explanation instead after a third within five minutes', () => {
   let now = 0
   const crashes = createCrashes(() => now)
   expect([crashes.next(), crashes.next(), crashes.next()]).toEqual(['reload', 'reload', 'explain'])

@@ -3,7 +3,7 @@ import { createDrafts } from './drafts.ts'
 
 const [window, other] = [{ sender: {} }, { sender: {} }]
 
-it('returns only a window’s own unsaved text drafts, and throws “locked” while the app is locked', () => {
+it('returns to each window only its own unsaved text drafts, and throws “locked” instead while the app is locked', () => {
   let open = true
   const { handlers: drafts, withheld } = createDrafts(() => open)
   drafts['drafts.keep']({ place: 'note', text: 'half a tho' }, window)
@@ -19,7 +19,7 @@ it('returns only a window’s own unsaved text drafts, and throws “locked” w
   expect(drafts['drafts.load'](undefined, other)).toEqual({})
 })
 
-it('keeps only the 50 most recent text drafts of a window', () => {
+it('drops a window’s oldest unsaved text drafts when the window stores more than 50', () => {
   const drafts = createDrafts(() => true).handlers
   for (let n = 0; n < 60; n++) drafts['drafts.keep']({ place: `note ${n}`, text: 'x' }, window)
   expect(Object.keys(drafts['drafts.load'](undefined, window))).toEqual(Array.from({ length: 50 }, (_, n) => `note ${n + 10}`))

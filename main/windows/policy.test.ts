@@ -69,7 +69,7 @@ describe('the app window’s security policy', () => {
     }
   })
 
-  it('routes API requests to the node, and all other requests to the UI’s static files', () => {
+  it('routes app:// requests under /api to the node, and other paths to the UI’s static files', () => {
     expect(routeOf('app://vivim/')).toEqual({ to: 'page', path: 'index.html' })
     expect(routeOf('app://vivim/c/01J9?unit=2')).toEqual({ to: 'page', path: 'index.html' })
     expect(routeOf('app://vivim/assets/index-B1x.js?v=1')).toEqual({ to: 'page', path: 'assets/index-B1x.js' })
@@ -77,7 +77,7 @@ describe('the app window’s security policy', () => {
     expect(routeOf('app://vivim/api/../assets/a.js')).toEqual({ to: 'page', path: 'assets/a.js' })
   })
 
-  it('serves no file for a path that could escape the UI’s folder', () => {
+  it('serves no file from outside the UI’s static folder when a URL contains a path traversal such as “..%2f”', () => {
     for (const path of [
       '..%2f..%2fetc/passwd',
       '%2e%2e/secret%00.js',
@@ -94,7 +94,7 @@ describe('the app window’s security policy', () => {
     expect(routeOf('app://vivim/..%2fmain%2fmain.js')).toEqual({ to: 'nowhere' })
   })
 
-  it('forbids inline scripts, eval and connections to other origins', () => {
+  it('sets a Content-Security-Policy header that forbids inline scripts, eval and connections to other origins', () => {
     for (const path of ['index.html', 'assets/index-B1x.js', 'artifact-other.html']) {
       const policy = headersOf(path)['content-security-policy']
       expect(policy).toContain("default-src 'none'")

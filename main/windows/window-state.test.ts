@@ -7,7 +7,7 @@ import { defaultWindowState, onScreen, pathOf, readWindows, writeWindows, zoomed
 const folder = fileFolder()
 const screen = { x: 0, y: 0, width: 1920, height: 1080 }
 
-it('saves each window’s position, size and URL path, and reads them back unchanged', () => {
+it('reads back each window’s position, size and URL path unchanged after saving them to a file', () => {
   const file = join(folder, 'windows.json')
   const state = {
     zoom: 0.5,
@@ -20,7 +20,7 @@ it('saves each window’s position, size and URL path, and reads them back uncha
   expect(readWindows(file)).toEqual(state)
 })
 
-it('starts with one default-size window when no valid state was saved', () => {
+it('starts with one default-size window when the saved window state file is missing or invalid', () => {
   const damaged = join(folder, 'damaged.json')
   for (const text of [
     '',
@@ -36,7 +36,7 @@ it('starts with one default-size window when no valid state was saved', () => {
   expect(readWindows(join(folder, 'none.json'))).toEqual({ zoom: 0, windows: [defaultWindowState] })
 })
 
-it('opens the library when a window’s saved URL points outside the app', () => {
+it('reopens a window on the app’s start page when the window’s saved URL path is invalid or points outside the app', () => {
   const odd = join(folder, 'odd.json')
   for (const path of ['//evil.example/', 'https://evil.example/', '/c/a#b', '/c/"', `/${'a'.repeat(600)}`, 7]) {
     writeFileSync(odd, JSON.stringify({ zoom: 'x', windows: [{ ...defaultWindowState, path, mode: 'upside-down' }] }))

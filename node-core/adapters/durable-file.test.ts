@@ -7,7 +7,7 @@ import { diskError, makeFolder, replaceFile } from './durable-file.ts'
 const root = fileFolder()
 
 describe('durable file writes', () => {
-  it('replace a file atomically and leave no temporary file', async () => {
+  it('replace an existing file’s content and leave no temporary file', async () => {
     const folder = join(root, 'a', 'b')
     await makeFolder(folder)
     await makeFolder(folder)
@@ -17,7 +17,7 @@ describe('durable file writes', () => {
     expect(await readdir(folder)).toEqual(['f'])
   })
 
-  it('keep the file’s old content when replacing it fails', async () => {
+  it('throw and leave no temporary file when the target path is a non-empty directory', async () => {
     const folder = join(root, 'c')
     await makeFolder(join(folder, 'f', 'not empty'))
     await expect(replaceFile(join(folder, 'f'), Buffer.from('x'))).rejects.toThrow()

@@ -3,7 +3,7 @@ import { rename } from './rename.ts'
 
 const failingTwice = (code: string) => vi.fn().mockRejectedValueOnce({ code }).mockRejectedValueOnce({ code })
 
-it('retries a rename only when the file is locked, and only on Windows', async () => {
+it('retries a file rename after EPERM (file locked) on Windows, but not after ENOENT or on Linux', async () => {
   const attempt = failingTwice('EPERM')
   await rename('a', 'b', { platform: 'win32', attempt })
   expect(attempt).toHaveBeenCalledTimes(3)

@@ -7,7 +7,7 @@ import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'
 import { migrations } from './migrations.ts'
 
-it('creates the node’s features in order, giving each access to the earlier ones, and stops them in reverse order', async () => {
+it('creates the node’s feature modules in order, each with access to earlier modules, and stops them in reverse order', async () => {
   const stopped: string[] = []
   const named = (name: string) => ({ stop: () => void stopped.push(name) })
   const core = { closing: createCleanupStack(() => {}), hooks: [] as FeatureHooks[] }
@@ -21,12 +21,12 @@ it('creates the node’s features in order, giving each access to the earlier on
   expect(stopped).toEqual(['second', 'task', 'first'])
 })
 
-it('names only existing API resources and methods in the list of those that users of a shared node may call', () => {
+it('has only existing API resources and methods in the allowlist of calls for users of a multi-user node', () => {
   const known = new Set(Object.keys(api).flatMap((name) => [name, name.split('.')[0]]))
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })
 
-it('keeps the database migrations of released versions unchanged', () => {
+it('matches the SQL of the four released database migrations against fixed hashes, so that none can be edited', () => {
   const digests = migrations.slice(0, 4).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
   expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9', '5e613b3bcf206b4d'])
 })

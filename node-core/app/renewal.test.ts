@@ -87,7 +87,7 @@ describe('a node that is told that its device key signed two conflicting events 
     expect(rows.find(({ did }) => did === second)?.seq).toBe(2)
   })
 
-  it('replaces its key again on a peer’s repeated report when it has stored both conflicting events as proof', async () => {
+  it('replaces its device key again on a peer’s repeated report when both conflicting events are stored as proof', async () => {
     await reported(one)
     const key = keyring.get(store.account.did)
     const forger = await otherDevice(store, 1)
@@ -119,7 +119,7 @@ describe('a node whose device key may not authorize other devices', () => {
     )
   const given = async () => (await grantsOf()).find(({ device }) => device === own())
 
-  it('replaces that key with one that may authorize devices as soon as the account’s root key is available', async () => {
+  it('switches to a new device key that may authorize devices once the account’s root key is available', async () => {
     const before = own()
     const had = await given()
     if (!had) throw new Error('no grant')

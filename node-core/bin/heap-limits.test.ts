@@ -22,7 +22,7 @@ async function youngMebibytes(...flags: string[]): Promise<number> {
   return Number(stdout)
 }
 
-it('caps V8’s young generation at 16 MiB, unless the user sets its size', async () => {
+it('caps V8’s young generation at 16 MiB, unless the user passes --max-semi-space-size', async () => {
   const [limited, chosen] = await Promise.all([youngMebibytes(), youngMebibytes('--max-semi-space-size=32')])
   expect(limited).toBe(16)
   expect(chosen).toBeGreaterThan(16)

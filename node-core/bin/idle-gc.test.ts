@@ -4,7 +4,7 @@ import { createIdleGcPolicy, createLoadMeter } from './idle-gc.ts'
 
 const mebibytes = (count: number): number => count * 2 ** 20
 
-it('triggers garbage collection only when the process is idle, and again only after the heap has grown', () => {
+it('triggers garbage collection only when the process is idle and the heap has grown since the last collection', () => {
   const resting = createIdleGcPolicy()
   expect(resting.next({ busy: 0.2, held: mebibytes(60) })).toBe(false)
   expect(resting.next({ busy: 0.001, held: mebibytes(60) })).toBe(true)

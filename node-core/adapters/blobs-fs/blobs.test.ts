@@ -43,7 +43,7 @@ const corrupt = { code: 'storage-corrupt' }
 
 blobsAcceptance('FsBlobs', () => openIn(fresh()))
 
-describe.for(['delete', 'sweep'] as const)('deleting an account’s blob files in a multi-process cluster: %s', (method) => {
+describe.for(['delete', 'sweep'] as const)('removing a blob file from storage shared by processes (method: %s)', (method) => {
   /** Stores a blob, then removes it through a process whose lease check is `lease`. */
   async function removeWith(lease: (next: Blobs) => Promise<unknown>) {
     const options = { directory: fresh(), keys, random: randomBytes }
@@ -56,21 +56,21 @@ describe.for(['delete', 'sweep'] as const)('deleting an account’s blob files i
   }
   const kept = { error: 'unavailable', size: 1, files: 1 }
 
-  it('deletes the file while this process holds the account’s lease (lock), even after losing the lease of another account', async () => {
+  it('deletes the file when this process holds the lock on the blob’s account, even after losing another account’s lock', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(bob))).toEqual({ error: undefined, size: undefined, files: 0 })
   })
 
-  it('keeps the file when this process does not hold the account’s lease', async () => {
+  it('leaves the file on disk when this process does not hold the lock on the blob’s account', async () => {
     expect(await removeWith(() => Promise.reject(new VivimError('unavailable')))).toEqual(kept)
   })
 
-  it('keeps the file when another process takes the account’s lease between the lease check and the deletion', async () => {
+  it('leaves the file on disk when another process takes over the account’s lock between the lock check and the deletion', async () => {
     expect(await removeWith(async (next) => await next.takeOver?.(alice))).toEqual(kept)
   })
 })
 
-describe('FsBlobs', () => {
-  it('resets a file’s modification time when the same blob is stored again, so that garbage collection keeps it', async () => {
+describe('the file system blob store', () => {
+  it('does not garbage-collect an old, unreferenced blob when the same content has just been stored again', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const bytes = Buffer.from('asked for again')
@@ -83,7 +83,7 @@ describe('FsBlobs', () => {
     expect(await blobs.sweep(alice, new Set(), hourAgo)).toBe(1)
   })
 
-  it('stores no readable content, hash or account id on disk, and makes files readable only by their owner', async (context) => {
+  it('writes no plaintext content, content hash or account id into a blob’s file or file path', async (context) => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const { id } = await blobs.put(alice, inPieces(new TextEncoder().encode('a planted sentence '.repeat(9000))))
@@ -98,7 +98,7 @@ describe('FsBlobs', () => {
     expect((await stat(directory)).mode & 0o777).toBe(0o700)
   })
 
-  it('finds its files after a restart, and removes partial files left by a crash', async () => {
+  it('still reads a stored blob after a restart, and deletes partial files left by a crash', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1, 2, 3)))
     await writeFile(join(directory, 'incoming', 'half'), 'x')
@@ -107,7 +107,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, id))).toEqual(Uint8Array.of(1, 2, 3))
   })
 
-  it('leaves no temporary file after storing a stream succeeds or fails', async () => {
+  it('leaves no temporary file after storing a stream, whether the stream completes or fails partway', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     await blobs.put(alice, inPieces(randomBytes(1_500_000)))
@@ -140,7 +140,7 @@ describe('FsBlobs', () => {
     }
   })
 
-  it('detects that a blob’s file was replaced on disk by another blob’s file', async () => {
+  it('throws a corruption error on reading a blob whose file was overwritten with another blob’s file', async () => {
     const directory = fresh()
     const blobs = await openIn(directory)
     const one = await blobs.put(alice, inPieces(Uint8Array.of(1)))
@@ -152,7 +152,7 @@ describe('FsBlobs', () => {
     expect(await readAll(blobs.read(alice, one.id))).toEqual(Uint8Array.of(1))
   })
 
-  it('still reads a blob after its account’s encryption key is rotated, and refuses to store one for an account without keys', async () => {
+  it('still reads a blob that was stored before the account’s encryption key was rotated', async () => {
     const directory = fresh()
     const { id } = await (await openIn(directory)).put(alice, inPieces(Uint8Array.of(1)))
     const before = keys(alice)

@@ -21,8 +21,8 @@ keychainAcceptance('FileKeychain', async () => {
   return { keychain: await openIn(directory), reopen: () => openIn(directory) }
 })
 
-describe('FileKeychain', () => {
-  it('creates an encrypted, owner-only file when the first entry is stored', async (context) => {
+describe('the passphrase-protected keychain file', () => {
+  it('is created encrypted and with owner-only permissions when the first secret is stored', async (context) => {
     const directory = fresh()
     const keychain = await openIn(directory)
     expect(await hasFileKeychain(directory)).toBe(false)
@@ -39,7 +39,7 @@ describe('FileKeychain', () => {
     expect((await stat(join(directory, 'keychain.json'))).mode & 0o777).toBe(0o600)
   })
 
-  it('opens only with the right passphrase, and zeroes the passphrase buffer', async () => {
+  it('opens with the right passphrase, and fails to open with “keychain-wrong-passphrase” for a wrong passphrase', async () => {
     const directory = fresh()
     await (await openIn(directory)).set('a', secret)
     await expect(openIn(directory, 'open barley')).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
@@ -50,7 +50,7 @@ describe('FileKeychain', () => {
     await expect(openIn(fresh(), '')).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('throws “keychain-corrupt” for a damaged file, and leaves the file unchanged', async () => {
+  it('fails to open with “keychain-corrupt” when damaged, and is left unchanged on disk', async () => {
     const directory = fresh()
     const path = join(directory, 'keychain.json')
     await (await openIn(directory)).set('a', secret)
@@ -62,7 +62,7 @@ describe('FileKeychain', () => {
     }
   })
 
-  it('keeps its entries when an interrupted write left a partial temporary file, and removes that file on the next write', async () => {
+  it('still returns its secrets after an interrupted write left a partial temporary file, which the next write removes', async () => {
     const directory = fresh()
     await (await openIn(directory)).set('a', secret)
     await writeFile(join(directory, 'keychain.json.new'), '{"version":1,')
@@ -72,7 +72,7 @@ describe('FileKeychain', () => {
     expect(await readdir(directory)).toEqual(['keychain.json'])
   })
 
-  it('changes its passphrase and keeps its entries', async () => {
+  it('opens only with the new passphrase after a passphrase change, and still holds the earlier secrets', async () => {
     const directory = fresh()
     const keychain = await openIn(directory)
     await keychain.set('a', secret)
@@ -87,7 +87,7 @@ describe('FileKeychain', () => {
     expect([await later.get('a'), await later.get('b')]).toEqual([secret, secret])
   })
 
-  it('rejects a write with “conflict” when another instance has changed the file since it was opened', async () => {
+  it('rejects a write with “conflict” when a second keychain instance has changed the file in the meantime', async () => {
     const directory = fresh()
     const [one, two] = [await openIn(directory), await openIn(directory)]
     await one.set('a', secret)

@@ -38,7 +38,7 @@ keychainAcceptance('HandedKeychain', async () => {
   }
 })
 
-describe('the keychain delegated to the desktop app', () => {
+describe('the node’s keychain that forwards requests to the desktop app', () => {
   it('fails to open with “keychain-unavailable” when the desktop app’s own keychain is unavailable', async () => {
     const { holder, refuse } = app()
     expect((await openDelegatedKeychain({ holder, held: none })).name).toBe('memory')
@@ -46,7 +46,7 @@ describe('the keychain delegated to the desktop app', () => {
     await expect(openDelegatedKeychain({ holder, held: none })).rejects.toMatchObject({ code: 'keychain-unavailable' })
   })
 
-  it('returns preloaded secrets directly, and asks the app for any other secret', async () => {
+  it('returns a preloaded secret without a request, and requests any other secret from the desktop app only once', async () => {
     const { holder, keychain, asked } = app()
     await keychain.set('b', Uint8Array.of(2))
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', Uint8Array.of(1)]]) })
@@ -70,7 +70,7 @@ describe('the keychain delegated to the desktop app', () => {
     expect(await handed.get('b')).toBeUndefined()
   })
 
-  it('zeroes cached secrets when it forgets them, and fetches them again on demand', async () => {
+  it('zeroes its cached secrets when the cache is cleared, and fetches a secret again on the next read', async () => {
     const { holder } = app()
     const secret = Uint8Array.of(1, 2, 3)
     const handed = await openDelegatedKeychain({ holder, held: new Map([['a', secret]]) })

@@ -26,18 +26,18 @@ describe('the peer dialling policy', () => {
   )
 
   it.each(['/ip4/11.0.0.1/tcp/1', '/ip4/192.168.1.9/tcp/1', '/ip4/10.0.0.9/tcp/4748'])(
-    'allows dialling %s, which is public, on the local subnet or configured as trusted',
+    'allows dialling the address %s, which is public, on the local subnet or configured as trusted',
     (address) => {
       expect(internet.mayDial(address)).toBe(true)
     },
   )
 
-  it('resolves an untrusted host name, and dials only its public IP addresses', async () => {
+  it('replaces an untrusted host name with only the public IP addresses that the name resolves to', async () => {
     expect(internet.mayDial('/dns/example.org/tcp/1')).toBe(false)
     expect(await internet.pin('/dns/example.org/tcp/1')).toEqual(['/ip4/11.0.0.1/tcp/1'])
   })
 
-  it('does not dial webrtc-direct addresses, unless the user configured the address', () => {
+  it('refuses to dial a webrtc-direct address unless that address is configured as trusted', () => {
     const address = '/ip4/192.168.1.9/udp/1/webrtc-direct/certhash/x'
     expect(internet.mayDial(address)).toBe(false)
     expect(createAddressPolicy({ listen: [], trusted: [address] }, machine).mayDial(address)).toBe(true)

@@ -50,7 +50,7 @@ function connect(handler: (stream: Duplex) => void, limitOf: (link: number) => n
 }
 const echo = (stream: Duplex): void => void stream.pipe(stream)
 
-it('delivers every byte of a resumable stream once and in order, wherever its connections are cut', () =>
+it('delivers every byte of a resumable stream once and in order when the underlying connection is cut at random points', () =>
   fc.assert(
     fc.asyncProperty(fc.nat(400_000), fc.array(fc.oneof(fc.nat(120), fc.nat(60_000)), { maxLength: 4 }), async (size, cuts) => {
       let opened = 0
@@ -66,7 +66,7 @@ it('delivers every byte of a resumable stream once and in order, wherever its co
     { numRuns: 25 },
   ))
 
-it('buffers at most 128 KiB of a 1 MiB stream while the receiver is not reading, and delivers the rest once it reads', async () => {
+it('buffers at most 128 KiB of a 1 MiB stream while the receiver is not reading, and delivers the rest when reading starts', async () => {
   const accepted = Promise.withResolvers<Duplex>()
   using link = connect(accepted.resolve, () => 50_000)
   link.stream.end(Buffer.alloc(1 << 20))
@@ -76,7 +76,7 @@ it('buffers at most 128 KiB of a 1 MiB stream while the receiver is not reading,
   expect(await buffer(reader)).toHaveLength(1 << 20)
 })
 
-it('fails a stream with “peer-unreachable” and does not reconnect when the remote side destroys it', async () => {
+it('fails a resumable stream with “peer-unreachable”, without reconnecting, when the remote peer destroys the stream', async () => {
   using link = connect(
     (stream) => stream.destroy(),
     () => Infinity,
@@ -85,7 +85,7 @@ it('fails a stream with “peer-unreachable” and does not reconnect when the r
   expect(link.links()).toBe(1)
 })
 
-it('does not let a peer resume a stream that a different peer opened', async () => {
+it('fails an interrupted stream with “peer-unreachable” when a peer other than its opener tries to resume the stream', async () => {
   using link = connect(
     echo,
     () => 50_000,

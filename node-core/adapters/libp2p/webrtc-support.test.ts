@@ -8,13 +8,13 @@ it.each([
   ['darwin', 'arm64', '23.0.0', true],
   ['linux', 'x64', '6.1.0', true],
 ])(
-  'decides whether WebRTC is supported from the platform (%s), CPU (%s) and kernel version (%s): %s',
+  'decides WebRTC support on the platform %s with the CPU %s and the kernel version %s (supported: %s)',
   async (platform, arch, kernel, expected) => {
     expect(await supportsWebRtc(platform, arch, kernel)).toBe(expected)
   },
 )
 
-it('turns WebRTC off on Windows, and only there, if localhost does not resolve', async () => {
+it('turns WebRTC off on Windows, but not on Linux, when “localhost” does not resolve', async () => {
   const unknown = () => Promise.reject(new Error('ENOTFOUND'))
   expect(await supportsWebRtc('win32', 'x64', '10.0', async () => ({ address: '::1' }))).toBe(true)
   expect(await supportsWebRtc('win32', 'x64', '10.0', unknown)).toBe(false)

@@ -36,7 +36,7 @@ const secureNode = (by: Root = root, names = ['127.0.0.1'], shows: Root | undefi
 }
 
 describe('an HTTPS peer with a private certificate authority (CA)', () => {
-  it('receives no request until the caller supplies its CA certificate, and requests fail with “certificate-unknown”', async () => {
+  it('receives no request, and the caller gets “certificate-unknown”, unless the caller supplies the peer’s CA certificate', async () => {
     const url = await secureNode()
     received.length = 0
     const shown = await httpPeers.authorityAt(url, signal)
@@ -59,7 +59,7 @@ describe('an HTTPS peer with a private certificate authority (CA)', () => {
     expect(await httpPeers.at(url, named).post('/x', '{}', signal)).toMatchObject({ status: 200 })
   })
 
-  it('is rejected despite the right CA certificate when its own certificate does not list its address', async () => {
+  it('is rejected despite the right CA certificate when the server certificate does not list the peer’s address', async () => {
     const url = await secureNode(root, ['10.0.0.1'])
     received.length = 0
     const named = new Uint8Array(root.certificate.raw)
@@ -70,7 +70,7 @@ describe('an HTTPS peer with a private certificate authority (CA)', () => {
     expect(received).toEqual([])
   })
 
-  it('fails the CA lookup with “certificate-unknown” when its certificate chain omits the root', async () => {
+  it('makes a request for its CA certificate fail with “certificate-unknown” when its TLS chain omits the root certificate', async () => {
     const { key, cert } = makeLeaf(root, ['127.0.0.1'], Date.now(), random)
     const url = await listening(createServer({ key, cert }, answers), 'https')
     await expect(httpPeers.authorityAt(url, signal)).rejects.toMatchObject({
@@ -86,7 +86,7 @@ describe('an HTTPS peer with a private certificate authority (CA)', () => {
       })
   })
 
-  it('makes the request for its CA certificate fail with “unavailable” when it accepts no TLS connection', async () => {
+  it('makes a request for its CA certificate fail with “unavailable” when no TLS connection can be established', async () => {
     const url = await listening(createPlainServer(answers), 'http')
     received.length = 0
     expect(await httpPeers.authorityAt(url, signal)).toBeUndefined()
@@ -97,7 +97,7 @@ describe('an HTTPS peer with a private certificate authority (CA)', () => {
 })
 
 describe('the HTTP peer transport', () => {
-  it('does not follow redirects', async () => {
+  it('returns a 3xx redirect response to the caller without requesting the redirect’s target', async () => {
     let visits = 0
     const elsewhere = await listening(
       createPlainServer((_, response) => {

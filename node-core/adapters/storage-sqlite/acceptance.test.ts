@@ -8,7 +8,7 @@ storageAcceptance('sqlite', async (migrations) => {
   return openSqliteStorage({ directory, migrations })
 })
 
-it('flushes the drive’s cache at each commit on macOS', async () => {
+it('opens SQLite with “PRAGMA fullfsync” on, so that commits flush the drive’s cache on macOS', async () => {
   const directory = testFolder()
   await using storage = await openSqliteStorage({ directory, migrations: [{ version: 1, name: 'empty', sql: '' }] })
   expect(await storage.transaction((tx) => tx.get('PRAGMA fullfsync'))).toEqual({ fullfsync: 1 })

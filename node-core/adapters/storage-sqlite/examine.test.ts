@@ -36,7 +36,7 @@ it.each<[string, () => Promise<unknown>, RegExp | undefined]>([
   ['another program’s application id', () => overwrite(68, Buffer.from([1, 2, 3, 4])), /another program/],
   ['a broken first page', () => overwrite(100, Buffer.alloc(4000, 0xa5)), /schema cannot be read/],
   ['a broken later page', () => overwrite(5 * 8192, Buffer.alloc(8192, 0xa5)), /damaged pages/],
-])('lists what is wrong with a database file, if anything (expected finding: %s)', async (_what, damage, output) => {
+])('lists a database file’s damage, or nothing when the file is intact (expected finding: %s)', async (_what, damage, output) => {
   await damage()
   const { file: named, damages } = await examineStore(folder)
   expect(named).toBe(file)

@@ -30,7 +30,7 @@ describe('a process that writes to the database', () => {
     directory = testFolder()
   })
 
-  it('loses no committed transaction, leaves none partial and releases its lock when it is killed repeatedly', async () => {
+  it('loses no committed transaction and leaves no partial transaction when killed repeatedly at random moments', async () => {
     const seed = testSeed
     let random = seed
     for (let kill = 0; kill < sized(5, 20); kill++) {
@@ -51,7 +51,7 @@ describe('a process that writes to the database', () => {
     expect(await storage.check()).toEqual([])
   })
 
-  it('makes other processes fail to open the database with “store-locked” and its process id, until it is killed', async () => {
+  it('makes another process’s attempt to open the database fail with “store-locked” until the writer is killed', async () => {
     const child = spawn(process.execPath, [fixture, directory], { stdio: ['ignore', 'pipe', 'inherit'] })
     const exited = once(child, 'exit')
     await once(child.stdout, 'data')

@@ -62,7 +62,7 @@ describe('the database files', () => {
     expect(await pragma('journal_mode')).toBe('wal')
   })
 
-  it('contain no trace of deleted data', async () => {
+  it('no longer contain a row’s bytes after the row is deleted or overwritten and the database is closed', async () => {
     const holds = async () => {
       const contents = await Promise.all((await readdir(directory)).map((name) => readFile(join(directory, name))))
       return contents.some((bytes) => bytes.includes('planted'))
@@ -80,14 +80,14 @@ describe('the database files', () => {
 })
 
 describe('opening a database', () => {
-  it('refuses a second open in the same process, and allows it after closing', async () => {
+  it('throws “store-locked” while the same process already has the database open, and succeeds after closing', async () => {
     const storage = await open()
     await expect(open()).rejects.toMatchObject({ code: 'store-locked', detail: `It is locked by process ${process.pid}.` })
     await storage[Symbol.asyncDispose]()
     await (await open())[Symbol.asyncDispose]()
   })
 
-  it('refuses another program’s database and leaves it as it was', async () => {
+  it('throws “store-foreign” and leaves the file unchanged when the database belongs to another program', async () => {
     await mkdir(directory)
     const foreign = new Database(join(directory, 'store.db'))
     foreign.exec('CREATE TABLE theirs (a); PRAGMA application_id = 7')
@@ -98,7 +98,7 @@ describe('opening a database', () => {
     expect(await readdir(directory)).not.toContain('running')
   })
 
-  it('refuses a file that is not a database', async () => {
+  it('throws “storage-corrupt” when the file is not an SQLite database', async () => {
     await mkdir(directory)
     await writeFile(join(directory, 'store.db'), 'These are notes, and by no means a database.'.repeat(100))
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
@@ -121,7 +121,7 @@ describe('opening a database', () => {
     expect((await fresh.facts()).schemaVersion).toBe(4)
   })
 
-  it('makes the data directory owner-only when other users can read it', async () => {
+  it('changes the data directory’s permissions to owner-only when other users can read the directory', async () => {
     await mkdir(directory)
     await chmod(directory, 0o755)
     await (await open())[Symbol.asyncDispose]()
@@ -132,7 +132,7 @@ describe('opening a database', () => {
 describe('migrating a database', () => {
   const backups = () => readdir(join(directory, 'backups')).then((names) => names.sort())
 
-  it('backs up an existing database first, and keeps the last two backups', async () => {
+  it('backs up an existing database before migrating, and deletes all but the last two backups', async () => {
     const first = await open()
     await fill(first, 20)
     await first[Symbol.asyncDispose]()
@@ -149,7 +149,7 @@ describe('migrating a database', () => {
     expect((await stat(join(directory, 'backups', 'store-before-v4.db'))).mode & 0o777).toBe(0o600)
   })
 
-  it('keeps the earlier migrations and all rows when one migration fails, and continues from there at the next open', async () => {
+  it('loses no rows when a migration fails, and resumes from the failed migration at the next open', async () => {
     const first = await open()
     await fill(first, 3)
     await first[Symbol.asyncDispose]()
@@ -221,7 +221,7 @@ describe('opening a database after an unclean shutdown', () => {
     await expect(open()).rejects.toMatchObject({ code: 'storage-corrupt' })
   })
 
-  it('does not prevent closing the database cleanly while the background integrity check is still running', async () => {
+  it('still allows a clean close while the background integrity check is running', async () => {
     const storage = await open()
     await fill(storage, 500)
     await storage[Symbol.asyncDispose]()
@@ -232,8 +232,8 @@ describe('opening a database after an unclean shutdown', () => {
   })
 })
 
-describe('a read-only connection alongside the writer', () => {
-  it('sees committed data, cannot write, and keeps working after the writer closes', async () => {
+describe('a read-only database connection', () => {
+  it('reads rows that the writing connection committed, even after that connection closes, and rejects a DELETE', async () => {
     const storage = await open()
     await using reader = await openSqliteReader({ directory })
     await fill(storage, 3)
@@ -247,7 +247,7 @@ describe('a read-only connection alongside the writer', () => {
     await expect(openSqliteReader({ directory })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('throws “unavailable” when it is closed while query rows are being read, instead of returning only some rows', async () => {
+  it('throws “unavailable”, instead of returning only some rows, when closed while a query’s rows are being read', async () => {
     await using storage = await open()
     await fill(storage, 3)
     const reader = await openSqliteReader({ directory })
@@ -258,7 +258,7 @@ describe('a read-only connection alongside the writer', () => {
   })
 })
 
-describe('the write-ahead log', () => {
+describe('SQLite’s write-ahead log', () => {
   const write = async (storage: SqliteStorage, from: number, batches: number) => {
     for (let batch = from; batch < from + batches; batch++) {
       await storage.transaction(async (tx) => {
@@ -268,7 +268,7 @@ describe('the write-ahead log', () => {
   }
   const sizeOfFile = async (name: string) => (await stat(join(directory, name))).size
 
-  it('stays bounded in size during continuous writes', async () => {
+  it('stays under 20 MB while continuous writes grow the database beyond 40 MB', async () => {
     await using storage = await open()
     await write(storage, 2, 80)
     expect(await sizeOfFile('store.db')).toBeGreaterThan(40e6)

@@ -11,7 +11,7 @@ import { createCertificates } from './certificates.ts'
 const HOST = 'node.local'
 const MINUTE = 60_000
 
-it('keeps using the current TLS certificate until it expires when renewal fails, and waits before retrying the renewal', async () => {
+it('keeps using a still valid TLS certificate when renewal fails, and does not retry the renewal immediately', async () => {
   const folder = testFolder()
   const path = join(folder, 'certificate')
   const authority = { now: Date.UTC(2030, 0), refuses: false, orders: 0 }

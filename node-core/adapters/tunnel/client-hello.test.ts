@@ -7,7 +7,7 @@ const helloOf = (options: { servername?: string; ALPNProtocols?: string[] }): Pr
   new Promise((resolve) => connect({ ...options, socket: new Duplex({ read() {}, write: resolve }) }))
 const record = (fragment: Buffer): Buffer => Buffer.from([22, 3, 1, fragment.length >> 8, fragment.length & 255, ...fragment])
 
-it('reads the server name and protocols of a TLS ClientHello, also when it spans records or arrives in pieces', async () => {
+it('parses the server name and ALPN protocols from a TLS ClientHello, even when the message spans two TLS records', async () => {
   const hello = await helloOf({ servername: 'Alice.Relay.test', ALPNProtocols: ['acme-tls/1', 'h2'] })
   const split = Buffer.concat([record(hello.subarray(5, 7)), record(hello.subarray(7))])
   for (const bytes of [hello, split]) {
@@ -22,6 +22,6 @@ it.each([
   ['a huge length', record(Buffer.from([1, 255, 255, 255]))],
   ['a body that is cut short', record(Buffer.from([1, 0, 0, 2, 3, 3]))],
   ['endless empty records', Buffer.concat(Array(100).fill(record(Buffer.alloc(0))))],
-])('rejects %s as a TLS ClientHello', (_name, bytes) => {
+])('throws a RangeError when parsing a TLS ClientHello from invalid input (%s)', (_name, bytes) => {
   expect(() => parseClientHello(bytes)).toThrow(RangeError)
 })

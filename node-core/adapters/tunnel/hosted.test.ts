@@ -66,7 +66,7 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
     },
   )
 
-  it('stop cloudflared when Cloudflare has deleted the tunnel', async () => {
+  it('throw an error that mentions a new address when cloudflared logs that an established tunnel no longer exists', async () => {
     await expect(run(provider(), quick, cloudflared('', NOT_FOUND), true)).rejects.toThrow(/no longer knows.*new address/)
   })
 

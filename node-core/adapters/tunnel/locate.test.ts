@@ -18,7 +18,7 @@ it.each([
   },
 )
 
-it('prefers a program on the PATH, and skips the PATH’s relative folders', () => {
+it('finds a program on the PATH before looking in its default install folder, and skips relative PATH entries', () => {
   expect(locateProgram('tor', 'linux', { PATH: ':.:bin:/opt/mine' }, () => true)).toBe('/opt/mine/tor')
   expect(locateProgram('tor', 'linux', finder, () => false)).toBeUndefined()
 })

@@ -40,7 +40,7 @@ describe.skipIf(process.platform === 'win32').for([
     ['exit 3', 'Its exit code was 3.'],
     ['kill -KILL $$', 'It got the signal SIGKILL.'],
   ])(
-    'throws an error that gives the cause and a suggested fix when the tunnel program fails (simulated by: %s)',
+    'throws an error with the cause and a suggested fix when the tunnel program fails (simulated by the script “%s”)',
     async ([script, cause]) => {
       await writeFile(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
       const proxies = createProxies({ torOnly: false })

@@ -76,7 +76,7 @@ describe('the root certificate authority', () => {
       expect(await verdict(['shelf.local', name], 'shelf.local')).toBe('permitted subtree violation')
     },
   )
-  it('issues certificates that fail verification for another host name, under another root or after expiry', async () => {
+  it('issues certificates that fail verification for a different host name, against a different root or after expiry', async () => {
     expect(await verdict(['shelf.local'], 'other.local')).toBe('another name')
     expect(await verdict(['shelf.local'], 'shelf.local', makeRoot('VIVIM', now, random))).not.toBe('ok')
     expect(await verdict(['shelf.local'], 'shelf.local', root, now - leafLifetime - 1000)).toBe('certificate has expired')
@@ -94,7 +94,7 @@ describe('the root certificate authority', () => {
     expect(Math.abs(root.certificate.validToDate.getTime() - now - rootLifetime)).toBeLessThan(1000)
     expect(root.certificate.subject).toBe('CN=VIVIM “shelf”\\, =1')
   })
-  it('serializes to under 2 KiB and loads back, and loading throws for truncated data or a mismatched key', () => {
+  it('loads back with the same certificate and key after being serialized to under 2 KiB', () => {
     const packed = packRoot(root)
     expect(packed.length).toBeLessThan(2048)
     const kept = unpackRoot(packed)

@@ -12,7 +12,7 @@ const at = (
   url: string | null = own,
 ) => reachableAddresses({ publicUrl: undefined, ...config }, url, tls)
 
-it('lists the node’s public and LAN URLs for pairing a phone, and the page that offers its root certificate', () => {
+it('lists the node’s public and LAN URLs for pairing a phone, plus the download page for the node’s root certificate', () => {
   const lan = ['https://10.0.0.5:4747', 'https://192.168.1.5:4747', 'https://shelf.local:4747']
   const certificate = { page: 'http://10.0.0.5:4747', fingerprint: 'AA' }
   expect(at({ host: '0.0.0.0' }, local)).toEqual({ addresses: lan, certificate })

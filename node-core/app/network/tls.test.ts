@@ -48,7 +48,7 @@ describe('the node’s self-issued TLS certificate', () => {
     expect(other.root?.fingerprint).not.toBe(first.root?.fingerprint)
   })
 
-  it('is reissued when the machine’s addresses change and before it expires', async () => {
+  it('is reissued when the machine’s IP addresses change, and when two thirds of the certificate’s lifetime have passed', async () => {
     let names = ['10.0.0.1']
     const tls = await tlsFromLocalCa({ ...at, names: () => names })
     tls.onChange((pair) => at.received.push(pair))
@@ -72,7 +72,7 @@ describe('the node’s self-issued TLS certificate', () => {
     expect(at.received).toHaveLength(2)
   })
 
-  it('covers localhost, and the machine’s host name as NAME.local only when that is a valid DNS name', () => {
+  it('covers localhost, and covers HOSTNAME.local only when the machine’s host name is a valid DNS name', () => {
     expect(machineNames()).toEqual(expect.arrayContaining(['localhost', '127.0.0.1']))
     expect(['Shelf', 'shelf.lan', 'Ärger', '', '-a'].map(localName)).toEqual([
       'shelf.local',
@@ -84,7 +84,7 @@ describe('the node’s self-issued TLS certificate', () => {
   })
 })
 
-describe('a certificate loaded from files', () => {
+describe('a TLS certificate loaded from files', () => {
   let folder: string
   let paths: { cert: string; key: string }
   beforeEach(() => {
@@ -98,7 +98,7 @@ describe('a certificate loaded from files', () => {
   }
   const made = (n: number) => makeLeaf(root, [`n${n}.local`], at.clock.now(), seededRandom(n))
 
-  it('is reloaded when the files change, and the old one stays in use when the new files are invalid', async () => {
+  it('is reloaded when the files change, but stays in use when the new files are invalid or missing', async () => {
     const [one, two] = [made(1), made(2)]
     put(one)
     const tls = await tlsFromFiles(paths, at)
@@ -122,7 +122,7 @@ describe('a certificate loaded from files', () => {
     tls.close()
   })
 
-  it('must exist and match its key when the node starts', async () => {
+  it('fails to load with “cannot-listen” when the files are missing or invalid, or the key does not match', async () => {
     const codeOf = () =>
       tlsFromFiles(paths, at).then(
         () => 'none',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { openMemoryStorage } from '../../adapters/storage-memory/storage.ts'
 import { createExecutor } from './execute.ts'
 
-it('rolls back only the failing call when three concurrent SQL calls are batched, and applies the other two', async () => {
+it('rolls back only the failing SQL call when three concurrent calls are batched, and applies the other two', async () => {
   const sql = 'CREATE TABLE counter (n INTEGER) STRICT; INSERT INTO counter VALUES (0)'
   await using storage = await openMemoryStorage({ migrations: [{ version: 1, name: 'counter', sql }] })
   const execute = createExecutor(storage)

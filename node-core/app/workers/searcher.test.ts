@@ -49,19 +49,21 @@ afterAll(async () => {
   expect(crashes).toEqual([])
 })
 
-it('starts the search thread on the first search, and finds a message stored as a blob', { timeout: 60_000 }, async () => {
+it('starts the search worker thread on the first search rather than at startup, and returns the matching message', {
+  timeout: 60_000,
+}, async () => {
   expect(threads).toBe(0)
   expect((await find('quince')).items[0]?.snippet.text).toMatch(/^quince filler/)
   expect(threads).toBe(1)
 })
 
-it('finds a conversation with the “starred” filter in the first search after it is starred', async () => {
+it('finds a conversation with the “starred” filter in the first search after the conversation is starred', async () => {
   expect((await find('quince', { starred: true })).total).toBe(0)
   await store.call('conversations.edit', { conversation: store.idOf({ source: 'chatgpt', key: 'a' }), starred: true })
   expect((await find('quince', { starred: true })).total).toBe(1)
 })
 
-it('finds and filters by a tag that was just added', async () => {
+it('finds a conversation by a tag’s name, and with a “tag:” filter, right after the tag is added', async () => {
   await store.call('tags.add', { target: store.idOf({ source: 'chatgpt', key: 'a' }), tag: 'orchard' })
   expect([(await find('orchard')).total, (await find('quince tag:orchard')).total]).toEqual([1, 1])
 })
@@ -87,7 +89,7 @@ it('rejects a search with “too-many-requests” when 256 searches are already 
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })
 
-it('ends the search thread when idle, and starts another for the next search', { timeout: 60_000 }, async () => {
+it('ends the search worker thread when idle, and starts a new thread for the next search', { timeout: 60_000 }, async () => {
   whenIdle?.()
   await exit
   expect((await find('quince')).total).toBe(1)

@@ -24,7 +24,7 @@ describe('command-line parsing', () => {
     ['--json --data /d account list', 'account list', []],
     ['doctor --rebuild search', 'doctor', ['search']],
     ['config set port 1', 'config set', ['port', '1']],
-  ])('parses “%s” as the command “%s” with its arguments', (line, name, words) => {
+  ])('parses the command line “%s” as the command “%s” with its arguments', (line, name, words) => {
     expect(run(line)).toMatchObject({ name, words })
   })
 
@@ -70,11 +70,11 @@ describe('command-line parsing', () => {
     'help nonsense',
     'search',
     'search python -django',
-  ])('rejects %s with a usage message', (line) => {
+  ])('rejects the invalid command line “%s” with “bad-request” and an explanation', (line) => {
     expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'bad-request', detail: expect.stringMatching(/./) }))
   })
 
-  it('parses “help import”, “import --help” and “import -h” as help for that command, and no arguments as general help', () => {
+  it('parses “help import”, “import --help” and “import -h” as a request for help on “import”', () => {
     expect(parse('')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('--help')).toEqual({ kind: 'help', topic: undefined })
     expect(parse('help')).toEqual({ kind: 'help', topic: undefined })

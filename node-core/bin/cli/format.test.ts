@@ -19,8 +19,8 @@ describe('number formatting', () => {
   })
 })
 
-describe('untrusted text', () => {
-  it('cannot inject terminal control sequences', () => {
+describe('untrusted text printed to a terminal', () => {
+  it('has its control characters replaced with visible symbols, such as ␛ for Escape', () => {
     expect(escapeControls('a\x1b[2Jb\x07\x00\x9b31m\r\nc\td\x7f')).toBe('a␛[2Jb␇␀\ufffd31m\nc\td\ufffd')
     expect(escapeControls('over\rwritten')).toBe('over␍written')
     expect(oneLine('  a\n\n b\u2028c ')).toBe('a b c')
@@ -31,7 +31,7 @@ describe('untrusted text', () => {
   })
 })
 
-describe('date arguments', () => {
+describe('command-line date arguments', () => {
   it('are parsed from YYYY, YYYY-MM or YYYY-MM-DD into a local time range that covers the whole year, month or day', () => {
     const edges = (text: string) => {
       const date = dateOf(text)
@@ -42,7 +42,7 @@ describe('date arguments', () => {
     expect(edges('2024')).toEqual(['2024-01-01', '2025-01-01'])
   })
   it.each(['', '24', '2024-13', '2024-02-30', '2024-00', '1960', '2024-1-1', 'yesterday', '2024-01-01T00:00'])(
-    'are rejected when given as “%s”',
+    'are rejected for the invalid or unsupported value “%s”',
     (text) => {
       expect(dateOf(text)).toBeUndefined()
     },

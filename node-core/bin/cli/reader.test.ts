@@ -20,7 +20,7 @@ const read = (units: UnitView[], options: Parameters<typeof createReader>[1] = {
 }
 
 describe('a conversation printed as terminal text', () => {
-  it('keeps a message’s Markdown unchanged', () => {
+  it('contains each message’s Markdown source unchanged, below a header with the role and message id', () => {
     const text = read([
       unit('b', 0, { role: 'user', text: 'Hello\n\n' }),
       unit('b', 1, { kind: 'code', text: '```py\nx\n```\n', code: 'x\n' }),
@@ -29,13 +29,13 @@ describe('a conversation printed as terminal text', () => {
     ])
     expect(text).toBe(`\nuser\n${message('b')}\nHello\n\n\`\`\`py\nx\n\`\`\`\nend\n\nassistant\n${message('c')}\nanswer\n`)
   })
-  it('shows “‹2/3›” and the --branch options for the previous and next version of a message that has alternatives', () => {
+  it('shows “‹2/3›” and --branch options for the previous and next version when a message is the second of three versions', () => {
     const text = read([unit('b', 0, { text: 'x', siblings: { index: 1, count: 3, previous: message('p'), next: message('n') } })])
     expect(text).toContain('assistant · ‹2/3›')
     expect(text).toContain(`‹ --branch ${message('p')}`)
     expect(text).toContain(`› --branch ${message('n')}`)
   })
-  it('collapses system prompts, reasoning and tool calls unless all content is requested', () => {
+  it('hides system prompts, and prints reasoning and tool calls on one line each, unless --all is given', () => {
     const units = [
       unit('b', 0, { role: 'system', text: 'You are', folded: true }),
       unit('b', 1, { text: ' a system prompt' }),
@@ -50,19 +50,19 @@ describe('a conversation printed as terminal text', () => {
     expect(read(units, { all: true })).toContain('system · folded\n')
     expect(read(units, { all: true })).toContain('You are a system prompt')
   })
-  it('shows the user’s edit instead of the original text, followed by a “Your version” note', () => {
+  it('shows the edited text and a “Your version” note instead of the original when the user has edited a message', () => {
     const asEdited = (one: UnitView) =>
       one.text.startsWith('Hello') ? { unit: { ...one, text: 'Good day\n\n' }, edited: true } : { unit: one, edited: false }
     const text = read([unit('b', 0, { text: 'Hello\n\n' }), unit('b', 1, { text: 'end' })], { all: false, asEdited })
     expect(text).toContain('Good day\n(Your version; --original shows the original.)\n\nend\n')
     expect(text).not.toContain('Hello')
   })
-  it('prefixes the message that the user asked for with ▸, and shows it even if it is hidden', () => {
+  it('shows a message that the user asked for by id, marked with ▸, even when that message is hidden', () => {
     expect(read([unit('b', 0, { text: 'x', hidden: true })], { all: false, mark: message('b') })).toContain(
       '▸ assistant · hidden',
     )
   })
-  it('removes terminal control sequences from the text', () => {
+  it('contains no control characters when a message’s text or author has terminal escape sequences', () => {
     expect(read([unit('b', 0, { text: 'x\x1b]0;title\x07', author: 'a\x1b[31m' })])).not.toMatch(/[^\P{Cc}\n]/u)
   })
 })

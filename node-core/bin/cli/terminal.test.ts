@@ -32,15 +32,15 @@ function stage({
   }
 }
 
-describe('a terminal', () => {
-  it('styles text (bold, dim) only on a TTY, and not when NO_COLOR is set or TERM is “dumb”', () => {
+describe('command-line output', () => {
+  it('is styled (bold, dim) only on a TTY, and not when NO_COLOR is set or TERM is “dumb”', () => {
     expect(stage({ tty: true }).terminal.bold('x')).toBe('\x1b[1mx\x1b[22m')
     expect(stage().terminal.bold('x')).toBe('x')
     expect(stage({ tty: true, environment: { NO_COLOR: '1' } }).terminal.dim('x')).toBe('x')
     expect(stage({ tty: true, environment: { TERM: 'dumb' } }).terminal.dim('x')).toBe('x')
   })
 
-  it('writes results to stdout and messages to stderr', () => {
+  it('goes to stdout for JSON results, and to stderr for status messages', () => {
     const { terminal, out, err } = stage({ json: true })
     terminal.printJson({ a: 1 })
     terminal.say('hello')
@@ -90,8 +90,8 @@ describe('progress output', () => {
   })
 })
 
-describe('prompts', () => {
-  it('for a passphrase do not echo what is typed, and still apply Backspace and Ctrl-U', async () => {
+describe('a command-line prompt', () => {
+  it('does not echo a typed passphrase, and still applies Backspace and Ctrl-U to the input', async () => {
     const { terminal, input, raw, err } = stage({ tty: true })
     const asked = terminal.askHidden('Passphrase: ')
     input.write('wrong\x15cor\x1b[Drekt\x7f\x7fct')
@@ -100,7 +100,7 @@ describe('prompts', () => {
     expect(err()).toBe('Passphrase: \n')
     expect(raw).toEqual([true, false])
   })
-  it('echo non-secret input, and keep extra pasted lines for the next prompt', async () => {
+  it('returns the first line when two lines are pasted, and leaves the second line for the next prompt', async () => {
     const { terminal, input, err } = stage({ tty: true })
     const first = terminal.ask('Sure? ')
     input.write('yes\nsecond\n')
@@ -108,7 +108,7 @@ describe('prompts', () => {
     expect(await terminal.ask('Again? ')).toBe('second')
     expect(err()).toContain('Sure? ')
   })
-  it('reject with “cancelled” when the user presses Ctrl-C, the input ends or the command is aborted', async () => {
+  it('rejects with “cancelled” when the user presses Ctrl-C, the input ends or the command is aborted', async () => {
     for (const end of [(input: PassThrough) => input.write('abc\x03'), (input: PassThrough) => input.end()]) {
       const { terminal, input, raw } = stage({ tty: true })
       const asked = terminal.askHidden('? ')
@@ -138,7 +138,7 @@ describe('command errors', () => {
       retryable: false,
     })
   })
-  it('show no stack and no control characters', () => {
+  it('are printed without a stack trace and with control characters escaped when the exception is unexpected', () => {
     const { terminal, err } = stage()
     expect(fail(new TypeError('odd \x1b[2J'), terminal)).toBe(1)
     expect(err()).toBe('vivim: Something went wrong inside the node. Nothing was lost.\nTypeError: odd ␛[2J\n')

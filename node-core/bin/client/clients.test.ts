@@ -87,7 +87,7 @@ async function open(kind: 'socket' | 'inside', { accounts = [one], account }: { 
   }
 }
 
-describe.each(['socket', 'inside'] as const)('the command line’s API client (%s)', (kind) => {
+describe.each(['socket', 'inside'] as const)('the command line’s API client (transport: %s)', (kind) => {
   it('returns the node’s response to an API method call', async () => {
     await open(kind)
     expect(await client.call('notes.get', { note })).toEqual({
@@ -101,7 +101,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     expect(client.remote).toBe(kind === 'socket')
   })
 
-  it('throws the error that the node returned', async () => {
+  it('throws an error with the node’s error code and detail when an API call fails', async () => {
     await open(kind)
     await expect(client.call('notes.delete', { note })).rejects.toMatchObject({
       code: 'not-found',
@@ -157,7 +157,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     expect(seen).toEqual(['progress'])
   })
 
-  it('allows the caller to stop reading an event stream early', async () => {
+  it('ends an event stream without an error when the caller breaks out of the loop after the first event', async () => {
     await open(kind)
     for await (const event of client.events('events.stream', {})) {
       expect(event).toMatchObject({ id: '7' })
@@ -165,7 +165,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
     }
   })
 
-  it('throws “bad-request” when the node has several accounts and none is selected, and uses the selected one otherwise', async () => {
+  it('throws “bad-request” when the node has several accounts and no account is selected', async () => {
     await open(kind, { accounts: [one, two] })
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'bad-request' })
     await open(kind, { accounts: [one, two], account: two })
@@ -177,7 +177,7 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (%
 })
 
 describe('the node’s local socket', () => {
-  it('passes the liveness check while the node is listening, and fails it after the node stops', async () => {
+  it('is detected as responding while the node is listening, and as not responding after the node stops', async () => {
     await open('socket')
     const address = server?.socketPath ?? ''
     expect(await isResponding(address)).toBe(true)
@@ -189,7 +189,7 @@ describe('the node’s local socket', () => {
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'unavailable' })
   })
 
-  it('ends an open event stream with “cancelled” when the caller aborts it', async () => {
+  it('ends an open event stream with “cancelled” when the caller aborts the stream', async () => {
     await open('socket')
     const stopped = new AbortController()
     const waiting = (async () => {

@@ -41,7 +41,7 @@ async function lost(): Promise<{ backup: string; phrase: string }> {
   return { backup, phrase: await phraseOf(node.accountDeps, node.account.device) }
 }
 
-it('sends progress messages to the desktop app during a backup restore, and leaves no restored files if it is cancelled', async () => {
+it('leaves no restored files in the data folder when a backup restore is cancelled partway', async () => {
   const { backup, phrase } = await lost()
   const dataDirectory = join(folder, 'data')
   const config = { dataDirectory, deviceName: 'new', deviceKind: 'desktop' } as Config

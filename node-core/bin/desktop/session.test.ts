@@ -6,7 +6,7 @@ import { keepSession } from './session.ts'
 
 const HOUR = 3_600_000
 
-it('renews the access token at the next expiry check after nine hours of system sleep, but not while it is still fresh', async () => {
+it('renews an access token that expired during nine hours of system sleep, but does not renew a fresh token', async () => {
   const clock = fakeClock()
   const asked: string[] = []
   const token = (n: number) => ({ accessToken: `token ${n}`, expiresAt: clock.now() + HOUR, session: 's', instance: 'did:key:z' })

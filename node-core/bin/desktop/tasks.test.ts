@@ -45,7 +45,7 @@ async function store() {
   return { directory, open, os, parts, made, typedBack }
 }
 
-it('deletes the key file’s auto-generated passphrase once the user has chosen their own', async () => {
+it('deletes the key file’s auto-generated passphrase when the user sets a passphrase of their own', async () => {
   const { directory, open, os, parts, made } = await store()
   await doKeysTask({ do: 'change-passphrase', next: bytes('my own words') }, parts)
   expect(await made.read()).toBeUndefined()
@@ -58,7 +58,7 @@ it('deletes the key file’s auto-generated passphrase once the user has chosen 
   expect(await os.get('device:a')).toEqual(Uint8Array.of(1))
 })
 
-it('keeps the key file’s auto-generated passphrase when moving the keys to the system keychain fails', async () => {
+it('does not delete the key file’s auto-generated passphrase when moving the keys to the system keychain fails', async () => {
   const { os, parts, made } = await store()
   os.set = async () => undefined
   await expect(doKeysTask({ do: 'move-to-keychain' }, parts)).rejects.toMatchObject({ code: 'keychain-unavailable' })

@@ -3,7 +3,7 @@ import { createWindowLock } from './window-lock.ts'
 
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
 
-it('ends the API session before confirming that the windows are locked, and starts a new session when they are unlocked', async () => {
+it('ends the API session before confirming that the app’s windows are locked, and starts a new session on unlock', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   const seen: string[] = []
@@ -36,7 +36,7 @@ it('ends the API session before confirming that the windows are locked, and star
   expect(seen.slice(7)).toEqual(['over'])
 })
 
-it('starts no session when the windows were locked before the node was ready', async () => {
+it('starts no API session when the app’s windows were locked before the node was ready', async () => {
   const lock = createWindowLock()
   const stop = new AbortController()
   lock.set(true)

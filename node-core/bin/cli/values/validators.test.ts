@@ -59,7 +59,7 @@ const fault = (args: string[]): string => {
 
 describe('command-line option validation', () => {
   it.each(all)(
-    'accepts valid values of the option %s, and says what it expects when its value is invalid or missing',
+    'accepts valid values of the option %s, and describes the expected value when the value is invalid or missing',
     (_, command, name, option) => {
       const kind = nameOf(option.takes)
       // A command's own validator must at least refuse an absurdly long value.
@@ -90,7 +90,7 @@ describe('command-line option validation', () => {
     expect(fault(['list', '--starred=yes'])).toBe('--starred takes no value.')
   })
 
-  it('names the unknown option or missing value in the error', () => {
+  it('names the offending option in the error when an option is unknown or lacks its value', () => {
     expect(fault(['list', '--bogus'])).toMatch(/^There is no option “--bogus”; “vivim list --help” lists/)
     expect(fault(['search', 'a', '-x'])).toMatch(/^There is no option “-x”.*after “--”\.$/)
     expect(fault(['list', '--limit', '--json'])).toMatch(/^--limit takes a whole number from 1/)
