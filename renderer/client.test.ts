@@ -48,7 +48,7 @@ describe('an API request', () => {
     expect(request?.init.body).toBeUndefined()
   })
 
-  it('sends its fields in the body when the method expects them there', async () => {
+  it('sends its input as a JSON body when the API method is defined as a POST', async () => {
     const { fetch, requests } = server([401, { code: 'link-invalid' }])
     await expect(requestJson(fetch, auth['auth.link'], { secret: 's' })).rejects.toMatchObject({ code: 'link-invalid' })
     expect(requests[0]?.init).toMatchObject({ method: 'POST', body: '{"secret":"s"}' })
@@ -89,7 +89,7 @@ describe('an API request', () => {
 it.each([
   ['four-random-test-words.trycloudflare.com', 'POST'],
   ['vivim.example.org', 'GET'],
-])('opens the event stream of a page served from %s with an HTTP %s request', async (hostname, verb) => {
+])('opens the server event stream, for a page on the host “%s”, with the HTTP method %s', async (hostname, verb) => {
   vi.stubGlobal('location', { hostname })
   onTestFinished(() => void vi.unstubAllGlobals())
   const fetch: Fetch = async (_, init) => new Response(`event: ready\ndata: {"stream":"${init?.method}"}\n\n`)

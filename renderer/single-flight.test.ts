@@ -8,7 +8,7 @@ function work() {
   return { started, ask }
 }
 
-it('runs a task once for concurrent callers, and again for later ones', async () => {
+it('runs a task once for concurrent callers, and runs the task again for a caller that arrives after completion', async () => {
   const { started, ask } = work()
   const all = [ask(), ask(new AbortController().signal), ask()]
   expect(started).toHaveLength(1)
@@ -19,7 +19,7 @@ it('runs a task once for concurrent callers, and again for later ones', async ()
   expect(await later).toBe(2)
 })
 
-it('continues a shared task when one caller aborts, and stops it when all have aborted', async () => {
+it('aborts a task shared by several callers only when every caller has aborted', async () => {
   const { started, ask } = work()
   const [one, other] = [new AbortController(), new AbortController()]
   const asked = [ask(one.signal), ask(other.signal)]

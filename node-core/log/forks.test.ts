@@ -39,7 +39,7 @@ const problems = async (of: TestStore) =>
   (await verifyLog(of.reader, of.account, of.keys.sealer, new AbortController().signal)).problems
 
 describe('a forked event chain (two events with one sequence number)', () => {
-  it('gives two nodes the same content and Merkle root, even when they receive its events in different orders', async () => {
+  it('leaves two nodes with the same rows and Merkle root when they receive the events in different orders', async () => {
     const tree = fc.array(fc.record({ on: fc.nat(30), last: fc.boolean() }), { minLength: 2, maxLength: 12 })
     const mix = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
     let run = 0
@@ -72,7 +72,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     for (const one of [store, second]) expect(await problems(one)).toEqual([])
   }, 120_000)
 
-  it('gives two nodes the same tag rows when they receive two branches that add the same tag in opposite orders', async () => {
+  it('leaves two nodes with the same tag rows when both branches add one tag and arrive in opposite orders', async () => {
     const other = await otherDevice(store, 1)
     const tails = [behind(other, other.grant, 'same'), behind(other, other.grant, 'same')]
     await give(store, [other.grant, ...tails])
@@ -80,7 +80,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect((await dumpRows(second)).taggings).toEqual((await dumpRows(store)).taggings)
   })
 
-  it('has the rest of its second branch rejected when sent by the forked device, but stored when relayed by another node', async () => {
+  it('can be extended by events that another node relays, but not by events that the forked device sends directly', async () => {
     const other = await otherDevice(store, 1)
     const one = behind(other, other.grant, 'one')
     const tail = [behind(other, other.grant, 'other')]
@@ -107,7 +107,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect(await isForked(store.reader, 1, other.did)).toBe(false)
   })
 
-  it('is recorded in a single device.forked event by the first node that detects it, and not again by the next node', async () => {
+  it('is logged as one “device.forked” event, even after a second node receives both branches', async () => {
     const other = await otherDevice(store, 1)
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     await give(store, [other.grant, ...tails])
@@ -123,7 +123,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
 })
 
 describe('an event that reports another device’s forked chain', () => {
-  it('is accepted only when the two branches that it lists are both stored and conflict with each other', async () => {
+  it('is accepted only when both branches named in the report are already stored and really conflict', async () => {
     const [other, liar] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const tails = ['one', 'other'].map((name) => behind(other, other.grant, name))
     const [one, two] = tails.map(({ signed: { id, envelope } }) => ({ first: id, seq: envelope.seq, id }))

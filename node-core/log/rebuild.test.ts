@@ -68,7 +68,7 @@ describe('rebuilding derived tables from the log', () => {
     }
   })
 
-  it('marks the tables as outdated when their version number increases, and then applies every event again', async () => {
+  it('applies every event again when the tables’ version number has increased', async () => {
     const { store, seen, remake, all } = await filled()
     await remake(seenProjection(1))
     const later = seenProjection(2)

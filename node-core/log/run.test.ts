@@ -37,7 +37,7 @@ const signed = async (other: Other, of = store) =>
     .map(({ envelope }) => isSigned(envelope))
 
 describe('a sequence of events covered by one signature', () => {
-  it('is stored with only the last event’s signature, and still verifies after it is copied to a second and third node', async () => {
+  it('is stored with only the last event’s signature, and still verifies when copied on to two more nodes', async () => {
     const other = await otherDevice(store, 1)
     const third = await testStore({ replicaOf: store, seed: 'third' })
     expect(new Set(await codes([other.grant, ...several(other, 5)]))).toEqual(new Set(['stored']))
@@ -60,7 +60,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is not authenticated when its last event is unsigned or signed by another device', async () => {
+  it('is rejected with “event-signature” when the last event’s signature is missing or corrupted', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     expect(await codes([other.grant, bare(one), bare(two)])).toEqual(['stored', 'event-signature', 'event-missing-cause'])
@@ -71,7 +71,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('does not make a forged event valid when that event is inserted between two genuine ones', async () => {
+  it('is rejected from the forged event onward when an event signed with the wrong key is inserted', async () => {
     const other = await otherDevice(store, 1)
     await codes([other.grant])
     const [one] = several(other, 1) as [MadeEvent]
@@ -83,7 +83,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is stored only up to the previous signed event when its last event is rejected for being dated in the future', async () => {
+  it('is stored only up to the last earlier signed event when the final event is dated too far in the future', async () => {
     const other = await otherDevice(store, 1)
     const [one, two, three] = several(other, 3) as [MadeEvent, MadeEvent, MadeEvent]
     const ahead = other.make('library.tagged', tag('ahead'), { time: [store.clock.now() + limits.clockAheadMs + 1, 0] })
@@ -93,7 +93,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('is rejected when a device management event in it lacks a valid signature of its own', async () => {
+  it('is rejected when it includes a “device.renamed” event that has no valid signature of its own', async () => {
     const other = await otherDevice(store, 1, ['read', 'write', 'grant'])
     const renamed = () => other.make('device.renamed', [{ device: other.did, name: 'another' }])
     await codes([other.grant])
@@ -104,7 +104,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await signed(other)).toEqual([true, true, true])
   })
 
-  it('still verifies on a second node when it is 700 events long', async () => {
+  it('passes log verification after being copied to a second node, even with 700 events', async () => {
     const other = await otherDevice(store, 1)
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent
@@ -122,7 +122,7 @@ describe('a sequence of events covered by one signature', () => {
   })
 })
 
-it('stores an event only when a stored signature covers it, for any mix of valid, missing and invalid signatures', async () => {
+it('stores an event only if that event or a later event from the same device has a valid signature', async () => {
   const kinds = ['fine', 'bare', 'spoilt'] as const
   await fc.assert(
     fc.asyncProperty(

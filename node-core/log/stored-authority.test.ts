@@ -43,8 +43,8 @@ const readTypes = async () =>
 const problems = async () =>
   (await verifyLog(store.reader, store.account, store.keys.sealer, new AbortController().signal)).problems
 
-describe('device authorization in a stored log', () => {
-  it('is reconstructed from the stored account and device events alone', async () => {
+describe('device authorizations and revocations in a stored event log', () => {
+  it('are reconstructed by reading only the log’s account and device events', async () => {
     const phone = didOf(privateKeyOf(new Uint8Array(32).fill(7)))
     const grant: Grant = signGrant(
       {
@@ -76,7 +76,7 @@ describe('device authorization in a stored log', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('excludes events invalidated by a revocation from reads and derived tables, and the log still verifies', async () => {
+  it('hide a device’s edit from reads and derived tables when the device is revoked as of an earlier event', async () => {
     await edit('kept')
     const cut = await head()
     await edit('void')
@@ -90,7 +90,7 @@ describe('device authorization in a stored log', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('needs no rebuild of derived tables when a device is revoked without invalidating any of its events', async () => {
+  it('require no rebuild of derived tables when a revocation invalidates none of the device’s events', async () => {
     await edit('kept')
     await revokeByRoot(await head())
     expect(await store.writer.outdated(store.account.id)).toEqual([])
@@ -103,7 +103,7 @@ describe('device authorization in a stored log', () => {
     expect(cutoffOf(authority, store.account.device)).toMatchObject({ seq: (await head()).seq })
   })
 
-  it('ends at event N - 1 when a revocation names event N as the last valid one but gives the wrong id for it', async () => {
+  it('make event N - 1 a device’s last valid event when its revocation names event N with the wrong event id', async () => {
     await edit('void')
     const { seq } = await head()
     await revokeByRoot({ seq, id: new Uint8Array(32).fill(1) })

@@ -55,7 +55,7 @@ describe('following the event log', () => {
     expect(seen).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('ends the iteration when its signal aborts while it waits for new events', async () => {
+  it('stops when the abort signal fires during the wait for new events', async () => {
     const { tail, wakeups } = await followed()
     const stop = new AbortController()
     const seen: number[] = []

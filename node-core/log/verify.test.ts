@@ -162,10 +162,13 @@ describe('verifying a log', () => {
         [0, 'event-sequence'],
       ],
     ],
-  ])('returns the log position and error code of each invalid event for %s', async (_, sql, parameters, expected) => {
-    await change(sql, parameters)
-    expect(await codes()).toEqual(expected)
-  })
+  ])(
+    'returns the position and error code of each problem when the log has the defect “%s”',
+    async (_, sql, parameters, expected) => {
+      await change(sql, parameters)
+      expect(await codes()).toEqual(expected)
+    },
+  )
 
   it('finds errors when a byte of an event’s header was changed, or when two events were swapped in the log', async () => {
     const rows = await store.reader.all<{ position: number; envelope: Uint8Array; id: Uint8Array }>(

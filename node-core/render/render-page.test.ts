@@ -22,7 +22,7 @@ it('renders maths as MathML, and highlights code', () => {
   expect(html).toMatch(/<math.*ℝ.*𝐯.*<\/math>.*class="v-tex".*\\nope.*class="t-keyword">def</su)
 })
 
-it('collapses consecutive tool calls into one line, and lists the changed files', () => {
+it('summarizes an AI agent’s consecutive tool calls in one line of the page, and shows the files they changed', () => {
   const edit = call('Edit', { file_path: '/app/a.txt', old_string: 'old', new_string: 'new' })
   const html = staticPage(
     jobOf([call('Read', { path: 'a' }), edit, call('Bash', { command: 'pytest' }), call('Other', { q: 'a\nb' })]),
@@ -32,7 +32,7 @@ it('collapses consecutive tool calls into one line, and lists the changed files'
   )
 })
 
-it('escapes HTML markup in every kind of content', () => {
+it('escapes HTML in a post’s title, comment, messages and tool calls, so that no script, image or link is injected', () => {
   const text = '"></script></style><script>alert(1)</script><img src=x onerror=alert(1)>'
   const fields = {
     path: text,

@@ -39,7 +39,7 @@ describe('htmlToMarkdown', () => {
     '<a href=" java\nscript:alert(1)">ok</a>',
     '<a href="data:text/html,x">ok</a>',
     '<p onclick="x()">ok</p>',
-  ])('removes active content from %j', (html) => {
+  ])('removes scripts, styles, embedded content and unsafe links from the HTML %j', (html) => {
     expect(htmlToMarkdown(html)).toBe('ok')
   })
 

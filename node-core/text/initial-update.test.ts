@@ -32,7 +32,7 @@ describe('a text’s initial Yjs update', () => {
     )
   })
 
-  it('merges into one text when two devices create the same note, in any order and after any edits', () => {
+  it('does not duplicate a note’s text when two devices create the same note and their updates merge in any order', () => {
     fc.assert(
       fc.property(note, text, fc.infiniteStream(fc.nat()), fc.string({ maxLength: 20 }), (id, words, chance, more) => {
         const [one, other] = [initialNoteUpdates(id, words), initialNoteUpdates(id, words)]

@@ -11,10 +11,13 @@ it.each([
     '<task-notification>\n<status>done</status>\n</task-notification>\nRead the output file to retrieve the result: /tmp/a',
     'output',
   ],
-])('returns an empty string for %j, which consists only of text that a coding agent inserted', (text, kind) => {
-  expect(withoutInjected(text)).toBe('')
-  expect(findInjected(text)[0]?.kind).toBe(kind)
-})
+])(
+  'returns an empty prompt for the message %j, which holds only context or output that a coding agent inserted',
+  (text, kind) => {
+    expect(withoutInjected(text)).toBe('')
+    expect(findInjected(text)[0]?.kind).toBe(kind)
+  },
+)
 
 it.each([
   ['<ide_opened_file>a.ts</ide_opened_file>\nFix it\n\n<system-reminder>\nBe brief\n</system-reminder>', 'Fix it'],
@@ -22,7 +25,7 @@ it.each([
   ['<USER_REQUEST>Fix it</USER_REQUEST><ADDITIONAL_METADATA>11:00</ADDITIONAL_METADATA>', 'Fix it'],
   ['<command-message>go</command-message>\n<command-name>/go</command-name>\n<command-args></command-args>', '/go'],
   ['# Context from my IDE setup:\n\n## Open tabs:\n- pay.csv\n\n## My request for Codex:\nFix it', 'Fix it'],
-])('removes the text that a coding agent inserted from %j, leaving the user’s prompt', (text, own) =>
+])('returns only the user’s own words from the message %j, without the context that a coding agent inserted', (text, own) =>
   expect(withoutInjected(text)).toBe(own),
 )
 

@@ -48,7 +48,7 @@ function textOf(updates: readonly Uint8Array[]): string {
 }
 
 describe('Yjs updates of a text', () => {
-  it('pass validation when Yjs produced them, and our parser reads the same state vector from them as Yjs does', () => {
+  it('pass validation and parse to the same state vector as in Yjs, for any sequence of concurrent edits', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const updates = updatesOf(all)

@@ -27,7 +27,7 @@ it.each(['delete', 'clear'] as const)(
   },
 )
 
-it('clears one account’s cached values and keeps the other accounts’', async () => {
+it('keeps other accounts’ cached values when the cache is cleared for one account', async () => {
   const { cache } = cacheOf()
   const read = (value: string) => Promise.all([1, 2].map((account) => cache.get(account, 'a', async () => value + account)))
   await read('old')

@@ -8,7 +8,7 @@ async function overflowed(overflow: 'end' | 'drop-oldest' | 'fail') {
   return await Array.fromAsync(queue.read())
 }
 
-it('handles overflow by its policy: “end” closes the queue, “drop-oldest” drops the oldest value, “fail” throws', async () => {
+it('ends, drops the oldest value or throws when a queue overflows, according to the queue’s overflow option', async () => {
   expect(await overflowed('end')).toEqual([0, 1, 2])
   expect(await overflowed('drop-oldest')).toEqual([2, 3])
   await expect(overflowed('fail')).rejects.toMatchObject({ code: 'connection-behind' })

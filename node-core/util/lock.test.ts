@@ -25,7 +25,7 @@ it('runs a task that waited for the lock in its own caller’s AsyncLocalStorage
   expect(await Promise.all(seen)).toEqual(['a', 'b'])
 })
 
-it('serializes work with the same key, and runs work with other keys concurrently', async () => {
+it('makes a task wait for a lock with the same key, while a task with a different key runs immediately', async () => {
   const locked = createLocks()
   const held = Promise.withResolvers<void>()
   const steps: string[] = []

@@ -16,7 +16,7 @@ it.each([1000, -1000])(
   },
 )
 
-it('refuses a request under a new rate-limit key when its account already has 10,000 keys, but not for other accounts', () => {
+it('refuses a request with a new rate-limit key only for an account that already has 10,000 keys', () => {
   const allow = createRateLimiter(stopped, 5)
   for (let image = 0; image < 10_000; image++) allow('busy', `image ${image}`)
   expect(allow('busy', 'new image')).toBe(false)
@@ -24,7 +24,7 @@ it('refuses a request under a new rate-limit key when its account already has 10
   expect(allow('quiet', 'new image')).toBe(true)
 })
 
-it('forgets the oldest account’s counts instead of refusing a new account when the limiter is full', () => {
+it('resets the oldest account’s request count to admit a new account when 10,000 accounts are already tracked', () => {
   const allow = createRateLimiter(stopped, 1)
   for (let owner = 0; owner < 10_000; owner++) allow(`${owner}`)
   expect([allow('0'), allow('new'), allow('1'), allow('0')]).toEqual([false, true, false, true])

@@ -21,7 +21,7 @@ function appWith(held: Record<string, string>) {
 }
 const browser: Pick<Host, 'offers' | 'call'> = { offers: () => false, call: () => Promise.reject(new VivimError('not-found')) }
 
-it('asks before leaving the page with an unsaved draft', () => {
+it('asks for confirmation when the user leaves the page with an unsaved draft', () => {
   const page = new EventTarget()
   const drafts = createDrafts(browser, page)
   const goes = () => page.dispatchEvent(new Event('beforeunload', { cancelable: true }))
@@ -34,7 +34,7 @@ it('asks before leaving the page with an unsaved draft', () => {
   expect(goes()).toBe(true)
 })
 
-it('keeps text typed into a draft while a save was in progress, and removes the part that was saved', () => {
+it('leaves only the newly typed text in a draft when the user kept typing while the draft was being saved', () => {
   const drafts = createDrafts(browser, new EventTarget())
   drafts.write('note', 'Buy limes\nand call')
   drafts.markSaved('note', 'Buy limes')
@@ -43,7 +43,7 @@ it('keeps text typed into a draft while a save was in progress, and removes the 
   expect(drafts.text('note')).toBe('and call')
 })
 
-it('restores saved drafts once the app is unlocked, without losing drafts started in the meantime', async () => {
+it('restores a saved draft after the app is unlocked, and appends any text typed while the app was locked', async () => {
   const { app, host } = appWith({ note: 'half a', snippet: 'another' })
   const drafts = createDrafts(host, new EventTarget())
   app.locked = true

@@ -20,7 +20,7 @@ function Ahead({ begin }: { begin: () => Promise<unknown> }) {
   return null
 }
 
-it('renders a lazy component whose code finishes loading between its first render and its effects', async () => {
+it('renders a lazy-loaded React component when its code arrives after the first render but before effects run', async () => {
   const shown = vi.fn(() => null)
   const { Part, begin } = lazyComponent(async () => ({ default: shown }))
   createRoot(emptyPlace()).render([<Part key="part" />, <Ahead key="ahead" begin={begin} />])

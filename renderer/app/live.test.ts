@@ -67,7 +67,7 @@ function newPage(client: Client, pages: TabGroup = createTabGroup(host, `test ${
 }
 
 describe('the tabs of one browser', () => {
-  it('share one event stream, which a second tab resumes from the last event id when the tab that opened it closes', async () => {
+  it('share one server event stream, which a second tab resumes from the last event id when the first tab closes', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -86,7 +86,7 @@ describe('the tabs of one browser', () => {
     second.close()
   })
 
-  it('all learn when the node becomes unreachable and when it returns', async () => {
+  it('all mark the node as unreachable when the event stream fails, and as reachable after reconnecting', async () => {
     const { open, client } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -101,7 +101,7 @@ describe('the tabs of one browser', () => {
     for (const page of [first, second, third]) page.close()
   })
 
-  it('reopen the event stream when it ends with “session-expired”', async () => {
+  it('reopen the server event stream after a “session-expired” error', async () => {
     const { open, client } = fakeNode()
     const page = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -113,7 +113,7 @@ describe('the tabs of one browser', () => {
     page.close()
   })
 
-  it('receive their subscriptions’ events through the shared stream, and unsubscribe when they close', async () => {
+  it('subscribe to chat events over one shared connection, and a tab’s subscription is deleted when the tab closes', async () => {
     const { open, client, calls } = fakeNode()
     const first = newPage(client)
     await vi.waitFor(() => expect(open).toHaveLength(1))
@@ -139,8 +139,8 @@ describe('the tabs of one browser', () => {
 
 describe('a page that is still loading', () => {
   it.each([
-    ['reloads its data if the account changed between its start and the opening of the stream', 200, true],
-    ['reloads nothing if the account last changed before its start', 400, false],
+    ['refetches its data if the account changed after loading began but before the server event stream opened', 200, true],
+    ['does not refetch its data if the account last changed before loading began', 400, false],
   ])('%s', async (_, quietMs, reloads) => {
     const { open, client } = fakeNode(quietMs)
     const page = newPage(client)
@@ -150,7 +150,7 @@ describe('a page that is still loading', () => {
     page.close()
   })
 
-  it('repeats a query whose first answer was still on its way when a change was announced', async () => {
+  it('repeats a query when the server announces a data change before the query’s first response arrives', async () => {
     const queries = new QueryClient()
     const first = Promise.withResolvers<string>()
     const queryFn = vi.fn(async () => 'new').mockReturnValueOnce(first.promise)

@@ -21,7 +21,7 @@ function browserOf(count: number) {
   )
 }
 
-it('applies a preference changed in another tab, and keeps it when this tab changes a different preference', async () => {
+it('applies a preference change in every open tab when two tabs each change a different preference', async () => {
   const [one, two] = await Promise.all(browserOf(2).map(loadPreferences))
   if (!one || !two) throw new Error('a page is missing')
   one.change({ language: 'de' })
@@ -30,7 +30,7 @@ it('applies a preference changed in another tab, and keeps it when this tab chan
   expect(one.current).toMatchObject({ language: 'de', theme: 'dark' })
 })
 
-it('keeps a preference saved by another tab when a tab that missed that change saves a different preference', async () => {
+it('does not overwrite one tab’s saved language when a second tab with outdated preferences saves a theme', async () => {
   const [store] = browserOf(1)
   if (!store) throw new Error('a page is missing')
   const [one, two] = [await loadPreferences(store), await loadPreferences({ ...store, follow: () => undefined })]

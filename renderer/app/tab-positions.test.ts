@@ -27,7 +27,7 @@ beforeEach(() => {
 const load = (most = 3) => tabPositions('reader', most, () => storage)
 
 describe('a browser tab’s saved scroll positions', () => {
-  it('are restored after a reload, except the oldest ones beyond the capacity', () => {
+  it('are restored after a reload, except for the oldest positions when more were saved than the limit allows', () => {
     const first = load()
     for (const [at, key] of ['a', 'b', 'a', 'c', 'd'].entries()) first.set(key, [at, 0.5])
     const again = load()

@@ -61,7 +61,7 @@ const answer = (method: Parameters<ReturnType<typeof createReadHandlers>['get']>
   createReadHandlers(held).get(method)?.(input)
 
 describe('the offline cache', () => {
-  it('returns what was stored, also in another tab', async () => {
+  it('returns a stored conversation when read through a second database connection, as from another tab', async () => {
     await held.put(wholeOf(1), 1)
     const other = await openDatabase(random)
     expect(await createOfflineCache(other).part(idOf(1), 'path')).toEqual(wholeOf(1).path)
@@ -111,7 +111,7 @@ describe('the offline cache', () => {
     expect((await held.part(idOf(1), 'tags'))?.map(({ tag }) => tag).sort()).toEqual(['one', 'three', 'two'])
   })
 
-  it('evicts the least recently used conversations when full, keeping starred ones longest and unsynced ones always', async () => {
+  it('evicts the least recently used conversations when full, starred ones last, and never one with unsynced changes', async () => {
     for (const n of [1, 2, 3, 4]) await held.put(wholeOf(n, { starred: n === 1 }), n)
     const [row] = await held.rows()
     const one = row?.size ?? 0

@@ -63,7 +63,7 @@ describe('sync events signed in the browser', () => {
     expect(currentState.time).toEqual([9_000_000, 5])
   })
 
-  it('do not repeat a dependency that the browser’s previous event already listed', async () => {
+  it('omit a dependency on another device’s event when the browser’s previous event already listed that dependency', async () => {
     const device = await signer()
     const seen: SyncState = {
       ...initialSyncState,
@@ -75,7 +75,7 @@ describe('sync events signed in the browser', () => {
     expect(fromBase64url(second.event.envelope).length).toBeLessThan(fromBase64url(first.event.envelope).length + 20)
   })
 
-  it('depend on only one of the two latest events of a device whose event history has forked', async () => {
+  it('list only one branch as a dependency when another device’s event history has forked into two branches', async () => {
     const device = await signer()
     const [did, ...ids] = [vectors.owner, genesis.digest, granted.digest, contribution.digest]
     const [before, one, other] = ids.map((id, n) => ({ seq: n + 1, id: toBase64url(bytes(id)) }))

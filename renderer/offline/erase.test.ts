@@ -93,8 +93,8 @@ const talk = {
   messages: [{ id: 'a', parent: null, role: 'user' as const, parts: [{ type: 'text' as const, text: 'Hi' }] }],
 }
 
-describe('the content of a change kept in the browser’s sync outbox', () => {
-  it('is erased when the related note, conversation or tag is deleted, and is otherwise kept', async () => {
+describe('the browser’s local copy of an edit made for syncing to the node', () => {
+  it('is erased when the edited note, conversation or tag is deleted, and is otherwise kept', async () => {
     await store.import([talk])
     const conversation = store.idOf(talk)
     const target = { conversation: fromBase32(conversation) }
@@ -115,7 +115,7 @@ describe('the content of a change kept in the browser’s sync outbox', () => {
     expect(await kept()).toEqual([null, 'library.note-written', null, null, null])
   })
 
-  it('is erased when its note was deleted during a long offline period, but kept when the note’s edits were only merged', async () => {
+  it('is erased when the edited note was deleted during a long offline period, but not when the note was only compacted', async () => {
     const [one, other] = [await writeNote(null), await writeNote(null, 'begin')]
     await meet()
     for (let n = 0; n < 40; n++) await store.call('notes.update', { note: other, text: `begin ${n}` })
@@ -131,7 +131,7 @@ describe('the content of a change kept in the browser’s sync outbox', () => {
     expect(await kept()).toEqual([null, null])
   })
 
-  it('is kept until the change has been sent, even if its note was already deleted', async () => {
+  it('is erased only after being sent, even if the edited note was already deleted', async () => {
     const note = await writeNote(null)
     await meet()
     await store.call('notes.delete', { note })
@@ -147,7 +147,7 @@ describe('the content of a change kept in the browser’s sync outbox', () => {
     expect(await kept()).toEqual([null, null, null])
   })
 
-  it('is resent to a node that lost it, except for the text of deleted notes', async () => {
+  it('is sent again when the node is restored to an older state, unless the edited note was deleted', async () => {
     const old = await testStore({ replicaOf: store, seed: 'old' })
     const [gone, stays] = [await writeNote(null), await writeNote(null, 'still here')]
     await meet()

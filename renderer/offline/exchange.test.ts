@@ -51,7 +51,7 @@ async function waits({ outbox }: Opened, signer: Signer, from: SyncState, intent
 }
 
 describe('a browser whose device key was replaced', () => {
-  it('re-signs pending changes that the node lacks with the new key, and no tab uses the old key again', async () => {
+  it('signs its unsent changes again with the new key, and refuses to write or sync with the old key', async () => {
     const [old, fresh] = [await newSigner(), await newSigner()]
     const page = await opened()
     const { held, outbox } = page

@@ -46,7 +46,7 @@ describe('offline text search', () => {
     )
   })
 
-  it('shows the passage around the first match, with the matches highlighted', () => {
+  it('returns a short snippet around the first match in a long text, with the match highlighted', () => {
     const text = `${'a '.repeat(200)}needle ${'b '.repeat(200)}`
     const { text: shown, marks } = snippetOf(text, findMatches(text, queryOf('needle', false)) ?? [])
     expect(marks.map(([from, to]) => shown.slice(from, to))).toEqual(['needle'])

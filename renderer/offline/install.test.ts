@@ -53,7 +53,7 @@ describe('an update to the web app', () => {
     expect(reload).toHaveBeenCalledTimes(1)
   })
 
-  it('that was downloaded during an earlier visit is offered, even to a listener that registers late', async () => {
+  it('is offered when it was downloaded during an earlier visit, even to a listener that registers late', async () => {
     const { registration, container } = browser(true)
     registration.waiting = new Worker()
     const install = createWorkerInstaller(container, () => {})

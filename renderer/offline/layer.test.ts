@@ -113,7 +113,7 @@ const write = (text: string) => layer.client.call(notes['notes.create'], { text 
 const written = async () => (await store.call('notes.list', { limit: 50 })).items.map(({ text }) => text)
 const allSent = () => figures?.away === false && figures.waiting === 0
 
-it('sends a note that was saved offline during a cache refresh to the node once the refresh ends', async () => {
+it('sends a note to the node after a cache refresh ends, when the note was queued offline during that refresh', async () => {
   const continues = Promise.withResolvers<void>()
   meanwhile = (name) => (name === 'conversations.list' ? continues.promise : name === 'notes.create' ? gone() : undefined)
   asked = []
@@ -128,7 +128,7 @@ it('sends a note that was saved offline during a cache refresh to the node once 
   expect(await written()).toEqual(['Meanwhile'])
 })
 
-it('sends both the queued offline note and a note written during the first sync after reconnecting', async () => {
+it('sends both notes to the node when one was written offline and another during the first sync after reconnecting', async () => {
   meanwhile = gone
   await write('Before')
   const continues = Promise.withResolvers<void>()
@@ -159,7 +159,7 @@ it('resumes syncing from its saved cursor, without asking the node again for the
   expect((await written()).sort()).toEqual(['Another’s', 'Mine'])
 })
 
-it('queues a new note locally while a reconnection attempt hangs, and sends it once the node responds', async () => {
+it('queues a new note locally while a reconnection attempt hangs, and sends the note once the node responds', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (_, signal) => new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
@@ -175,7 +175,7 @@ it('queues a new note locally while a reconnection attempt hangs, and sends it o
   expect((await written()).sort()).toEqual(['One', 'Two'])
 })
 
-it('queues a new note locally within six seconds when a running sync hangs, and sends it once the node responds', async () => {
+it('queues a new note locally within six seconds when a sync hangs, and sends the note once the node responds', async () => {
   meanwhile = gone
   await write('One')
   meanwhile = (name, signal) =>

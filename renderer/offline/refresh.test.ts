@@ -107,7 +107,7 @@ it('fails a cache refresh with “unavailable” when the node sends nothing for
 })
 
 describe('a conversation in the offline cache', () => {
-  it('is refetched at the next start when the page closed between syncing a change to it and refetching it', async () => {
+  it('is refetched at the next start when the page closed after learning of a change but before fetching the change', async () => {
     const note = await store.call('notes.create', { target: store.idOf(one), text: 'new' })
     await meet()
     await reopen()
@@ -117,7 +117,7 @@ describe('a conversation in the offline cache', () => {
     expect(await fetch()).toEqual([])
   })
 
-  it('is marked for refetching even if the page closes just after the node accepts a local change to it', async () => {
+  it('is marked for refetching even if the page closes just after the node accepts a tag added offline', async () => {
     const target = { conversation: fromBase32(store.idOf(one)) }
     const shown = { kind: 'tag' as const, conversation: store.idOf(one), text: 'mine' }
     const tagged = { type: 'library.tagged' as const, parts: [encoded({ target, tag: 'mine', on: true })], shown }

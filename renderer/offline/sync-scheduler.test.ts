@@ -26,7 +26,7 @@ function tried(fail = false) {
   return { attempts, inProgress, asked, pass, ends }
 }
 
-it('doubles the retry delay up to 30 seconds after each failed sync, and resets it when an immediate sync is requested', async () => {
+it('doubles the retry delay after each failed sync, up to 30 seconds, and resets the delay on a “sync now” request', async () => {
   const { attempts, inProgress, pass } = tried(true)
   attempts.soon()
   await pass(100)
@@ -53,7 +53,7 @@ it('starts a scheduled sync on time, even when further sync requests keep arrivi
   expect(inProgress).toEqual([0, 3])
 })
 
-it('aborts the running sync when an immediate sync is requested, and starts one more after it ends', async () => {
+it('aborts a running sync on a “sync now” request, and starts exactly one new sync after the aborted sync ends', async () => {
   for (const done of [true, false]) {
     const { attempts, inProgress, asked, pass, ends } = tried()
     attempts.now()

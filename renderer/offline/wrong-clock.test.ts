@@ -56,7 +56,7 @@ async function phoneOf(store: TestStore) {
 }
 const tagsAt = async ({ reader }: TestStore) => (await reader.all("SELECT 1 FROM event WHERE type = 'library.tagged'")).length
 
-it('neither loses nor duplicates changes that a phone wrote before, while and after its clock was wrong', async () => {
+it('syncs each of a phone’s changes exactly once when the node’s clock runs a day ahead and is then corrected', async () => {
   const phone = await phoneOf(first)
   first.clock.advance(DAY)
   await first.import([{ source: 'chatgpt', key: 'a', title: 'a', messages: [] }])

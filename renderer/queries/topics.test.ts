@@ -12,6 +12,6 @@ it.each([
   ['imports', imports['imports.get']],
   ['notes', notes['notes.list']],
   ['social', feed['feed.list']],
-])('files a read under the topic %s, which its changes reload', (topic, method) => {
+])('starts an API query’s cache key with the topic “%s”, which is used to refetch the query after changes', (topic, method) => {
   expect(keyOf(method)[0]).toBe(topic)
 })

@@ -11,7 +11,7 @@ describe('the service worker’s file lookup', () => {
       expect(asked(path), path).toBe('/index.html')
   })
 
-  it('returns an asset’s own path when the build contains it, and undefined when it does not', () => {
+  it('returns a requested asset’s path when the asset is part of the build, and undefined otherwise', () => {
     expect(asked('/assets/index-1.js', 'cors')).toBe('/assets/index-1.js')
     expect(asked('/icon.svg', 'no-cors')).toBe('/icon.svg')
     expect(asked('/assets/gone.js', 'cors')).toBeUndefined()
@@ -25,7 +25,7 @@ describe('the service worker’s file lookup', () => {
     expect(asked('/artifact-live.html')).toBeUndefined()
   })
 
-  it('returns nothing for write requests and other origins', () => {
+  it('returns undefined for a POST request or a request to another origin', () => {
     expect(asked('/icon.svg', 'cors', 'POST')).toBeUndefined()
     expect(fileFor({ method: 'GET', mode: 'cors', url: 'https://other.example/icon.svg' }, origin, files)).toBeUndefined()
   })

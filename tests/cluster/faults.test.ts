@@ -124,13 +124,13 @@ afterAll(async () => {
   await Promise.all(loops)
 })
 
-it('delivers a share posted through one node to a WebSocket client on another', async () => {
+it('delivers a post published through one cluster node to a WebSocket client connected to another node', async () => {
   await shareArrives('Through two nodes', cluster.nodes[1]?.url)
   listenAt = undefined
   await everyoneWrites()
 })
 
-it('serves a killed node’s accounts from the other nodes, and their WebSocket clients reconnect and get new posts', async () => {
+it('keeps accepting writes and pushing posts to a reconnected WebSocket client when one cluster node is killed', async () => {
   const { service } = await holderOf(reader)
   const before = connections
   await service.kill()
@@ -141,7 +141,7 @@ it('serves a killed node’s accounts from the other nodes, and their WebSocket 
   await cluster.proxy.healthy('nodes', 3)
 })
 
-it('moves an account from a paused process to another, and the cluster still accepts writes after the first resumes', async () => {
+it('moves an account to another process when the serving process is paused, and accepts writes after the pause', async () => {
   const paused = await holderOf(author)
   paused.service.pause()
   // These wait in the paused process's socket buffers.
@@ -155,7 +155,7 @@ it('moves an account from a paused process to another, and the cluster still acc
   await shareArrives('After a pause', paused.url)
 })
 
-it('accepts writes while Redis is down, and pushes new posts to WebSocket clients once it is back', async () => {
+it('accepts writes while Redis is down, and pushes new posts to WebSocket clients after Redis restarts', async () => {
   await cluster.redis.service.kill()
   await everyoneWrites()
   await cluster.redis.service.start()
@@ -173,7 +173,7 @@ it('answers 503 with Retry-After while the primary database is down, and resumes
   await shareArrives('After the failover')
 })
 
-it('loses no acknowledged write, forks no event chain and signs nobody out after all the injected faults', async () => {
+it('has every acknowledged write and a valid event log after node, Redis and database failures under load', async () => {
   stopping.abort()
   await Promise.all(loops)
   for (const user of users) {

@@ -40,7 +40,9 @@ async function storedObjects(): Promise<number> {
   return count
 }
 
-it('suspends and deletes an account that another process is serving, without Redis', { timeout: 120_000 }, async () => {
+it('rejects a suspended account’s requests on every cluster node, even when Redis is down during the suspension', {
+  timeout: 120_000,
+}, async () => {
   const user = await signUp(nodeAt(1).url, await newCode())
   await signInWithPhrase(nodeAt(2).url, user.phrase)
   await expect(user.call('domains.list', {})).rejects.toMatchObject({ code: 'forbidden' })
@@ -65,7 +67,7 @@ it('suspends and deletes an account that another process is serving, without Red
   await expect.poll(async () => (await operator.call('hosting.accounts', {})).items, { timeout: 30_000 }).toHaveLength(1)
 })
 
-it('keeps an account’s files in object storage after it moves into the cluster, and deletes them when it moves out', {
+it('stores an account’s files in S3 when the account moves into the cluster, and deletes the files when it moves out', {
   timeout: 300_000,
 }, async () => {
   await moveThereAndBack(cluster.url, await newCode(), async () => expect(await storedObjects()).toBeGreaterThan(0))

@@ -119,7 +119,7 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
     expect(await cache.count(node.did, { group: 'feed' })).toBe(0)
   })
 
-  it('delivers public and circle posts to another node, receives a reply, and removes a revoked post from the feed', async () => {
+  it('delivers public and group-only posts to a follower on another node, and removes a revoked post from their feed', async () => {
     await using ada = await nodeWith(database, { handle: 'ada' })
     await using bo = await nodeWith(database, { handle: 'bo' })
     await follow(bo, ada)
@@ -138,7 +138,7 @@ describe.for(databases)('a node that stores its data in %s', (database) => {
   })
 })
 
-it('does not serve a stale cached feed page after another process has changed the account', async () => {
+it('returns an up-to-date feed, not a cached copy, after another process has liked one post and revoked another', async () => {
   const settings = await postgres.clusterSettings()
   await using one = await socialNode({ handle: 'ada', settings })
   await using two = await socialNode({ settings })

@@ -113,7 +113,7 @@ it('pairs and syncs a laptop through a process other than the one serving the ac
   expect(two.node.accounts).not.toContain(ada.did)
 })
 
-it('renews a browser’s session through either process', async () => {
+it('renews a browser’s session through one cluster process with a challenge that another process issued', async () => {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const secret = (await ada.call(two.url, 'links.create', {})).link.replace(/^.*=/, '')
   const { x = '', y = '' } = publicKey.export({ format: 'jwk' })
@@ -125,7 +125,7 @@ it('renews a browser’s session through either process', async () => {
   for (const { url } of [one, two]) expect((await send(url, 'notes.list', {}, renewed.accessToken)).status).toBe(401)
 })
 
-it('refuses a handle taken by an account on another process, and allows reuse of a handle that its owner gave up', async () => {
+it('refuses a user name while an account on another process has it, and allows the name once that account is renamed', async () => {
   const cy = await newUser(two, one, 'cy')
   await expect(cy.call(one.url, 'profile.set', { handle: 'Ada' })).rejects.toMatchObject({ code: 'already-there' })
   await cy.call(one.url, 'profile.set', { handle: 'cyan' })
@@ -156,7 +156,7 @@ it('reads public pages from the database replica, unless the replica is lagging'
   await replica.query('SELECT pg_wal_replay_resume()')
 })
 
-it('accepts forwarded requests only from processes with the master key', async () => {
+it('rejects a forwarded request when the sender does not have the cluster’s master key', async () => {
   const [{ address = '' } = {}] = await sql<{ address: string }>(settings.databaseUrl, 'SELECT address FROM cluster_process')
   const headers = { 'vivim-forwarding': JSON.stringify({ local: true, hops: 0 }) }
   const stranger = new Promise((resolve, reject) => {
@@ -188,7 +188,7 @@ it('does not delete a file when another process takes over its account just befo
   expect(await two.context.blobs.size(account.did, id)).toBeUndefined()
 })
 
-it('does not let an import thread that lost the account’s lease delete an over-quota file', async () => {
+it('does not delete an over-quota file during an import when the importing process no longer owns the account', async () => {
   const account = await one.context.host.create()
   await sql(settings.databaseUrl, 'UPDATE account SET quota = 100 WHERE id = $1', [account.id])
   await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-export-'))
@@ -205,7 +205,7 @@ it('does not let an import thread that lost the account’s lease delete an over
   expect(await one.context.blobs.used(account.did)).toBeGreaterThan(100)
 })
 
-it('closes an idle account, and serves current data when it reopens the account after another process served it', async () => {
+it('returns current search results when a process reopens an idle account that another process changed meanwhile', async () => {
   await using three = await socialNode({ settings: { ...settings, leaseSeconds: 10, idleSeconds: 1 } })
   expect(three.node.accounts).toEqual([])
   const di = await newUser(three, three)

@@ -63,7 +63,7 @@ it('stores secrets encrypted in PostgreSQL, and fails to open the keychain with 
   await expect(keychainOn(url, randomBytes(32))).rejects.toMatchObject({ code: 'keychain-wrong-passphrase' })
 })
 
-describe('account leases in a cluster', () => {
+describe('account leases (one cluster process’s exclusive right to write an account)', () => {
   async function member(url: string, holder: string, options: Partial<PostgresOptions> = {}) {
     const storage = await open(url, { holder, ...options })
     const leases = openLeases({ url, holder, leaseMs: 600_000 })
@@ -112,7 +112,7 @@ describe('account leases in a cluster', () => {
   const setKey = (name: string): string =>
     `INSERT INTO keychain_entry VALUES ('${name}', 'a') ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`
 
-  it('stop a process without the lease from deleting the account or changing its device keys, but not from setting its quota', async () => {
+  it('stop other processes from deleting the account or changing its device keys, but not from setting its quota', async () => {
     const { one, two } = await withAccount()
     for (const text of [setKey('device:new'), setKey('node:laptop'), 'UPDATE account SET quota = 5']) await two.run(text)
     const entries = ['device:laptop', 'device:old', 'node:laptop', 'tls:laptop', 'tls:old']
@@ -135,7 +135,7 @@ describe('account leases in a cluster', () => {
     await expect(leaseCheck(one.storage, 'one')(ada)).rejects.toMatchObject(fenced)
   })
 
-  it('reject a transaction that writes to several accounts when the process lacks the lease for one of them', async () => {
+  it('make a transaction that writes to several accounts fail when the process lacks one account’s lease', async () => {
     const { leases, storage, run } = await member(await emptySchema(), 'one')
     for (const account of [171, 5]) await leases.acquire(account)
     await run('INSERT INTO item VALUES (171, 1), (5, 1), (171, 2)')
@@ -147,7 +147,7 @@ describe('account leases in a cluster', () => {
     }
   })
 
-  it('cannot be taken over while the old holder has an open transaction, and block its writes after the takeover', async () => {
+  it('can be taken over after expiry only once the previous holder’s open transaction has ended', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one'), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -162,7 +162,7 @@ describe('account leases in a cluster', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([{ n: 1 }])
   })
 
-  it('are taken away from a holder that stalls inside a transaction, and its work is rolled back', async () => {
+  it('pass to another process when the holder stalls inside a transaction, and the stalled transaction is rolled back', async () => {
     const url = await emptySchema()
     const [one, two] = [await member(url, 'one', { stallMs: 500 }), await member(url, 'two')]
     await one.leases.acquire(7)
@@ -175,7 +175,7 @@ describe('account leases in a cluster', () => {
     expect(await two.storage.all('SELECT n FROM item')).toEqual([])
   })
 
-  it('block a process’s writes after it loses its database connection mid-transaction, until storage.resume() is called', async () => {
+  it('block the holder’s writes after its database connection drops mid-transaction, until storage.resume() is called', async () => {
     const url = await emptySchema()
     let uncertain = 0
     const one = await member(url, 'one', { onUncertainCommit: () => uncertain++ })
@@ -221,7 +221,7 @@ describe('the PostgreSQL schema', () => {
     }
   }
 
-  it('keeps stored keys and gets the current lease-checking triggers when it is upgraded from version 18', async () => {
+  it('keeps keychain entries and gains the triggers that check account ownership when upgraded from version 18', async () => {
     const url = await emptySchema()
     const released = productMigrations.filter(({ version }) => version <= 18)
     await (await open(url, { migrations: released }))[Symbol.asyncDispose]()
@@ -267,7 +267,7 @@ describe('the PostgreSQL schema', () => {
     expect(count).toBeGreaterThan(300)
   })
 
-  it('partitions every per-account table, and guards it with a lease-checking trigger', async () => {
+  it('hash-partitions per-account tables and adds a trigger that checks account ownership, with four listed exceptions', async () => {
     const { databaseUrl } = await postgres.clusterSettings()
     const tables = await sql<{ name: string; key: string | null; fenced: boolean }>(
       databaseUrl,

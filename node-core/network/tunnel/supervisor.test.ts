@@ -36,14 +36,14 @@ async function startsAfter(answers: TunnelStatus['reachability'][]): Promise<num
 }
 const failures = (count: number) => Array.from({ length: count }, () => 'unreachable' as const)
 
-it('restarts the tunnel provider when its public address stops answering', async () => {
+it('restarts a tunnel when its previously reachable public address fails five checks in a row', async () => {
   expect(await startsAfter(['reachable', ...failures(5), 'reachable'])).toEqual([0, 6])
 })
 
-it('does not restart the tunnel provider during a short outage', async () => {
+it('does not restart a tunnel when its public address fails only four checks in a row', async () => {
   expect(await startsAfter(['reachable', ...failures(4), 'reachable', ...failures(4)])).toEqual([0])
 })
 
-it('does not restart the tunnel provider when its public address has never been reachable from this machine', async () => {
+it('does not restart a tunnel whose public address has never been reachable from this machine', async () => {
   expect(await startsAfter(failures(20))).toEqual([0])
 })

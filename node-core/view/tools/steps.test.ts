@@ -36,9 +36,8 @@ it.each([
   ['Task', { description: 'Look', prompt: 'Find it' }, { kind: 'agent', task: 'Look', prompt: 'Find it' }],
   ['Edit', { file_path: 7 }, { kind: 'other' }],
   ['mcp__db__query', { sql: 'select 1' }, { kind: 'other' }],
-])(
-  'chooses how to display a call to the tool %s (such as a file edit or shell command) from its name and input',
-  (name, data, step) => expect(stepOf(call(name, data))).toMatchObject(step),
+])('classifies a call to the tool “%s” as a file edit, shell command, plan, subagent task or other', (name, data, step) =>
+  expect(stepOf(call(name, data))).toMatchObject(step),
 )
 
 it('never throws when it formats a tool call, for any tool and input', () => {
@@ -49,7 +48,7 @@ it('never throws when it formats a tool call, for any tool and input', () => {
   )
 })
 
-it('pairs the results of parallel tool calls by id, and other results in order', () => {
+it('pairs each tool result with its tool call by call id, or by order when there are no ids', () => {
   const [a, b, c, d] = [call('Read', {}, 'a'), call('Read', {}, 'b'), call('Read', {}), call('Read', {})]
   const pairs = pairResults([a, b, result('B', 'b'), result('A', 'a'), c, d, result('C'), result('D')])
   expect([a, b, c, d].map((one) => pairs.get(one)?.text)).toEqual(['A', 'B', 'C', 'D'])
@@ -63,7 +62,7 @@ it('counts a file that an agent edited twice as one changed file, and does not c
   expect(tallyOf(units)).toMatchObject({ edited: 1, tests: 1, commands: 1, others: 1 })
 })
 
-it('shows every line of a file edit that is too large to diff', () => {
+it('shows all old lines and all new lines when a file edit replaces 2,000 lines with 2,000 different ones', () => {
   const lines = (prefix: string) => Array.from({ length: 2000 }, (_, n) => prefix + n).join('\n')
   expect(replacementLines(lines('a'), lines('b'))).toHaveLength(4000)
 })

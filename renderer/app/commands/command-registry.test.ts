@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createRegistry } from './command-registry.ts'
 
-it('runs a command’s most recently registered handler, and falls back to the earlier one when that is removed', () => {
+it('runs a command’s newest handler, and runs the previous handler once the newest is unregistered', () => {
   const done: string[] = []
   const registry = createRegistry()
   const seen: string[][] = []

@@ -10,7 +10,7 @@ function addressBar(url: string) {
   return { bar, history: { state: null, replaceState }, location: bar.url }
 }
 
-it('returns the secret from a #link= or #pair= URL fragment and removes it from the address bar, even if malformed', () => {
+it('returns the secret in a #link= or #pair= URL fragment, even a malformed secret, and clears the fragment', () => {
   for (const secret of ['s'.repeat(43), 'cut', '']) {
     const { bar, history, location } = addressBar(`http://127.0.0.1:4747/?x=1#link=${secret}`)
     expect(takeSecret(location, history)).toEqual({ link: secret })

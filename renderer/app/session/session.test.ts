@@ -122,7 +122,7 @@ describe('the browser’s sign-in session', () => {
     expect(again.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('signs in on a later try when the node was offline at the time the sign-in link was opened', async () => {
+  it('signs in on a retry when the node was offline while the user first opened a sign-in link', async () => {
     const { state, fetch } = server()
     state.online = false
     const page = pageOf(fetch)
@@ -141,7 +141,7 @@ describe('the browser’s sign-in session', () => {
     expect(state.proofs).toBe(1)
   })
 
-  it('completes a token renewal for other requests when the request that started it is aborted', async () => {
+  it('still renews its token for a second waiting request when the request that began the renewal is aborted', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -153,7 +153,7 @@ describe('the browser’s sign-in session', () => {
     expect(state.proofs).toBe(1)
   })
 
-  it('signs out and deletes the stored session when the node has ended it', async () => {
+  it('is signed out and deleted from browser storage when a token renewal finds that the node ended the session', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })
@@ -165,7 +165,7 @@ describe('the browser’s sign-in session', () => {
     expect(await store.load()).toBeUndefined()
   })
 
-  it('signs no challenge from a different node, and can still sign in to its own node afterwards', async () => {
+  it('refuses to sign a token renewal challenge from a node other than the node that issued the session', async () => {
     const { state, fetch } = server()
     const page = pageOf(fetch)
     await page.start({ link: secret })
@@ -178,7 +178,7 @@ describe('the browser’s sign-in session', () => {
     expect(page.currentState).toEqual({ state: 'signed-in' })
   })
 
-  it('is signed out with the reason “other-node”, and signs no challenge, when a node it was not paired with answers', async () => {
+  it('is signed out with the reason “other-node” when the answering node is not the node the browser was paired with', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -201,7 +201,7 @@ describe('the browser’s sign-in session', () => {
     expect(await device.load()).toBeUndefined()
   })
 
-  it('is signed out with the reason “forked”, and keeps its device key, when the node says the key signed conflicting events', async () => {
+  it('is signed out with the reason “forked” when the node says that the browser’s device key signed conflicting events', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const keys = await makeDeviceKeys(crypto)
@@ -218,7 +218,7 @@ describe('the browser’s sign-in session', () => {
     expect(page.currentState).toEqual({ state: 'pairing', secret: undefined })
   })
 
-  it('retries with the new device key when the old key is replaced during a sign-in that the node rejects', async () => {
+  it('retries a rejected sign-in with the new device key when the key was replaced during the first attempt', async () => {
     const { state, fetch } = server()
     const device = storeInMemory<PairedDevice>()
     const [before, next] = [await makeDeviceKeys(crypto), await makeDeviceKeys(crypto)]
@@ -243,7 +243,7 @@ describe('the browser’s sign-in session', () => {
     expect(await device.load()).toEqual({ ...next, ...paired })
   })
 
-  it('ends the session on the node and deletes its key on sign-out, even with an expired token', async () => {
+  it('is ended on the node and deleted from browser storage when the user signs out, even with an expired token', async () => {
     const { state, fetch } = server()
     const store = storeInMemory<StoredSession>()
     const page = pageOf(fetch, { store })

@@ -38,7 +38,7 @@ it('omits this device and revoked, expired or forked devices from the new-device
   expect(reported([...gone, device(4, { current: true }), device(5)], '', didOf(5))).toEqual([])
 })
 
-it('remembers at most 100 devices as already seen, and forgets those that were removed from the account', () => {
+it('limits the list of already seen devices to 100, and drops devices from the list once they leave the account', () => {
   const known = withKnown('', [didOf(1), didOf(2)], [device(1), device(2)])
   const now = [device(2), device(3)]
   const later = withKnown(known, [didOf(3)], now)

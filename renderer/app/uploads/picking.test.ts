@@ -3,7 +3,7 @@ import { pickDropped, pickFiles, pickFolder } from './picking.ts'
 
 const file = (name: string, webkitRelativePath = '') => Object.assign(new File(['x'], name), { webkitRelativePath })
 
-it('makes each picked file a separate import, unless the files are parts of one export', () => {
+it('creates a separate import for each file the user selects, unless the files are parts of one export', () => {
   const several = pickFiles([file('a.zip'), file('b.json')])
   expect(several.map(({ name, folder, files }) => [name, folder, files.length])).toEqual([
     ['a.zip', false, 1],
@@ -15,7 +15,7 @@ it('makes each picked file a separate import, unless the files are parts of one 
   expect(parts[0]?.files).toHaveLength(3)
 })
 
-it('makes one import of a picked folder, without its hidden files', () => {
+it('creates a single import when the user selects a folder, leaving out .git and .DS_Store', () => {
   const [picked, ...others] = pickFolder([
     file('1.jsonl', 'home/.claude/projects/1.jsonl'),
     file('config', 'home/.git/config'),

@@ -17,7 +17,7 @@ function server() {
 const settled = () => new Promise((resolve) => setTimeout(resolve, 0))
 const files = (...names: string[]) => pickFiles(names.map((name) => new File(['content'], name)))
 
-it('sends two files at a time, and starts the next when one finishes', async () => {
+it('uploads two files at a time, and starts a waiting file when an upload finishes', async () => {
   const { asked, client } = server()
   const arrived: Pick<ImportRun, 'id'>[] = []
   const uploads = createUploads(client, async (run) => void arrived.push(run))
@@ -36,7 +36,7 @@ it('sends two files at a time, and starts the next when one finishes', async () 
   ])
 })
 
-it('stops a cancelled upload, and can retry a failed one', async () => {
+it('aborts an upload’s request when the user cancels, and sends a failed upload again when the user retries', async () => {
   const { asked, client } = server()
   const uploads = createUploads(client, async () => {})
   uploads.add(files('a', 'b'))
@@ -78,7 +78,7 @@ it('uploads a folder as form data with relative paths, and fails an empty folder
   expect(uploads.current[1]).toMatchObject({ state: 'failed', error: expect.objectContaining({ code: 'import-empty' }) })
 })
 
-it('imports files from their local path when they have one, and uploads the others', async () => {
+it('imports a file directly from disk when its local path is known, and uploads the file otherwise', async () => {
   const { asked, client } = server()
   const arrived: string[] = []
   const opened: string[] = []

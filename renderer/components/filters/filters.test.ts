@@ -11,7 +11,7 @@ describe('conversation list filters', () => {
     expect(countFilters(searchDefaults, searchDefaults)).toBe(0)
   })
 
-  it('allow selecting several sources at once, and count each as one active filter', () => {
+  it('accept several sources, such as ChatGPT and Claude, and count each source as one active filter', () => {
     const two = toggled(toggled(libraryDefaults, 'source', 'chatgpt'), 'source', 'claude')
     expect(filterInput(two, now)).toEqual({ source: ['chatgpt', 'claude'], archived: false })
     expect(countFilters(two, libraryDefaults)).toBe(2)

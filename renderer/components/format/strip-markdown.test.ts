@@ -20,7 +20,7 @@ describe('stripping Markdown from a search snippet', () => {
     ['| a | b |\n|---|:-:|\n| 1 | 2 |', 'a · b ·\n1 · 2'],
     ['day | 4 km |\n| Sunday | 6', 'day · 4 km ·\nSunday · 6'],
     ['重要な**点**です', '重要な**点**です'],
-  ])('converts %j to %j', (text, expected) => {
+  ])('converts the Markdown %j to the plain text %j', (text, expected) => {
     expect(plain(text)).toBe(expected)
   })
 
@@ -41,7 +41,7 @@ describe('stripping Markdown from a search snippet', () => {
     '**',
     '[a] (b)',
     'f(*args)',
-  ])('leaves %j unchanged, since it contains no Markdown formatting', (text) => expect(plain(text)).toBe(text))
+  ])('leaves the text %j unchanged, since that text has no Markdown formatting', (text) => expect(plain(text)).toBe(text))
 
   it('keeps a link’s markup when the search match is inside its URL', () => {
     const text = 'see [the page](https://example.org/quince) **there**'

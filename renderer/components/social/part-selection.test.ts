@@ -8,7 +8,7 @@ const all: Part[] = [1, 2, 10].flatMap((n) =>
   [0, 1].map((unit) => ({ id: `C-${n}-${unit}` as UnitId, message: `C-${n}` as MessageId })),
 )
 
-it('toggling a message part changes only that part’s selection, and keeps the conversation’s order', () => {
+it('changes only the toggled message part in a selection for sharing, and keeps the selection in message order', () => {
   const first = fc.oneof(fc.constant([conversation]), fc.subarray(all.map(({ id }) => id)))
   fc.assert(
     fc.property(first, fc.array(fc.constantFrom(...all)), (items, toggles) => {

@@ -31,7 +31,7 @@ const nodeOf = (times: ReadonlyMap<number, number>) => {
 const idsOf = (page: Page) => page.items.map(({ id }) => id)
 
 describe('a paginated conversation list', () => {
-  it('has the same order as the node’s list once it is refetched after conversations were updated or deleted', () => {
+  it('matches the node’s order after all pages are refetched, when conversations were updated or deleted', () => {
     fc.assert(
       fc.property(
         // Distinct times, so that the order is unambiguous.
@@ -70,7 +70,7 @@ describe('a paginated conversation list', () => {
     )
   })
 
-  it('is replaced by a refetched page that shares no conversation with it, so that the list has no gap', () => {
+  it('discards all loaded items when the refetched first page contains none of them, so that no gap appears', () => {
     const old = newListing({ items: [summary(1, 10), summary(2, 9)], next: 'x' as Cursor })
     const fresh: Page = { items: [summary(3, 20), summary(4, 19)], next: 'y' as Cursor }
     expect(overlaps(old, fresh.items, 0)).toBe(false)

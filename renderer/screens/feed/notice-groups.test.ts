@@ -19,6 +19,6 @@ it('groups notifications for likes of one post within a day, and never groups re
   expect(groupNotices(notices).map((group) => group.map(({ id }) => id).join(''))).toEqual(['ae', 'b', 'c', 'd', 'f'])
 })
 
-it('links a reply’s notification to that reply', () => {
+it('links a reply notification to the reply’s anchor on the post’s page', () => {
   expect(pathOf({ ...notice('a', 'reply', 'post'), reply: 'answer' })).toBe('/post/post#answer')
 })

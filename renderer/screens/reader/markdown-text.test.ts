@@ -18,7 +18,7 @@ const chosen = (message: string, number: number, text: string, index: number, mo
   },
 })
 
-describe('content blocks copied as Markdown', () => {
+describe('selected parts of messages, copied as Markdown', () => {
   it('are joined in conversation order, with nothing between them, when they are adjacent in one message', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1 }), (texts) => {
@@ -28,12 +28,12 @@ describe('content blocks copied as Markdown', () => {
       }),
     )
   })
-  it('are separated by a blank line when a block between them is skipped or another message starts', () => {
+  it('are separated by a blank line when they are not adjacent or belong to different messages', () => {
     const first = chosen('a', 0, 'One\n\n', 0)
     expect(markdownOf([first, chosen('a', 2, 'Three', 2)])).toBe('One\n\nThree\n')
     expect(markdownOf([first, chosen('b', 0, 'Two', 1)])).toBe('One\n\nTwo\n')
   })
-  it('are wrapped in a code fence longer than any inside them when they are tool calls or results', () => {
+  it('are wrapped in a code fence, longer than any fence in their text, when they are tool calls or tool results', () => {
     const result = chosen('a', 0, 'a\n```\nb', 0, { kind: 'tool-result' })
     expect(markdownOf([result])).toBe('````\na\n```\nb\n````\n')
     const call = chosen('a', 0, '', 0, { kind: 'tool-call', data: { q: 1 } })
@@ -45,7 +45,7 @@ describe('content blocks copied as Markdown', () => {
   })
 })
 
-it('makes file names that are valid on every operating system', () => {
+it('derives a file name from a conversation title, without characters such as / and : that file systems forbid', () => {
   expect(fileName('What is a/b: “c”?', 'md')).toBe('What is a b “c”.md')
   expect(fileName('..', 'zip')).toBe('conversation.zip')
   fc.assert(

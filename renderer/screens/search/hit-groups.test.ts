@@ -26,7 +26,7 @@ describe('search results', () => {
     ])
   })
 
-  it('link to the matching content block of their conversation, or to the conversation if there is none', () => {
+  it('link to the matching passage in a conversation, or to the conversation itself when no passage matched', () => {
     const message = hit('a', 'message', { unit: 'a1.0' as UnitId })
     expect(addressOf(message.conversation, message)).toBe('/c/a?unit=a1.0')
     expect(addressOf(message.conversation, undefined)).toBe('/c/a')

@@ -14,10 +14,11 @@ it.each([
   expect(readable(text)).toBe(expected),
 )
 
-it.each(['$5 or $6', 'echo "$first\\nand$second"', 'kill $$ now'])('leaves %j unchanged, since it has no formula', (text) =>
-  expect(readable(text)).toBe(text),
+it.each(['$5 or $6', 'echo "$first\\nand$second"', 'kill $$ now'])(
+  'leaves the search snippet %j unchanged, since its dollar signs are not a formula',
+  (text) => expect(readable(text)).toBe(text),
 )
 
-it('keeps a formula that contains a search match, and shifts its highlight when an earlier formula is replaced', () => {
+it('leaves a LaTeX formula in a snippet, correctly highlighted, when the search match is inside the formula', () => {
   expect(readableSnippet({ text: '$\\alpha$ $\\beta$', marks: [[11, 15]] }, '?')).toEqual({ text: '? $\\beta$', marks: [[4, 8]] })
 })

@@ -11,6 +11,6 @@ it('keeps a post’s title in its search snippet, followed by “ · ”, when t
   expect(socialSnippet({ text, marks: [[0, 6]] }, 'Lisbon', '')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[0, 6]] })
 })
 
-it('puts “ · ” between a shared conversation’s title and its text in a chat message’s search snippet', () => {
+it('replaces the blank line after a snippet’s first line with “ · ” when that line is not the search result’s title', () => {
   expect(socialSnippet({ text, marks: [[17, 22]] }, 'Bo', '')).toEqual({ text: 'Lisbon · Take the ferry', marks: [[18, 23]] })
 })

@@ -82,7 +82,7 @@ it('abandons an undeliverable message only after a day of failed attempts, even 
   expect(await counts(store)).toEqual({ total: 2, pending: 0 })
 })
 
-it('trims a delivery queue of 105,000 rows to 100,000, and has deleted the abandoned deliveries three weeks later', async () => {
+it('caps a delivery queue at 100,000 rows, and after three weeks deletes rows that are no longer being retried', async () => {
   await using store = await testStore()
   const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
     INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)

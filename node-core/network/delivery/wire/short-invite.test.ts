@@ -59,7 +59,7 @@ it('fits two relay addresses and a local address into an invite link', () => {
   expect(invite && read(shortLink({ ...invite, urls: [], peers, once, handle: 'adelaide' }))?.peers).toEqual(peers)
 })
 
-it('keeps the inviter’s user name in an invite link that is too short to hold all of their network addresses', () => {
+it('still includes the inviter’s user name in an invite link when not all of their network addresses fit', () => {
   const [invite] = fc.sample(invites, 1)
   const peers = Array.from({ length: 16 }, (_, n) => `/ip4/192.168.1.${n}/tcp/20000`)
   const once = { secret: new Uint8Array(12), expires: 0 }

@@ -27,7 +27,7 @@ describe('the text of an incoming ActivityPub post', () => {
       },
       '2031-05-17 12:00 UTC+02:00\n\nHall, Elm Row',
     ],
-  ])('is converted to Markdown when the post has %s', (_name, fields, text) => {
+  ])('is converted to Markdown for the kind of post “%s”', (_name, fields, text) => {
     expect(read(fields).content.comment).toBe(text)
   })
 
@@ -42,7 +42,7 @@ describe('the text of an incoming ActivityPub post', () => {
   it.each([
     ['<spoiler> & more', '<spoiler> & more'],
     ['<p>a &amp; b</p>', 'a & b'],
-  ])('has the content warning %s converted to the plain text %s', (summary, warning) => {
+  ])('has its content warning converted from the summary field “%s” to the plain text “%s”', (summary, warning) => {
     expect(read({ summary }).content.warning).toBe(warning)
   })
 })
@@ -59,7 +59,7 @@ it.each<[string, object]>([
   expect(read(fields).content.attachments.map(({ kind }) => kind)).toEqual(['image'])
 })
 
-it('reads an ActivityPub post as public with Public in “to”, and unlisted with it in “cc”, even after 150 recipients', () => {
+it('treats a post as public if “to” lists Public and as unlisted if “cc” does, even after 150 other recipients', () => {
   const others = Array.from({ length: 150 }, (_, n) => `${host}/users/${n}`)
   expect(read({ to: [...others, 'as:Public'] })).not.toHaveProperty('unlisted')
   expect(read({ to: others, cc: [...others, PUBLIC] })).toMatchObject({ audience: 'public', unlisted: true })

@@ -32,7 +32,7 @@ describe('converting HTML from other servers to Markdown', () => {
     ['<blockquote><ol><li>a<ul><li>b</li></ul></li> <li>c</li></ol></blockquote>', '> 1. a\n> \n>    - b\n> 2. c'],
     ['[a<code>]:b</code>', '&#91;a`]:b`'],
     ['<script>x</script><style>y</style><a href="javascript:x">snake_case</a> #tag', 'snake_case #tag'],
-  ])('produces the equivalent Markdown for %s', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
+  ])('produces the equivalent Markdown for the HTML “%s”', (html, markdown) => expect(remoteHtmlToMarkdown(html)).toBe(markdown))
 
   it('never produces raw HTML, images or non-HTTP links', () => {
     fc.assert(
@@ -56,7 +56,7 @@ describe('converting HTML from other servers to Markdown', () => {
   })
 
   it.each(['<blockquote>x', '<ul><li>x', '<b></i>', '<a a="', '&amp;', '<code>`', '*'])(
-    'truncates HTML that repeats %s 200,000 times, producing at most 200,000 characters',
+    'truncates the output to at most 200,000 characters when the HTML fragment “%s” is repeated 200,000 times',
     (piece) => {
       const markdown = remoteHtmlToMarkdown(`${piece.repeat(200_000)}END`)
       expect(markdown).not.toContain('END')

@@ -35,7 +35,7 @@ it('renders a federated post as the author’s comment, the title, a link, and a
   expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(800)
 })
 
-it('makes the post’s own URL the first link in its HTML, even when its comment or AI answer contains links', () => {
+it('makes a post’s own URL the first link in its HTML, even when the author’s comment or the AI answer has links', () => {
   const units = [answer('See https://b.example')]
   for (const comment of ['', 'From https://c.example'])
     expect(firstLink(portableHtml({ ...post, comment, units }))).toBe(post.url)

@@ -18,7 +18,7 @@ function setUp() {
 }
 
 it.each(['actor', 'missing'])(
-  'fetches the ActivityPub actor URL “%s” at most once a minute, however many requests need it',
+  'fetches an ActivityPub actor’s URL at most once a minute, whether or not the actor exists (URL path “%s”)',
   async (name) => {
     const { state, load } = setUp()
     await Promise.all([load(name), load(name)])
@@ -34,7 +34,7 @@ it.each([
   ['missing', 0],
   ['actor', 1],
 ])(
-  'caches at most 5,000 lookups of “%s” URLs, and never evicts a successful lookup to cache a failed one',
+  'caches at most 5,000 actor lookups, and never evicts a successful lookup to store a failed one (URL path “%s”)',
   async (name, evicted) => {
     const { state, load } = setUp()
     await load('known')
@@ -47,7 +47,7 @@ it.each([
   },
 )
 
-it('removes the @ from a remote actor’s user name, so that it cannot pose as a user of another server', async () =>
+it('removes “@” from a remote actor’s user name, so that the actor cannot pose as a user of another server', async () =>
   expect((await setUp().load('actor'))?.profile.handle).toBe('adminother.example'))
 
 it('rejects a remote actor’s 1024-bit RSA public key', () => {

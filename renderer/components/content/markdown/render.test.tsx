@@ -120,7 +120,7 @@ describe('Markdown rendering', () => {
     expect(shown('| اليوم | المكان |\n|---|---|\n| الأول | القلعة |')).toMatch(/<div[^>]* dir="rtl"/)
   })
 
-  it('never throws, and outputs only allowed HTML (property)', () => {
+  it('never throws, and outputs only allowlisted HTML tags and no event handlers, for random input', () => {
     const tags =
       /<(?!\/?(?:p|h[3-6]|em|strong|del|code|br|hr|blockquote|ol|ul|li|div|input|figure|figcaption|span|button|svg|path|rect|line|polyline|circle|pre|table|thead|tbody|tr|th|td|a|small|sup)[\s/>])/
     fc.assert(
@@ -133,7 +133,7 @@ describe('Markdown rendering', () => {
     )
   })
 
-  it('links to web and mail addresses only (property)', () => {
+  it('creates only http, https and mailto links, for random input', () => {
     fc.assert(
       fc.property(text, text, (one, other) => {
         for (const [, address = ''] of shown(`[x](${one})${one}`, definitionsIn(other)).matchAll(/\shref="([^"]*)"/g))
@@ -160,7 +160,7 @@ describe('Markdown rendering', () => {
     expect(words(markup)).toContain('a cat')
   })
 
-  it('resolves links and footnotes that are defined in another block of the same message', () => {
+  it('resolves a reference-style link whose definition is in another part of the same message', () => {
     const elsewhere = definitionsIn('Words.\n\n[site]: https://e.example/ "T"\n[^n]: The note.\n')
     const markup = shown('See [here][site].[^n]', elsewhere)
     expect(markup).toContain('href="https://e.example/"')
@@ -207,11 +207,11 @@ describe('math formulas in Markdown', () => {
     ['it costs $5 and $6, US$7/US$8, $HOME/$USER', []],
     ['\\$a\\$ and \\\\(b\\\\)', []],
     ['\\(open and $open', []],
-  ])('are recognized between math delimiters, but not in prices or after escapes: %s', (text, found) =>
+  ])('are recognized between math delimiters, but not in prices or after a backslash, in the text “%s”', (text, found) =>
     expect(formulas(text)).toEqual(found),
   )
 
-  it('are displayed as blocks instead of inline when they stand alone', () => {
+  it('are extracted without their delimiters when a block holds only a display formula such as $$x$$', () => {
     expect(formulaIn('\n$$\nx\n$$\n\n').trim()).toBe('x')
     expect(formulaIn('\\[ y \\]').trim()).toBe('y')
   })
@@ -229,7 +229,7 @@ describe('citations', () => {
     expect(words(markup)).toBe('Soil 1 and rain2.')
   })
 
-  it('leave no citation marker characters in the rendered text, wherever they are placed (property)', () => {
+  it('leave no internal marker characters in the rendered text, for any citation position', () => {
     fc.assert(
       fc.property(text, fc.nat(60), fc.nat(60), (one, a, b) => {
         const citations = [{ number: 1, start: Math.min(a, b), end: Math.max(a, b), title: 'T' }]

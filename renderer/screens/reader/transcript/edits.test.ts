@@ -8,14 +8,14 @@ const unit = (text: string, kind: Unit['kind'] = 'prose') =>
 const edit = (original: string, text: string, updated = 1) => ({ id: `${updated}`, text, updated, edits: { original } }) as Note
 
 describe('the user’s edit of a message’s text', () => {
-  it('is reapplied when the original text has changed, unless the user has also edited the changed text', () => {
+  it('is merged into the message’s new text when the message changes, unless a separate edit of the new text exists', () => {
     expect(versionOf(unit('now'), [edit('before', 'x', 9), edit('now', 'mine')])?.text).toBe('mine')
     expect(versionOf(unit('one two, three'), [edit('one two', 'one 2')])?.text).toBe('one 2, three')
     expect(versionOf(unit('now'), [edit('now', 'now')])).toBeUndefined()
     expect(versionOf(unit('now'), [])).toBeUndefined()
   })
 
-  it('keeps the original text’s trailing blank lines when it is exported', () => {
+  it('is exported with the same trailing blank lines as the original text', () => {
     expect(unitForExport(unit('one\n\n'), [edit('one\n\n', 'two')]).text).toBe('two\n\n')
     const plain = unit('one\n\n')
     expect(unitForExport(plain, [])).toBe(plain)

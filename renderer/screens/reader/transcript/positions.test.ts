@@ -15,13 +15,13 @@ const listOf = (heights: readonly number[]) => {
 const place = (heights: readonly number[], scrollTop: number) =>
   scrollAnchor(listOf(heights), { scrollTop, clientHeight: 500 }, head, heights.length)
 
-describe('the reading position', () => {
+describe('the reading position in a scrolled conversation', () => {
   it('is the first content block that starts on the screen', () => {
     expect(place([80, 80, 80, 80], 270)).toEqual({ index: 3, above: -70 })
     expect(place([80, 80, 80, 80], 260)).toEqual({ index: 2, above: 0 })
   })
 
-  it('is the content block that fills the screen when none starts on it', () => {
+  it('is the content block that fills the screen when no block starts within the screen', () => {
     expect(place([80, 2000, 80], 400)).toEqual({ index: 1, above: 220 })
   })
 
@@ -30,7 +30,7 @@ describe('the reading position', () => {
     expect(place([80, 80], 240)).toEqual({ index: 1, above: 60 })
   })
 
-  it('stays the same when the content block above it changes height', () => {
+  it('restores a content block to the same screen offset after an earlier block grows taller', () => {
     const { index, above } = place([40, 40, 40, 40], 150)
     const grown = listOf([40, 108, 40, 40])
     const scrollTop = grown.getItemOffset(index) + above + head

@@ -36,7 +36,7 @@ const kinds = (units: (Unit | undefined)[], ...rest: [MessageId[]?, boolean?]) =
   return units.map((_, index) => rows.at(index).kind)
 }
 
-it('collapses consecutive tool calls, but not a single call or the surrounding text', () => {
+it('collapses consecutive tool calls into one transcript row, but leaves a lone tool call and prose expanded', () => {
   const session = (...list: Unit['kind'][]) =>
     talk(...list.map((kind) => ({ folded: kind === 'tool-result' }))).map((unit, at) => ({ ...unit, kind: list[at] ?? 'prose' }))
   const units = session(
@@ -64,7 +64,7 @@ describe('the row layout of a conversation transcript', () => {
     {},
   )
 
-  it('groups consecutive collapsed messages into one row, even across hidden ones', () => {
+  it('groups consecutive collapsed messages into one row, even when a hidden message lies between them', () => {
     expect(kinds(units)).toEqual(['unit', 'unit', 'fold', 'none', 'none', 'none', 'unit'])
     const row = rowsFor(units).at(2)
     expect(row.kind === 'fold' && row.fold).toMatchObject({
@@ -104,7 +104,7 @@ describe('the row layout of a conversation transcript', () => {
   it('shows a placeholder row for content that is not loaded yet', () => {
     expect(kinds([units[0], undefined, ...units.slice(2)])).toEqual(['unit', 'missing', 'fold', 'none', 'none', 'none', 'unit'])
   })
-  it('names a speaker once for consecutive messages, and marks where a message ends', () => {
+  it('shows the speaker’s name only once for consecutive messages from the same speaker', () => {
     const rows = rowsFor(talk({ role: 'user' }, { units: 2 }, {}, { role: 'user' }))
     const reported = [0, 1, 2, 3, 4].map((index) => rows.at(index)).map((row) => row.kind === 'unit' && [row.named, row.last])
     expect(reported).toEqual([
@@ -115,7 +115,7 @@ describe('the row layout of a conversation transcript', () => {
       [true, true],
     ])
   })
-  it('attaches link definitions from other blocks of the same message to a row, but not those from other messages', () => {
+  it('gives a row the Markdown link definitions from the rest of its message, but none from other messages', () => {
     const [first, second] = talk({ text: 'See [the notes][1]' }, { text: '[1]: https://example.org' })
     if (!first || !second) throw new Error('There are two.')
     const other = { ...second, id: `${first.message}-1` as UnitId, message: first.message, first: false }

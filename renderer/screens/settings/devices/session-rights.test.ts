@@ -9,7 +9,7 @@ it('labels a session with the lowest access level (“read”, “write” or �
   expect(accessLevelOf(['read', 'write', 'share', 'admin'])).toBe('all')
 })
 
-it('offers only those access levels for a new session that the current session’s permissions cover', () => {
+it('offers an access level for a new session only if the current session has all of that level’s permissions', () => {
   expect(grantableLevels(['read', 'write', 'share', 'admin'])).toEqual(['read', 'write', 'all'])
   expect(grantableLevels(['read', 'admin'])).toEqual(['read'])
   expect(grantableLevels([])).toEqual([])
