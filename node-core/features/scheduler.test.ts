@@ -22,7 +22,7 @@ function setup() {
   return { scheduler, logged, pass, times, record }
 }
 
-it('runs a task once more, and not in parallel, when it is requested during a run', async () => {
+it('runs a task once more after its current run ends when the task is requested twice during that run', async () => {
   const { scheduler, pass } = setup()
   const gate = Promise.withResolvers<void>()
   const work = vi.fn(() => gate.promise)
@@ -36,14 +36,14 @@ it('runs a task once more, and not in parallel, when it is requested during a ru
   expect(work).toHaveBeenCalledTimes(2)
 })
 
-it('runs a task at the earliest of its scheduled times', async () => {
+it('runs a task only once, at the earliest time, when the task is scheduled for three different times', async () => {
   const { scheduler, pass, times, record } = setup()
   for (const delay of [500, 200, 800]) scheduler.later('a', delay, record)
   await pass(1000)
   expect(times).toEqual([200])
 })
 
-it('logs a failing task under the name of its scope, and retries it with back-off until it succeeds', async () => {
+it('retries a failing task after 1, 2 and 4 seconds, logging each failure, until the task succeeds', async () => {
   const { scheduler, logged, pass, times, record } = setup()
   scheduler.scope('sending').run('a', async () => {
     await record()
@@ -64,7 +64,7 @@ it('delays a requested extra run of a repeating task until 300 ms after its prev
   expect(times).toEqual([500, 800, 1500, 2500])
 })
 
-it('resolves idle() once batched tasks and the tasks that they queue have run, without waiting for timers', async () => {
+it('resolves idle() after queued tasks and their follow-up tasks have run, without waiting for delayed tasks', async () => {
   const { scheduler, times, record } = setup()
   const [first, second] = [scheduler.scope('first'), scheduler.scope('second')]
   first.later('timer', 100, record)
@@ -86,7 +86,7 @@ it('does not run or retry a cancelled task', async () => {
   expect(times).toEqual([0])
 })
 
-it('cancels the tasks of a child scheduler when its signal aborts, and still runs the parent’s tasks', async () => {
+it('cancels a child scheduler’s tasks, but not the parent’s, when the child’s abort signal fires', async () => {
   const { scheduler, pass, times, record } = setup()
   const ending = new AbortController()
   scheduler.scope('ending', ending.signal).later('a', 100, record)
@@ -96,7 +96,7 @@ it('cancels the tasks of a child scheduler when its signal aborts, and still run
   expect(times).toEqual([200])
 })
 
-it('waits for a running task when the scheduler stops, without logging that task’s failure or starting other tasks', async () => {
+it('resolves stop() only after a running task has ended, and starts no other task meanwhile', async () => {
   const { scheduler, logged, pass, times, record } = setup()
   const scope = scheduler.scope('closing')
   const gate = Promise.withResolvers<void>()

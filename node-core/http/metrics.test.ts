@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { createMetrics } from './metrics.ts'
 
-it('counts a request only in the metrics registry that recorded it, while both of two registries show process memory', async () => {
+it('shows a request only in the metrics registry that recorded the request when a process has two registries', async () => {
   const [first, second] = [createMetrics(), createMetrics()]
   first.meter('feed.list', true)(200, 0.01)
   const [one, other] = [await first.registry.metrics(), await second.registry.metrics()]

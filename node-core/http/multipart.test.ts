@@ -64,7 +64,7 @@ describe('multipart file uploads', () => {
     expect(received).toBe(3000)
   })
 
-  it('continue with the next file when the consumer skips a file or reads only part of it', async () => {
+  it('still yield the later files when the caller skips a file or reads only part of a file', async () => {
     const body = `${part('a/1', 'one')}${part('a/2', 'two\r\n--c')}${part('a/3', '')}--b--\r\n`
     let turn = 0
     expect(await read(body, { wanted: () => turn++ % 2 === 1 })).toEqual([['a/2', 'two\r\n--c']])
@@ -86,7 +86,7 @@ describe('multipart file uploads', () => {
     ['a part without a header', '--b\r\n\r\nx\r\n--b--'],
     ['a boundary with extra characters', '--bb\r\n'],
     ['an oversized part header', `--b\r\nContent-Disposition: form-data; filename="${'x'.repeat(17_000)}"\r\n\r\n`],
-  ])('are rejected with “bad-request” for %s', async (_what, body) => {
+  ])('are rejected with “bad-request” for the malformed input “%s”', async (_what, body) => {
     for (const pieces of [[1], [40_000]])
       await expect(read(body, { pieces })).rejects.toSatisfy((error) => isVivimError(error, 'bad-request'))
   })

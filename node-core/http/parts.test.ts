@@ -43,7 +43,7 @@ describe('HTTP byte ranges', () => {
     expect(rangeOf(10, 'e', 'bytes=1-2', '"e"')).toEqual({ start: 1, end: 3 })
     expect(rangeOf(10, 'e', 'bytes=1-2', '"f"')).toBeUndefined()
   })
-  it('never extend outside the file', () => {
+  it('never extend outside the file, for any file size and any start and end in the Range header', () => {
     fc.assert(
       fc.property(
         fc.nat(100),
@@ -141,7 +141,7 @@ describe('Host and Origin header checks', () => {
     for (const bad of ['', 'proxy', '10.0.0.0/33', '10.0.0.0/8/8', '10.0.0.0/', '10.0.0.0/a'])
       expect(isAddressRange(bad), bad).toBe(false)
   })
-  it('reject every browser origin on the local socket', () => {
+  it('reject a request that has an Origin header when the request arrives on the Unix socket', () => {
     expect(codeOfSync(() => localHosts.check('localhost', undefined))).toBe('none')
     expect(codeOfSync(() => localHosts.check('localhost', 'http://localhost'))).toBe('foreign-origin')
     expect(codeOfSync(() => localHosts.check('evil.example', undefined))).toBe('foreign-host')
@@ -171,7 +171,7 @@ describe('request inputs', () => {
   })
   const parts = (params: unknown, query: unknown, body: unknown) => ({ params, query, body, headers: {} })
 
-  it('are read from path and query, and converted to the schema’s types', () => {
+  it('in the URL path and query string are converted to the numbers, booleans and arrays that the schema declares', () => {
     const read = inputReader(method('GET /api/v1/things/{id}'))
     expect(input.parse(read(parts({ id: 'a' }, { n: '5', on: 'false', list: 'x', text: '7' }, undefined)))).toEqual({
       id: 'a',
@@ -182,7 +182,7 @@ describe('request inputs', () => {
     })
     expect(read(parts({ id: 'a' }, { n: '5x', list: ['x', 'y'] }, undefined))).toMatchObject({ n: '5x', list: ['x', 'y'] })
   })
-  it('use the id from the URL path when the body has a different id, and are invalid when the body has a __proto__ key', () => {
+  it('take the id from the URL path when the request body has a different id', () => {
     const read = inputReader(method('POST /api/v1/things/{id}'))
     const body: unknown = JSON.parse('{"id": "b", "n": 1, "__proto__": {"on": false}}')
     const merged = read(parts({ id: 'a' }, {}, body))
@@ -259,7 +259,7 @@ describe('download file names', () => {
 })
 
 describe('HTTP error responses', () => {
-  it('never reveal details of internal errors', () => {
+  it('use the code “internal” for an unexpected exception, whose message is left out of the log', () => {
     const foreign = new TypeError('Unexpected token in “my secret diary”', { cause: new Error('tuppence') })
     const error = toVivimError(foreign)
     expect(error.code).toBe('internal')
@@ -275,8 +275,8 @@ describe('HTTP error responses', () => {
   })
 })
 
-describe.skipIf(process.platform === 'win32')('the local socket’s path', () => {
-  it('is the same for two spellings of one data directory, and is under /run/user when the data directory’s path is too long', () => {
+describe.skipIf(process.platform === 'win32')('the path of the node’s Unix socket', () => {
+  it('is inside the data directory, or under /run/user when the data directory’s path is too long', () => {
     const at = (dataDirectory: string) => localAddress({ dataDirectory, shortDirectory: '/run/user/1', platform: 'linux' })
     expect(at('/home/a/data')).toBe('/home/a/data/run/node.sock')
     expect(at('/home/a/data/../data/')).toBe('/home/a/data/run/node.sock')

@@ -30,7 +30,7 @@ describe('the public HTTP routes', () => {
     expect((await server.ask('/api/v1/openapi.json')).json()).toMatchObject({ openapi: '3.1.0', info: { version: '0.0.0' } })
     expect((await server.ask('/api/v1/docs')).headers['content-security-policy']).toMatch(/style-src 'sha256-/)
   })
-  it('serve did:web documents with the node’s or the account’s public key, taking the DID’s domain from the Host header', async () => {
+  it('serve did:web documents for the node and for an account, using the Host header as the DID’s domain', async () => {
     const { account } = await open()
     const headers = { host: 'Node.example.org' }
     const own = (await server.ask('/.well-known/did.json', { headers })).json()
@@ -73,7 +73,7 @@ describe('unknown API paths', () => {
 })
 
 describe('the web UI', () => {
-  it('is served from its folder, but not through symlinks, dotfiles or paths that leave the folder', async () => {
+  it('is served from its static folder, but requests for symlinks, dotfiles or paths outside the folder are refused', async () => {
     const directory = testFolder()
     await mkdir(join(directory, 'page', 'assets'), { recursive: true })
     await writeFile(join(directory, 'secret.txt'), 'secret')
@@ -114,7 +114,7 @@ describe('the web UI', () => {
 })
 
 describe('JSON API methods', () => {
-  it('send an already serialized response unchanged, and return 304 when the ETag matches', async () => {
+  it('send a handler’s pre-serialized JSON unchanged, and return 304 when If-None-Match equals the ETag', async () => {
     const { token } = await open({ handlers: { 'facets.get': async () => new Encoded('{"made": "ä"}', 'v1') } })
     const first = await server.ask('/api/v1/facets', { token })
     expect(first).toMatchObject({ status: 200, text: '{"made": "ä"}' })
@@ -190,19 +190,19 @@ describe('JSON API methods', () => {
   })
 })
 
-describe.skipIf(process.platform === 'win32')('the local socket', () => {
+describe.skipIf(process.platform === 'win32')('the node’s Unix socket', () => {
   it('is accessible only to the user who runs the node', async () => {
     await open()
     expect((await stat(server.socketPath)).mode & 0o777).toBe(0o600)
     expect((await stat(join(server.socketPath, '..'))).mode & 0o777).toBe(0o700)
   })
-  it('limits a request with a token to that token’s capabilities', async () => {
+  it('returns 403 for the account list when the request has a read-only token, and 200 when the request has no token', async () => {
     const { account } = await open()
     const { accessToken } = await server.signIn(account, ['read'])
     expect((await server.askLocal('/api/v1/accounts', { token: accessToken })).status).toBe(403)
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)
   })
-  it('answers 200 to a request for the account list, but “bad-request” to one for the current account, if there are none', async () => {
+  it('serves the account list, but answers “bad-request” for the current account, when the node has no accounts', async () => {
     await open()
     server.accounts.length = 0
     expect((await server.askLocal('/api/v1/accounts')).status).toBe(200)

@@ -43,7 +43,7 @@ describe('uploads', () => {
       expect((await server.ask(path, { method: 'POST', token, body: new Uint8Array(1), headers })).status).toBe(415)
     }
   })
-  it('that are interrupted fail with an error', async () => {
+  it('fail with “cancelled” in the request handler when the client disconnects midway', async () => {
     const failed = Promise.withResolvers<unknown>()
     const { token } = await open({
       handlers: {
@@ -136,7 +136,7 @@ describe('downloads', () => {
     expect(headers['content-type']).toBe('application/problem+json')
     expect(headers.etag ?? headers['content-disposition']).toBeUndefined()
   })
-  it('that fail midway are aborted, so they never look complete', async () => {
+  it('that fail midway abort the connection, so the client gets an error instead of a truncated file', async () => {
     const { token } = await open({ handlers: handlers(5) })
     await expect(server.ask(blob, { token })).rejects.toThrow()
     expect((await server.ask('/healthz')).status).toBe(200)
@@ -222,12 +222,12 @@ describe('server-sent event streams', () => {
       })(),
     ).rejects.toMatchObject({ code: 'ECONNRESET' })
   })
-  it('resume after the event named in the Last-Event-ID header', async () => {
+  it('pass the request’s Last-Event-ID header to the handler as lastEventId', async () => {
     const { token } = await open()
     const { end } = await stream('/api/v1/events/stream', token, { 'last-event-id': '17' })
     expect(await end).toContain('"input":{"lastEventId":"17"}')
   })
-  it('report a failure at the start as a JSON error response, and a later failure as an error event', async () => {
+  it('send a JSON error response when the handler fails before the first event, and an error event when it fails later', async () => {
     const { token } = await open({
       handlers: {
         'imports.events': () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new VivimError('not-found')) }) }),
@@ -242,7 +242,7 @@ describe('server-sent event streams', () => {
     expect(text).toContain('event: error\ndata: {"type":"urn:vivim:error:internal"')
     expect(text).not.toContain('tuppence')
   })
-  it('are limited to 24 per session, and those that are open end with an “unavailable” error when the server closes', async () => {
+  it('are refused with “too-many-requests” when the session already has 24 open streams', async () => {
     const { token } = await open({ handlers: { 'events.stream': (_, { signal }) => quiet(signal) } })
     const streams = await Promise.all(Array.from({ length: 24 }, () => stream('/api/v1/events/stream', token)))
     await Promise.all(streams.map(({ read }) => read(/\n\n/)))

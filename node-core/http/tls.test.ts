@@ -77,7 +77,7 @@ describe('the HTTP server with a TLS certificate', () => {
     await expect(get('https', { ca: makeRoot('other', Date.now(), random).certificate.toString() })).rejects.toThrow()
   })
 
-  it('does not wait for idle connections when it closes', async () => {
+  it('shuts down without waiting for idle keep-alive connections', async () => {
     const agents = [new SecureAgent({ keepAlive: true }), new PlainAgent({ keepAlive: true })]
     try {
       expect((await get('https', { agent: agents[0] })).status).toBe(200)
@@ -92,7 +92,7 @@ describe('the HTTP server with a TLS certificate', () => {
   it.each([
     ['HTTPS', secureRequest],
     ['plain HTTP', plainRequest],
-  ])('drops an unfinished %s request when it closes and the grace period ends', async (_, make) => {
+  ])('resets an unfinished request over the protocol %s when the server’s shutdown timeout expires', async (_, make) => {
     const headers = { 'content-type': 'application/json', 'content-length': 100, 'expect': '100-continue' }
     const request = make({
       host: '127.0.0.1',
@@ -112,7 +112,7 @@ describe('the HTTP server with a TLS certificate', () => {
   it.each([
     ['has sent nothing', ''],
     ['has not finished its TLS handshake', '\x16\x03\x01'],
-  ])('drops a connection that %s when it closes and the grace period ends', async (_, bytes) => {
+  ])('disconnects a client that %s when the server’s shutdown timeout expires', async (_, bytes) => {
     const socket = connect(http.port, '127.0.0.1').on('error', () => {})
     try {
       await once(socket, 'connect')
@@ -171,7 +171,7 @@ describe('the HTTP server with a TLS certificate', () => {
     expect((await get('https', {})).status).toBe(200)
   })
 
-  it('keeps serving an open connection with its old certificate after the certificate is replaced', async () => {
+  it('still serves an already open connection with the old certificate after the certificate is replaced', async () => {
     const agent = new SecureAgent({ keepAlive: true, maxSockets: 1, maxCachedSessions: 0 })
     try {
       expect((await get('https', { agent })).status).toBe(200)
@@ -185,7 +185,7 @@ describe('the HTTP server with a TLS certificate', () => {
     }
   })
 
-  it('closes a connection that sends neither HTTP nor TLS, and answers requests while another connection sends nothing', async () => {
+  it('closes a connection when the client sends bytes that are neither HTTP nor TLS', async () => {
     const say = async (bytes: string) => {
       const socket = connect(http.port, '127.0.0.1')
       let text = ''
@@ -207,7 +207,7 @@ describe('the HTTP server with a TLS certificate', () => {
   })
 })
 
-describe('plain HTTP from other machines on the network', () => {
+describe('the plain HTTP setup server for other machines on the network', () => {
   const at = '192.168.7.8:4747'
   const known = ['shelf.local:4747', at]
   const server = newSetupServer({
@@ -257,7 +257,7 @@ describe('plain HTTP from other machines on the network', () => {
     expect((await plain('/', { headers: { connection: 'upgrade', upgrade: 'websocket' } })).status).not.toBe(101)
   })
 
-  it('echoes nothing from the request, and never links to another host', async () => {
+  it('does not echo a script tag or an unknown Host from the request into the instructions page', async () => {
     const { text } = await plain('/?<script>', {
       headers: { 'host': 'evil.example', 'user-agent': '<script>', 'accept-language': '<script>' },
     })

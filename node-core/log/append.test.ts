@@ -101,7 +101,7 @@ describe('appending to the event log', () => {
     ])
   })
 
-  it('batches waiting appends into one transaction', async () => {
+  it('commits 40 concurrent appends in one transaction', async () => {
     const { log, events, transactions } = await bareLog()
     const done = await Promise.all(Array.from({ length: 40 }, (_, n) => log.append(1, [tagged(String(n))])))
     expect(done.map(([one]) => one?.position)).toEqual(Array.from({ length: 40 }, (_, n) => n + 1))
@@ -109,7 +109,7 @@ describe('appending to the event log', () => {
     expect(transactions()).toBe(1)
   })
 
-  it('rolls back a bad append without affecting the others in its batch', async () => {
+  it('rolls back only the failing append when one of three appends in a transaction fails', async () => {
     const { log, events, storage } = await bareLog({ projections: [failingAt('imports.undone')] })
     const bad: Change = { type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }
     const results = await Promise.allSettled([
@@ -160,7 +160,7 @@ describe('appending to the event log', () => {
     await log.append(1, [tagged('b'.repeat(90))])
   })
 
-  it('calls onCommit once per batch, before the appends in it resolve', async () => {
+  it('calls onCommit once for a batch of concurrent appends, before their promises resolve', async () => {
     const reported: string[] = []
     const { log } = await bareLog({ onCommit: (account) => reported.push(`commit ${account}`) })
     await Promise.all([1, 2].map((n) => log.append(1, [tagged(String(n))]).then(() => reported.push('answer'))))

@@ -37,7 +37,7 @@ describe('device authorizations (grants)', () => {
     ['for another account', { account: didOf(thief) }],
     ['to the root', { device: didOf(keyOf(1)) }],
     ['to the issuer itself', { device: didOf(phone) }],
-  ])('cannot be issued %s', (_, fields) => {
+  ])('are rejected with “event-not-granted” when issued %s', (_, fields) => {
     const history = signedHistory()
     history.genesis()
     history.grant(history.root, laptop)
@@ -66,7 +66,7 @@ describe('device authorizations (grants)', () => {
     expect(codeOfSync(() => take(chains, renamed, false))).toBe('event-not-granted')
   })
 
-  it('are rejected when their payload is malformed, as are revocations', () => {
+  it('are rejected with “event-schema” when the payload of a grant or of a revocation is malformed', () => {
     const history = started()
     const chains = history.chains()
     expect(codeOfSync(() => take(chains, history.sign(laptop, 'device.granted', { device: 1 }), false))).toBe('event-schema')
@@ -77,7 +77,7 @@ describe('device authorizations (grants)', () => {
 })
 
 describe('a device revocation', () => {
-  it('invalidates the device’s events after the last valid one it names, whether they arrive before or after the revocation', () => {
+  it('invalidates the device’s events past a cutoff sequence number, whether they arrive before or after the revocation', () => {
     const history = started()
     const kept = history.write(phone)
     const cut = history.headOf(phone)
@@ -96,7 +96,7 @@ describe('a device revocation', () => {
     expect(cutoffOf(without.authority, didOf(phone))).toEqual(cutoffOf(chains.authority, didOf(phone)))
   })
 
-  it('makes the device’s next event fail with event-revoked, even if its earlier events were just accepted', () => {
+  it('makes the revoked device’s next event fail with event-revoked, even if earlier events were just accepted', () => {
     const history = started()
     const chains = history.chains()
     take(chains, history.write(phone), false)
@@ -117,7 +117,7 @@ describe('a device revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual(low)
   })
 
-  it('is ignored when a device revokes itself, its authorizer, the root key, or another device with the same authorizer', () => {
+  it('is ignored when a device revokes itself, the device that authorized it, a sibling device or the account’s root key', () => {
     const history = started()
     history.grant(laptop, tablet)
     history.revoke(phone, laptop, { seq: 0, id: null })
@@ -128,7 +128,7 @@ describe('a device revocation', () => {
     for (const key of [history.root, laptop, phone, tablet]) expect(cutoffOf(authority, didOf(key))).toBeUndefined()
   })
 
-  it('also invalidates a device that the revoked device authorized after its last valid event, but not one authorized before', () => {
+  it('also invalidates devices that the revoked device authorized after its last valid event, but not earlier ones', () => {
     const history = started()
     const [before] = history.grant(phone, tablet)
     const cut = history.headOf(phone)
@@ -145,7 +145,7 @@ describe('a device revocation', () => {
     expect(cutoffOf(history.chains().authority, didOf(tablet))).toBeUndefined()
   })
 
-  it('is rejected when it comes from a device without the right to authorize devices', () => {
+  it('is rejected when the revoking device lacks the right to authorize devices', () => {
     const history = signedHistory()
     history.genesis()
     history.grant(history.root, laptop, { capabilities: ['read', 'write'] })
@@ -154,7 +154,7 @@ describe('a device revocation', () => {
   })
 })
 
-describe('a root key replacement', () => {
+describe('replacing an account’s root key', () => {
   it('invalidates the old root key’s later events, while the devices listed in the replacement stay authorized', () => {
     const history = started()
     const [genesis] = history.made
@@ -177,7 +177,7 @@ describe('a root key replacement', () => {
     expect(cutoffOf(history.chains().authority, didOf(phone))).toEqual({ seq: 0, id: null })
   })
 
-  it('that competes with another results in the same history of root keys, whichever of the two arrives first', () => {
+  it('results in the same history of root keys whichever of two competing replacements arrives first', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')
@@ -191,7 +191,7 @@ describe('a root key replacement', () => {
     expect(rootsOf(back.chains.authority)).toEqual(rootsOf(forth.chains.authority))
   })
 
-  it('is accepted only from the key that was designated as the successor', () => {
+  it('is rejected unless the replacement is signed by the key designated in advance as the successor', () => {
     const history = started()
     const [genesis] = history.made
     if (!genesis) throw new Error('genesis')

@@ -77,7 +77,7 @@ describe('the database row id of an event payload part', () => {
     )
   })
 
-  it('is refused with an error when the account number, log position or part number is too large to fit in it', () => {
+  it('cannot be computed, and an error is thrown, when the account number, log position or part number is too large', () => {
     for (const [account, position, part] of [
       [MAX_ACCOUNT + 1, 1, 0],
       [2 ** 13, 2 ** 22, 0],

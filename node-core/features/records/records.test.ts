@@ -39,7 +39,7 @@ const storedDigests = async (store: TestStore, type: string) =>
     )
   ).map(({ digest }) => digest)
 
-it('lists only a group’s current records after one record is overwritten and another is deleted', async () => {
+it('omits old values from a record group’s listing after one record is overwritten and another is deleted', async () => {
   await using store = await testStore()
   for (const n of [1, 2, 3, 5, 7]) await set(store, `k${n}`, n)
   await set(store, 'k1', 9)
@@ -80,7 +80,7 @@ function counted({ reader, account, keys, writer }: TestStore) {
   return { records, appends }
 }
 
-it('writes four concurrent updates of 5 records each in one log append, as an event of 15 records and an event of 5', async () => {
+it('batches four concurrent updates of 5 records each into a single append to the event log', async () => {
   await using store = await testStore()
   const { records, appends } = counted(store)
   const write = (subject: string) =>
@@ -115,7 +115,7 @@ it('loses no counter increment when updates that lock one record run concurrentl
   )
 })
 
-it('stores the other updates of a batched commit when one of them is refused', async () => {
+it('still stores two valid concurrent record updates when a third is rejected for an overlong key', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const write = (key: string) => records.update((batch) => batch.put(limits, key, { n: 1 }), { subject: key })
@@ -124,7 +124,7 @@ it('stores the other updates of a batched commit when one of them is refused', a
   expect(await records.count(limits)).toBe(2)
 })
 
-it('returns a cached query result until its collection is invalidated, or the whole cache is', async () => {
+it('reuses a cached query result until the queried collection or the whole cache is invalidated', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   let loads = 0
@@ -169,7 +169,7 @@ it('commits SQL statements and records of one update atomically, storing no reco
   expect(await store.reader.all('SELECT name FROM delivery_seen')).toHaveLength(2)
 })
 
-it('merges two nodes’ concurrent writes to a record into one value, and lets a later write replace it', async () => {
+it('resolves two nodes’ concurrent writes to one record with the collection’s merge function when the nodes sync', async () => {
   await using a = await testStore()
   await using b = await testStore({ replicaOf: a, seed: 'b' })
   await set(a, 'k', 1)
@@ -183,7 +183,7 @@ it('merges two nodes’ concurrent writes to a record into one value, and lets a
   expect(await recordsOf(a).get(limits, 'k')).toEqual({ n: 8 })
 })
 
-it('converges on the same records in any sync order, also after either node rebuilds its tables', async () => {
+it('gives two nodes the same records after any order of writes and syncs, and a rebuild of their tables', async () => {
   const step = fc.tuple(fc.constantFrom('a', 'b', 'sync'), fc.constantFrom('x', 'y'), fc.option(fc.nat(9)))
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6 }), async (steps) => {
@@ -200,7 +200,7 @@ it('converges on the same records in any sync order, also after either node rebu
   )
 })
 
-it('keeps and syncs a file until the last record that references it is deleted', async () => {
+it('marks a stored file as unused only after the last record that references the file is deleted', async () => {
   await using a = await testStore()
   await using b = await testStore({ replicaOf: a, seed: 'b' })
   const { id: blob } = await a.blobs.put(a.account.did, Readable.from([Buffer.from('avatar')]))
@@ -215,7 +215,7 @@ it('keeps and syncs a file until the last record that references it is deleted',
   expect(await orphanedBlobs(a.reader, 1, a.keys)).toMatchObject([{ id: blob }])
 })
 
-it('refuses to write or erase social records for a device that has read and write permission but no share permission', async () => {
+it('rejects events that create a share or erase social data when the writing device lacks the share permission', async () => {
   await using store = await testStore()
   await set(store, 'k', 1)
   const chunks = await storedDigests(store, 'social.recorded')
@@ -235,7 +235,7 @@ it('refuses to write or erase social records for a device that has read and writ
   expect(await recordsOf(store).get(limits, 'k')).toEqual({ n: 1 })
 })
 
-it('accepts a “poll.created” event of unknown type, and erases its payload when a “poll.deleted” event refers to it', async () => {
+it('erases the payload of an event of the unknown type “poll.created” when a “poll.deleted” event refers to that payload', async () => {
   await using store = await testStore()
   const other = await otherDevice(store, 1, ['read', 'write', 'teleport' as never])
   const [head, body] = snippetPart(store.random(16), 'a'.repeat(26), { text: 'hello' }, 1)
@@ -248,7 +248,7 @@ it('accepts a “poll.created” event of unknown type, and erases its payload w
   expect(await store.reader.all('SELECT id FROM conversation')).toEqual([])
 })
 
-it('rejects a record update nested in another, and accepts later updates', async () => {
+it('throws and stores nothing when a record update is started inside another record update', async () => {
   await using store = await testStore()
   const records = recordsOf(store)
   const nested = records.update(async (batch) => {

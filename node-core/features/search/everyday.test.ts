@@ -28,7 +28,7 @@ it.each([
   expect(await find(store, q)).toEqual(hits)
 })
 
-it('returns partial matches flagged “nearest” when that option is set and no text has all the query words', async () => {
+it('returns partial matches when the “nearest” search option is set and no text has all the query words', async () => {
   await using store = await testStore()
   await store.import(['what was that', 'soup', 'leek soup'].map((text) => chat(text)))
   const q = 'what was that leek soup'
@@ -50,7 +50,7 @@ it('ranks search matches in titles and prompts above those in tool output', asyn
   expect(await find(store, 'ruby', { role: ['assistant'] })).toEqual(['ruby ruby'])
 })
 
-it('lists a conversation whose tag matches the query before one whose text matches, and supports “tag:” filters', async () => {
+it('includes or excludes tagged conversations when a search query has a “tag:” or “-tag:” filter', async () => {
   await using store = await testStore()
   const tagged = { ...chat('plan beds'), title: 'Spring' }
   await store.import([tagged, chat('plan garden')])

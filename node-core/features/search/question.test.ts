@@ -38,13 +38,13 @@ it.each([
   ['東京の天気はどうですか', ['明日の天気', '東京駅'], ['どうですか']],
   ['Where is max_size set?', ['max_size'], ['max', 'size']],
   ['Where is "the who" playing?', ['the who'], ['who is the one']],
-])('the question “%s” finds the texts %j, and does not find %j', async (q, hits, others) => {
+])('searching for the question “%s” finds the texts %j, and does not find the texts %j', async (q, hits, others) => {
   await using store = await testStore()
   await store.import([...others, ...hits].map((text) => chat(text, text)))
   expect((await texts(store, q)).sort()).toEqual(hits.toSorted())
 })
 
-it('ranks the word as typed above its inflected forms, and highlights both', async () => {
+it('ranks an exact match of the query “painted” above the inflected form “painting”, and highlights both', async () => {
   await using store = await testStore()
   await store.import([chat('a', 'painting painting'), chat('b', 'a wall that was painted long ago')])
   const { items } = await ask(store, 'painted')
@@ -54,7 +54,7 @@ it('ranks the word as typed above its inflected forms, and highlights both', asy
   ])
 })
 
-it('ranks a conversation that has all query words across several messages above one that has only some in a single message', async () => {
+it('ranks a conversation with all query words spread over several messages above a message with only some of the words', async () => {
   await using store = await testStore()
   const spread = ['we took the ferry', 'it was to Naxos', 'the tickets were cheap']
   await store.import([
@@ -68,7 +68,7 @@ it('ranks a conversation that has all query words across several messages above 
   expect(items[0]?.conversation?.id).toBe(store.idOf(chat('spread')))
 })
 
-it('lists one result per matching conversation before any second result, in the same order across pages', async () => {
+it('lists one search result from each matching conversation before a second result from any conversation', async () => {
   await using store = await testStore()
   const many = Array.from({ length: 6 }, (_, n) => `${n % 2 ? 'leek' : 'soup'} ${n}`)
   await store.import([chat('many', ...many), chat('one', 'leek pie'), ...['a', 'b', 'c'].map((text) => chat(text, text))])

@@ -113,7 +113,7 @@ describe('sign-in links', () => {
     })
     expect(await codeOf(() => at.sessions.redeemLink(secret, undefined, undefined))).toBe('link-invalid')
   })
-  it('are rejected five minutes after they were created, or once all of their account’s sessions have been ended', async () => {
+  it('are rejected after five minutes, or after all sessions of the link’s account have been ended', async () => {
     const late = secretOf(at.sessions.createLink(alice, ['read']).link)
     at.clock.advance(linkLifetime)
     expect(await codeOf(() => at.sessions.redeemLink(late, undefined, undefined))).toBe('link-invalid')
@@ -126,7 +126,7 @@ describe('sign-in links', () => {
     expect(await codeOf(() => at.sessions.redeemLink(secrets[0] ?? '', undefined, undefined))).toBe('link-invalid')
     expect(await codeOf(() => at.sessions.redeemLink(secrets[1] ?? '', undefined, undefined))).toBe('none')
   })
-  it('work on a full disk, but create a session that is lost when the node restarts', async () => {
+  it('still sign a user in when the disk is full, with a session that lasts only until the node restarts', async () => {
     const before = await signIn()
     at.disk.full = true
     const { accessToken, session, prove } = await signIn()
@@ -159,7 +159,7 @@ describe('session renewal', () => {
       expect(await codeOf(() => at.sessions.renew(session, challenge, signature))).toBe('unauthenticated')
     },
   )
-  it('is refused for a wrong audience, another session’s challenge, a wrong key or a late answer', async () => {
+  it('is refused when the signed challenge is expired, for another node or session, or signed with the wrong key', async () => {
     const { session, prove } = await signIn()
     const other = await signIn()
     const attempt = async (make: (challenge: string) => string, of = session, late = 0) => {
@@ -229,7 +229,7 @@ describe('access tokens', () => {
     const token = await forge()
     expect(await codeOf(() => at.sessions.verify(token))).toBe('session-expired')
   })
-  it('are rejected as soon as their session, or every session of the account, is ended', async () => {
+  it('are rejected as soon as the token’s session, or every session of the account, is ended', async () => {
     for (const end of [(session: SessionId) => at.sessions.end(alice, session), () => at.sessions.endAccount(alice)]) {
       const { accessToken, session } = await signIn()
       const { ended } = await at.sessions.verify(accessToken)
@@ -243,7 +243,7 @@ describe('access tokens', () => {
 })
 
 describe('sessions', () => {
-  it('survive a node restart, with their names encrypted', async () => {
+  it('remain valid after a node restart, and have their display names stored encrypted', async () => {
     const { accessToken, session, prove } = await signIn()
     const [row] = await at.storage.all<{ name: Uint8Array }>('SELECT name FROM session')
     expect(Buffer.from(row?.name ?? []).toString('latin1')).not.toContain('tuppence')
@@ -253,7 +253,7 @@ describe('sessions', () => {
     const { challenge } = again.challenge(session)
     expect(await codeOf(() => again.renew(session, challenge, prove(proofBytes(challenge, nodeKey.did, session))))).toBe('none')
   })
-  it('abort their “ended” signal when they expire, and not earlier', async () => {
+  it('fire their “ended” AbortSignal when they expire, and not earlier', async () => {
     const { accessToken: kept } = await signIn()
     const { link } = at.sessions.createLink(alice, ['read'])
     const { accessToken: keyless } = await at.sessions.redeemLink(secretOf(link), undefined, undefined)
@@ -276,7 +276,7 @@ describe('sessions', () => {
     await at.open()
     expect(await at.storage.all('SELECT id FROM session')).toEqual([])
   })
-  it('stop working even when ending them fails with storage-full, and are deleted once the disk has room', async () => {
+  it('have their access token rejected after sign-out, even when a full disk prevents deleting the stored session', async () => {
     const { session, accessToken } = await signIn()
     at.disk.full = true
     const ends = [
@@ -298,7 +298,7 @@ describe('sessions', () => {
     at.disk.full = true
     expect((await at.open()).list(alice)).toEqual([])
   })
-  it('of one account are inaccessible to another', async () => {
+  it('of one account cannot be listed or ended by another account', async () => {
     const { session, accessToken } = await signIn(alice)
     expect(at.sessions.list(bob)).toEqual([])
     expect(await codeOf(() => at.sessions.end(bob, session))).toBe('not-found')
@@ -317,7 +317,7 @@ describe('device sign-in', () => {
   }
   const signInDevice = () => at.sessions.signInDevice(proof())
 
-  it('succeeds with the device’s key, and the session’s rights follow the device’s current authorization', async () => {
+  it('creates a session that loses write permission when that permission is removed from the device', async () => {
     grant()
     const token = await signInDevice()
     expect(token).toMatchObject({ account: alice, device: phone, capabilities: ['read', 'write'], instance: nodeKey.did })
@@ -354,21 +354,21 @@ describe('device sign-in', () => {
     expect(await codeOf(() => restarted.signInDevice(elsewhere))).toBe('unauthenticated')
   })
 
-  it('fails for a device that signed conflicting events, and tells that reason only to a caller with the device’s key', async () => {
+  it('fails with “device-forked” for a device that signed conflicting events, but “unauthenticated” with a wrong key', async () => {
     at.forked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-forked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('fails for a revoked device, and tells that reason only to a caller with the device’s key', async () => {
+  it('fails with “device-revoked” for a revoked device, but with “unauthenticated” if the caller uses a wrong key', async () => {
     at.revoked.add(`${alice} ${phone}`)
     expect(await codeOf(signInDevice)).toBe('device-revoked')
     const stranger = proof({ key: generateKeyPairSync('ed25519').privateKey })
     expect(await codeOf(() => at.sessions.signInDevice(stranger))).toBe('unauthenticated')
   })
 
-  it('issues single-use refresh tokens, and reusing one ends the session', async () => {
+  it('creates a session that ends when an already used refresh token is presented again', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -391,7 +391,7 @@ describe('device sign-in', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('creates a session that survives a node restart, and that still ends if an old refresh token is then reused', async () => {
+  it('creates a session that can be refreshed after a node restart, but ends if a used refresh token is then replayed', async () => {
     grant()
     const first = await signInDevice()
     const second = await at.sessions.refreshDevice(first.refreshToken)
@@ -402,7 +402,7 @@ describe('device sign-in', () => {
     expect(row).toBeUndefined()
   })
 
-  it('creates a session whose access token is rejected while the account’s keys are missing, unlike another account’s token', async () => {
+  it('issues an access token that is rejected when the node restarts without the account’s encryption keys', async () => {
     grant()
     const device = await signInDevice()
     const browser = await signIn()
@@ -434,7 +434,7 @@ describe('device sign-in', () => {
     expect(await codeOf(() => at.sessions.refreshDevice(refreshToken))).toBe('session-expired')
   })
 
-  it('keeps a device’s 16 newest sessions and evicts its older ones, without affecting a browser session', async () => {
+  it('ends a device’s oldest sessions when the device has more than 16, without ending a browser session', async () => {
     grant()
     const browser = await signIn()
     const tokens = []

@@ -43,7 +43,7 @@ it('a policy merged from two sharing policies allows an action only if both of t
   expect(granted).toBeGreaterThan(200)
 })
 
-it('merges policies to the same result in any order', () => {
+it('merges three sharing policies to the same result in any order', () => {
   fc.assert(
     fc.property(policy, policy, policy, (a, b, c) => {
       expect([a, b, c].reduce(mergePolicies)).toEqual([c, a, b, a].reduce(mergePolicies))
@@ -52,7 +52,7 @@ it('merges policies to the same result in any order', () => {
   )
 })
 
-it('keeps a member removed when their removal and a promotion happen concurrently', () => {
+it('treats a group member as removed after merging a removal with a concurrent promotion to admin', () => {
   const promoted: Member = { id: 'a' as Did, role: 'admin', state: 'active', version: 2, since: 1 }
   const removed: Member = { ...promoted, role: 'member', state: 'removed' }
   expect([mergeMembers([promoted], [removed]), mergeMembers([removed], [promoted])]).toEqual([[removed], [removed]])

@@ -21,7 +21,7 @@ describe('the record of when each device last synced', () => {
       },
     })
 
-  it('is updated when the device confirms all events, and is saved at most once a minute and on close', async () => {
+  it('is updated when a device confirms all events, but written to the database at most once a minute and on close', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     const acknowledged = open(store)
@@ -57,7 +57,7 @@ describe('the record of when each device last synced', () => {
     expect(await open(store).synced(1)).toEqual(new Map([[other.did, store.clock.now()]]))
   })
 
-  it('is updated after a filtered sync, even though the device did not receive the content outside its filter', async () => {
+  it('is updated after a device syncs with a filter that leaves out some conversations', async () => {
     await using store = await testStore()
     const other = await otherDevice(store, 1)
     await store.import([1, 2, 3].map((n) => ({ source: 'chatgpt', key: `c${n}`, title: `${n}`, updated: n, messages: [] })))

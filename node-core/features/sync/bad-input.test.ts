@@ -137,7 +137,7 @@ describe.each(rows)('bad sync input: %s', (_, make, code) => {
     await same()
   })
 
-  it('is rejected by a node that fetches it, and the sync continues', async () => {
+  it('is rejected when a node fetches it from a peer, and the valid events still sync', async () => {
     await first.writer.append(1, [{ type: 'imports.undone', parts: [{ import: new Uint8Array(16) }] }])
     const report = await syncOnce(outboundOf(second, giving(first, [make()])), unknownPeer(), signal)
     expect(new Set(report.refused.map((one) => `${one.by} ${one.code}`))).toEqual(new Set([`here ${code}`]))
@@ -149,7 +149,7 @@ describe.each(rows)('bad sync input: %s', (_, make, code) => {
 describe('sync under network and peer faults', () => {
   const several = () => [1, 2, 3].map((n) => other.make('library.tagged', tag(`t${n}`)))
 
-  it('rejects an event that arrives before its predecessor as retryable, and accepts it when sent again', async () => {
+  it('returns a retryable error when an event arrives before its predecessor, and accepts the event when resent', async () => {
     const [one, two, three] = several().map(asSent)
     const { rejected, vectorClock } = await ask(first, { changes: [three, one, two] })
     expect(rejected).toMatchObject([{ change: 0, code: 'event-missing-cause', retryable: true }])
@@ -157,7 +157,7 @@ describe('sync under network and peer faults', () => {
     expect((await ask(first, { changes: [three] })).rejected).toEqual([])
   })
 
-  it('stores a repeated event only once', async () => {
+  it('stores an event only once when the event is pushed several times', async () => {
     const events = several().map(asSent)
     for (let n = 0; n < 3; n++) expect((await ask(first, { changes: [...events, ...events] })).rejected).toEqual([])
     expect((await ask(first, {})).vectorClock[other.did]).toBe(4)
@@ -182,7 +182,7 @@ describe('sync under network and peer faults', () => {
     await same()
   })
 
-  it('sends all the events that a client lacks when its log cursor is from another node or beyond the end of the log', async () => {
+  it('sends the whole log when a client’s sync cursor is from another node or beyond the end of the log', async () => {
     await first.writer.accept(1, several(), 'any')
     const whole = await ask(first, {})
     for (const cursor of [
@@ -193,7 +193,7 @@ describe('sync under network and peer faults', () => {
   })
 })
 
-it('answers storage-full when the disk fills during a push, keeps the events stored so far, and accepts the rest later', async () => {
+it('answers storage-full when the disk fills during a push of events, and accepts the remaining events once there is room', async () => {
   const pages = async (most: number) => first.storage.transaction((tx) => tx.get(`PRAGMA max_page_count = ${most}`))
   const { page_count: used } = (await first.storage.get<{ page_count: number }>('PRAGMA page_count')) ?? { page_count: 0 }
   await pages(used + 300)
@@ -210,7 +210,7 @@ it('answers storage-full when the disk fills during a push, keeps the events sto
   await same()
 })
 
-it('rejects, on both nodes, an event that a device wrote after its revocation', async () => {
+it('rejects an event that a device wrote after being revoked, both on the revoking node and on a synced node', async () => {
   const fine = other.make('library.tagged', tag('fine'))
   await first.writer.accept(1, [fine], 'any')
   const { id, envelope } = fine.signed
@@ -223,7 +223,7 @@ it('rejects, on both nodes, an event that a device wrote after its revocation', 
   await same()
 })
 
-it('rejects an event that reuses a device’s sequence number with different content, while other devices still sync', async () => {
+it('rejects an event with “event-fork” when a different event from the same device has the same sequence number', async () => {
   const one = other.forge('library.tagged', tag('one'))
   const [first1, second1] = [one, other.forge('library.tagged', tag('another'))]
   expect((await ask(first, { changes: [asSent(first1)] })).rejected).toEqual([])
@@ -242,7 +242,7 @@ it('rejects an event that reuses a device’s sequence number with different con
   await same()
 })
 
-it('refuses further writes on two copies of a store after both have written different events with one key and then synced', async () => {
+it('refuses writes on two copies of a database after both sign different events with one device key and then sync', async () => {
   const copy = await testStore({ replicaOf: first })
   const write = (to: TestStore, name: string) =>
     to.writer.append(1, [

@@ -43,7 +43,7 @@ const same = async () => {
 }
 
 describe('events written while a node’s clock was ahead', () => {
-  it('reach another node, along with later events, when the writing node starts the sync after its clock is corrected', async () => {
+  it('reach a peer, along with later events, when the writer starts a sync after its clock is corrected', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.import([conversation('b', 'quinces')]))
     await first.call('conversations.edit', { conversation: idOf('b'), title: 'Right again' })
@@ -58,13 +58,13 @@ describe('events written while a node’s clock was ahead', () => {
     expect((await second.call('search.find', { q: 'quinces' })).items).toHaveLength(1)
   })
 
-  it('reach another node when that node starts the sync', async () => {
+  it('reach a peer when the peer starts a sync after the writer’s clock is corrected', async () => {
     await ahead(() => first.import([conversation('b')]))
     expect(await sync()).toMatchObject({ equal: true, refused: [] })
     await same()
   })
 
-  it('do not override later writes on other nodes', async () => {
+  it('do not override a conversation title that another node sets after syncing those events', async () => {
     await first.import([conversation('a')])
     await ahead(() => first.call('conversations.edit', { conversation: idOf('a'), title: 'Tomorrow' }))
     await sync()
@@ -75,7 +75,7 @@ describe('events written while a node’s clock was ahead', () => {
     expect(await titleAt(first, 'a')).toBe('Later')
   })
 
-  it('still apply their imports, undos and deletions on other nodes', async () => {
+  it('have the same effect on a synced peer when the events are imports, an undo and a deletion', async () => {
     await ahead(async () => {
       const { id } = await first.import([conversation('a', 'apples'), conversation('b')])
       await first.import([conversation('a', 'apples'), conversation('c')])
@@ -113,7 +113,7 @@ describe('events accepted from another device while the node’s clock was ahead
   })
 })
 
-it('revokes a device on every node even when the revoking node’s clock is ahead', async () => {
+it('rejects a revoked device’s events on a synced peer, even when the revoking node’s clock was a day ahead', async () => {
   const phone = await otherDevice(first, 1)
   await first.writer.accept(1, [phone.grant], 'any')
   await sync()
@@ -129,7 +129,7 @@ it('revokes a device on every node even when the revoking node’s clock is ahea
 })
 
 describe('a node’s clock', () => {
-  it('can be set back a day without the next sync changing any already synced event', async () => {
+  it('can be set back a day without the next sync changing any event that was already synced', async () => {
     await first.import([conversation('a')])
     await sync()
     const before = await rootOf(first)
@@ -138,7 +138,7 @@ describe('a node’s clock', () => {
     expect(await rootOf(first)).toBe(before)
   })
 
-  it('is detected as differing by one day after a sync with a peer that is a day behind, and no event is changed', async () => {
+  it('is reported as off by one day after a sync with a peer whose clock is a day behind', async () => {
     await sync()
     first.clock.advance(DAY)
     await first.import([conversation('b')])

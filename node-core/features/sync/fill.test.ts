@@ -121,7 +121,7 @@ describe('attachments synced between nodes', () => {
     await same()
   })
 
-  it('are also pushed to a node that never starts a sync', async () => {
+  it('are uploaded by the node that starts the sync when the other node lacks them', async () => {
     const picture = await put(second, noise(2_200_000))
     await second.import([conversation('a', long, [picture])])
     expect(await sync()).toMatchObject({ equal: true, lacks: 2 })
@@ -202,7 +202,7 @@ describe('attachments synced between nodes', () => {
     expect(await backfillOnce(fillOf(second, transportOf(first)), signal)).toMatchObject({ pulled: 1 })
   })
 
-  it('fail to transfer with “forbidden” when the node that sends them has read-only or no access to the other node', async () => {
+  it('fail to upload with “forbidden” when the sending node lacks write access to the receiving node', async () => {
     const picture = await put(second, noise(10))
     await second.import([conversation('a', 'a', [picture])])
     await sync()
@@ -210,7 +210,7 @@ describe('attachments synced between nodes', () => {
     await expect(backfillOnce(fillOf(second, transportOf(first, [])), signal)).rejects.toMatchObject({ code: 'forbidden' })
   })
 
-  it('are no longer requested when their conversation is deleted before they were downloaded', async () => {
+  it('are no longer requested when their conversation is deleted before the download', async () => {
     const picture = await put(first, noise(10))
     await first.import([conversation('a', long, [picture])])
     await sync()
@@ -252,7 +252,7 @@ describe('event payloads', () => {
     await same()
   })
 
-  it('are pushed to a node that lacks them by the node that starts the sync', async () => {
+  it('are uploaded by the node that starts the sync when the other node has the events without payloads', async () => {
     const { other, made, bare } = await noted()
     await first.writer.accept(1, [other.grant, bare], 'any')
     await second.writer.accept(1, [other.grant, made], 'none')
@@ -269,7 +269,7 @@ describe('event payloads', () => {
     })
   })
 
-  it('are required in an event that authorizes a device, and a later deletion event cannot erase them from it', async () => {
+  it('of device authorization events cannot be omitted, or erased by a later deletion event', async () => {
     const { other } = await noted()
     const [outcome] = await first.writer.accept(1, [{ ...other.grant, chunks: [null] }], 'any')
     expect(outcome).toMatchObject({ code: 'event-chunks' })
@@ -283,7 +283,7 @@ describe('event payloads', () => {
     await same()
   })
 
-  it('are no longer requested once they are marked as deleted', async () => {
+  it('that are missing are no longer requested from peers once a deletion event lists them', async () => {
     const { other, made, bare } = await noted()
     const named = other.make('library.conversation-deleted', [
       { conversation: new Uint8Array(16).fill(7), incarnation: 0, chunks: made.signed.envelope.chunks },
@@ -314,7 +314,7 @@ describe('a synced deletion', () => {
     await eraseLateNoteWrites({ reader: store.reader, keysOf: store.keyring.keysOf, append }, store.account.id)
   }
 
-  it('of a conversation erases a tag and a title that another node added concurrently, but leaves a note added there', async () => {
+  it('of a conversation erases a tag and a title that another node added concurrently, but not that node’s new note', async () => {
     await first.import([conversation('a', 'quince')])
     await sync()
     await second.call('tags.add', { target: id(), tag: 'medlar' })
@@ -341,7 +341,7 @@ describe('a synced deletion', () => {
     }
   })
 
-  it('of a note also erases edits that another node made to it concurrently', async () => {
+  it('of a note also erases edits that another node made to the note concurrently', async () => {
     const note = await first.call('notes.create', { text: 'hazel' })
     await sync()
     await second.call('notes.update', { note: note.id, text: 'almond' })
@@ -410,7 +410,7 @@ describe('a conversation that two nodes imported separately', () => {
     await same()
   })
 
-  it('is found on both nodes when it is imported once more while an undone import of it is being erased', async () => {
+  it('is searchable after sync when one node erases its undone import while the other node imports a second time', async () => {
     const id = await torn()
     await second.import([conversation('a', 'quince')])
     await erase(first)

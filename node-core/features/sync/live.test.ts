@@ -52,7 +52,7 @@ describe('sync over a live connection', () => {
     expect(await live.next()).toMatchObject({ id: 2 })
   })
 
-  it('rejects events from a read-only client, and does not push a client’s own events back to it', async () => {
+  it('rejects events from a read-only client, and does not echo a writing client’s events back to that client', async () => {
     const other = await otherDevice(store, 1)
     const changes = [other.grant, other.make('future.thing', ['x'])].map(asJson)
     using reader = await node.connect(['read'])
@@ -72,7 +72,7 @@ describe('sync over a live connection', () => {
     expect(pushed.payload.vectorClock[other.did]).toBe(3)
   })
 
-  it('pushes nothing to a client that is far behind until it has caught up', async () => {
+  it('pushes no new events to a client while the client is still fetching pages of older events', async () => {
     for (let n = 0; n < 30; n++) await store.import([conversation(`c${n}`, `${n} `.repeat(30_000))])
     using live = await node.connect()
     live.send('sync', {}, 0)

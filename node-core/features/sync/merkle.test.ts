@@ -19,7 +19,10 @@ const roots = [
 ]
 
 describe('the Merkle tree hash', () => {
-  it.each(roots.map((root, size) => [size, root] as const))('of %i leaves matches RFC 6962', (size, root) => {
-    expect(hex(treeHash(leaves.slice(0, size)))).toBe(root)
-  })
+  it.each(roots.map((root, size) => [size, root] as const))(
+    'of a list of %i entries equals the RFC 6962 test vector',
+    (size, root) => {
+      expect(hex(treeHash(leaves.slice(0, size)))).toBe(root)
+    },
+  )
 })

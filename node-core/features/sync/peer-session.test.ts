@@ -56,7 +56,7 @@ describe('a node that signs in to another node', () => {
     expect(sessionsOf()).toBe(1)
   })
 
-  it('signs in again when its session was ended', async () => {
+  it('signs in again when the other node has ended the session', async () => {
     const { next, peer } = tokens()
     const first = await next()
     for (const { id } of transport.sessions.list(account)) await transport.sessions.end(account, id)
@@ -64,7 +64,7 @@ describe('a node that signs in to another node', () => {
     expect(await next()).not.toBe(first)
   })
 
-  it('fails and creates no session when the peer’s identity differs from that of the node it was paired with', async () => {
+  it('fails and creates no session when the other node’s identity is not the identity saved at pairing', async () => {
     await expect(tokens(newDid()).next()).rejects.toMatchObject({ code: 'other-node' })
     expect(sessionsOf()).toBe(0)
   })

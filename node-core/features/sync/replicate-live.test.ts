@@ -130,7 +130,7 @@ describe('two nodes syncing over a live connection', () => {
     expect(await dumpShown(second)).toEqual(await dumpShown(first))
   })
 
-  it('fetch an event that is too large for a message with a separate request', async () => {
+  it('fall back to an HTTP request when an event is too large for a WebSocket message', async () => {
     await using following = await follow()
     await following.until(() => following.counts.opened === 1)
     const other = await otherDevice(first, 1)

@@ -100,7 +100,7 @@ it('contacts no other node while sync is paused, and fetches the missed changes 
   expect(errors).toEqual([])
 })
 
-it('idle() resolves after a pending sync finishes, and sends no new request to a node that was unreachable', async () => {
+it('makes the sync service’s idle() wait for new data to sync, but not retry a node that was unreachable', async () => {
   const { asked, reach, titles, sync } = await follow()
   await sync()
   await first.import([conversation('one')])

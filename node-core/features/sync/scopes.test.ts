@@ -196,7 +196,7 @@ describe('a sync limited to selected conversations', () => {
     }
   })
 
-  it('does not work out which conversations match the filter until there are events that the client lacks', async () => {
+  it('does not compute which conversations are selected until the client is missing some events', async () => {
     await using first = await testStore()
     await first.import([conversation(1, 5)])
     const { partsIn } = scopesOf(first)

@@ -5,7 +5,7 @@ import { syncHandlers } from './handlers.ts'
 import { syncOnce, unknownPeer } from './outbound.ts'
 import { createStalledDevices } from './stalled-devices.ts'
 
-it('marks a device as stalled after it rejects a newer release’s events in four syncs, and clears that once it accepts them', async () => {
+it('marks a device as stalled when the device rejects the same events in four syncs, until a later sync succeeds', async () => {
   await using host = await testStore()
   await using old = await testStore({ replicaOf: host, seed: 'old' })
   const stalled = createStalledDevices()

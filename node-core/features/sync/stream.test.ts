@@ -118,7 +118,7 @@ describe('the stream of new events', () => {
     expect((await stream.next())?.data.events).toEqual(events)
   })
 
-  it('tells a client with an unknown cursor to sync first, then resumes after that sync', async () => {
+  it('tells a client to make a sync request first when the client connects with an unknown Last-Event-ID', async () => {
     const { newCursor } = await exchange({})
     for (const last of [`${'A'.repeat(22)}.1`, `${newCursor.epoch}.${newCursor.seq + 1000}`]) {
       using stream = await listen(last)
@@ -160,7 +160,7 @@ describe('the stream of new events', () => {
     expect(await partsOf(scoped)).toContain(null)
   })
 
-  it('ends immediately when the device is revoked', async () => {
+  it('ends with a “session-expired” error when the listening device’s sessions are ended', async () => {
     const { did } = store.account
     const device = await node.signInDevice(did, ['read'])
     using stream = await listen(undefined, '', device.accessToken)
@@ -171,7 +171,7 @@ describe('the stream of new events', () => {
   })
 })
 
-describe('a client that stops reading', () => {
+describe('a client that stops reading the stream of new events', () => {
   const BATCHES = 10
   /** Connects and reads nothing. */
   const connect = async (): Promise<IncomingMessage> => {
@@ -191,7 +191,7 @@ describe('a client that stops reading', () => {
     node.tell()
   }
 
-  it('receives all pending events when it reads again, and the node does not load them all into memory meanwhile', async () => {
+  it('receives every pending event after resuming, without the node having loaded the whole backlog meanwhile', async () => {
     const answer = await connect()
     await fill()
     // Enough time for the node to read everything, if it ignored backpressure.

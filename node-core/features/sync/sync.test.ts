@@ -46,7 +46,7 @@ const same = async () => {
 }
 
 describe('two nodes that sync', () => {
-  it('converge after changes on both sides, and then exchange nothing', async () => {
+  it('hold the same data after syncing changes made on both sides, and transfer nothing in the next sync', async () => {
     await first.import([conversation('a', 'apples'), conversation('b')])
     await second.import([conversation('b', 'pears'), conversation('c')])
     await first.call('conversations.edit', { conversation: first.idOf({ source: 'chatgpt', key: 'b' }), title: 'Mine' })
@@ -62,7 +62,7 @@ describe('two nodes that sync', () => {
     expect((await second.call('search.find', { q: 'apples' })).items).toHaveLength(1)
   })
 
-  it('converge over HTTP in several responses of under 2.5 MB each when there is much data', async () => {
+  it('split the transfer into HTTP responses of under 2.5 MB each when there are 40 large conversations', async () => {
     await using transport = await startHttpServer({
       handlers: handlersOf(first),
       accounts: [first.account.did],
@@ -126,7 +126,7 @@ describe('two nodes that sync', () => {
     expect(cbor.status).toBe(400)
   })
 
-  it('both keep a conversation when one undoes its import while the other imports it again', async () => {
+  it('both still have a conversation when one node undoes the import while the other imports the conversation again', async () => {
     const parts = outboundOf(second, transportOf(first))
     const { id } = await first.import([conversation('a', 'apples')])
     await first.import([{ ...conversation('a'), messages: [message('other', 'pears')] }])
@@ -138,7 +138,7 @@ describe('two nodes that sync', () => {
     expect((await first.call('search.find', { q: 'apples' })).items).toHaveLength(1)
   })
 
-  it('fail with “forbidden” when one pushes events with only read access', async () => {
+  it('fail with “forbidden” when a node with read-only access pushes events', async () => {
     await second.import([conversation('own')])
     const report = syncOnce(outboundOf(second, transportOf(first, ['read'])), unknownPeer(), signal)
     await expect(report).rejects.toMatchObject({ code: 'forbidden' })
@@ -146,7 +146,7 @@ describe('two nodes that sync', () => {
 })
 
 describe('a node that receives a sync request', () => {
-  it('picks the events to send by the client’s vector clock when its cursor is from another node or past the end of the log', async () => {
+  it('picks events by the client’s vector clock when the client’s cursor is from another node or past the end of the log', async () => {
     await first.import([conversation('a')])
     const transport = transportOf(first)
     const whole = await answerOf(transport, {})
@@ -187,7 +187,7 @@ describe('a node that receives a sync request', () => {
     expect(reported(some)).toEqual(reported(all).filter((one) => wanted.has(one)))
   })
 
-  it('responds with the error code of each event that it rejected, and that event’s position in the request', async () => {
+  it('responds with an error code and an index into the request for each rejected event', async () => {
     const other = await otherDevice(first, 1)
     const fine = other.make('future.thing', [1])
     const changes = [
@@ -204,7 +204,7 @@ describe('a node that receives a sync request', () => {
 })
 
 describe('a failing sync', () => {
-  it('resumes after a broken response without losing accepted events', async () => {
+  it('rejects with “unavailable” on a truncated response, and a retry leaves both nodes with the same data', async () => {
     await second.import([conversation('a')])
     await first.import([conversation('b')])
     const whole = transportOf(first)
@@ -252,7 +252,7 @@ describe('a failing sync', () => {
     await same()
   })
 
-  it('rejects with storage-full on a full disk, and only after its pending writes have finished', async () => {
+  it('rejects with storage-full on a full disk, but only after all pending writes have finished', async () => {
     await fillPages()
     const parts = outboundOf(second, transportOf(first))
     const { peer } = parts
@@ -281,7 +281,7 @@ describe('a failing sync', () => {
     expect(await failed).toMatchObject({ error: { code: 'storage-full' }, waiting: 0 })
   })
 
-  it('rejects a future-dated event, and the next sync fetches it again once the node’s clock has reached that date', async () => {
+  it('rejects a future-dated event, which a later sync accepts once the receiving node’s clock has caught up', async () => {
     const other = await otherDevice(first, 1)
     await first.writer.accept(1, [other.grant], 'any')
     first.clock.advance(200_000)
@@ -311,7 +311,7 @@ describe('a failing sync', () => {
 })
 
 describe('continuous sync with another node', () => {
-  it('backs off while the node is unreachable, and syncs on each change once it is reachable', async () => {
+  it('retries with exponential back-off while the peer is unreachable, then syncs each local change once the peer is back', async () => {
     const wakeups = createWakeups()
     const ended = new AbortController()
     const waits: number[] = []

@@ -63,7 +63,7 @@ const claim = 'vivim-forwarding: {"local":true}'
 const inner = `GET /inner HTTP/1.1\r\nhost: localhost\r\n${claim}\r\n\r\n`
 const upgrade = ['connection: upgrade', 'upgrade: websocket']
 
-it('treats a request forwarded between cluster processes as remote, even when the client sent a header claiming it is local', async () => {
+it('treats a remote request forwarded between cluster processes as remote, even with a forged “local” header', async () => {
   await send('GET', [claim])
   await send('GET', upgrade, inner)
   await first.callTask(address, 'name', 'did:key:z' as Did, null)

@@ -40,7 +40,7 @@ it.for<[string, (parts: Uint8Array[]) => Uint8Array[]]>([
   ['reordered', (parts) => parts.toSpliced(3, 2, ...parts.slice(3, 5).reverse())],
   ['oversized', (parts) => parts.with(2, Uint8Array.of(255, 255, 255, 255))],
   ['made with a weak key', (parts) => parts.with(1, new Uint8Array(32))],
-])('rejects an encrypted request with “bad-request” when it is %s', async ([, alter]) => {
+])('rejects an encrypted request with “bad-request” when the ciphertext has the defect “%s”', async ([, alter]) => {
   const keys = createRequestKeys(fakeClock())
   await expect(bodyOf(keys, alter(await partsFor(await keys.current())))).rejects.toMatchObject({ code: 'bad-request' })
 })
@@ -53,7 +53,7 @@ it.for(['/metrics', '/encrypted', '/api/v1/a HTTP/1.1\r\n'])(
   },
 )
 
-it('decrypts requests made with the previous key after a key rotation, until that key expires', async () => {
+it('still decrypts requests made with the previous key after a key rotation, until the previous key expires', async () => {
   const clock = fakeClock()
   const keys = createRequestKeys(clock)
   const old = await keys.current()
@@ -64,7 +64,7 @@ it('decrypts requests made with the previous key after a key rotation, until tha
   await expect(bodyOf(keys, await partsFor(old))).rejects.toMatchObject({ code: 'conflict' })
 })
 
-it('replaces the request encryption key when the cache of seen requests is full, and refuses requests under the old key', async () => {
+it('rotates the request encryption key when the replay-detection cache is full, and refuses requests under the old key', async () => {
   const keys = createRequestKeys(fakeClock(), 2)
   const key = await keys.current()
   for (let count = 0; count < 2; count++) await bodyOf(keys, await partsFor(key))

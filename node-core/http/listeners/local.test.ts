@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import { checkLocal, localAddress, publishLocalAddress, withdrawLocalAddress } from './local.ts'
 
-it('uses a new Windows pipe name at each start, and fails with “unavailable” on checking a stopped or crashed node’s pipe', async () => {
+it('picks a new Windows named pipe at each start, and reports a stopped or crashed node’s pipe as “unavailable”', async () => {
   const dataDirectory = testFolder()
   const config = { dataDirectory, shortDirectory: '', platform: 'win32' } as const
   const first = await publishLocalAddress(config, randomBytes)

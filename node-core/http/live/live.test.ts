@@ -64,7 +64,7 @@ describe('a WebSocket connection', () => {
     }
   })
 
-  it('requires a valid token, and never accepts one in the URL', async () => {
+  it('is refused with 401 when the access token is missing, invalid or passed in the URL', async () => {
     const { token, account, session } = await open()
     expect(await refusal({})).toBe('401 unauthenticated')
     expect(await refusal({ token: 'a.b.c' })).toBe('401 unauthenticated')
@@ -75,7 +75,7 @@ describe('a WebSocket connection', () => {
     expect(await refusal({ token })).toBe('401 session-expired')
   })
 
-  it('rejects foreign origins and unknown host names', async () => {
+  it('is refused with 403 for a foreign Origin header, and with 421 for an unknown Host header', async () => {
     const { token } = await open()
     const origin = (value: string) => refusal({ token, headers: { origin: value } })
     expect(await origin('https://evil.example')).toBe('403 foreign-origin')
@@ -121,7 +121,7 @@ describe('a WebSocket connection', () => {
     expect((await closedBy(' '.repeat(liveMessageBytes + 1))).code).toBe(1009)
   })
 
-  it('closes immediately when its session ends or its device is revoked, and accepts nothing more', async () => {
+  it('closes with code 4401 when its session, or every session of its device, is ended', async () => {
     const { account, token, session, gone } = await open()
     using live = await connect({ token })
     live.send('echo', {})
@@ -158,14 +158,14 @@ describe('a WebSocket connection', () => {
     expect(await other.next()).toMatchObject({ id: 5 })
   })
 
-  it('handles messages one at a time, in order', async () => {
+  it('replies in the order of the requests when a client sends 50 messages at once', async () => {
     const { token } = await open()
     using live = await connect({ token })
     for (let id = 0; id < 50; id++) live.send('echo', {}, id)
     for (let id = 0; id < 50; id++) expect((await live.next()).id).toBe(id)
   })
 
-  it('is pinged every 30 seconds, and closed when it does not respond', async () => {
+  it('is pinged every 30 seconds, and closed when the client has not answered the previous ping', async () => {
     const due: (() => void)[] = []
     const after = (milliseconds: number, run: () => void) => {
       if (milliseconds === liveHeartbeat) due.push(run)
@@ -204,7 +204,7 @@ describe('a WebSocket connection', () => {
     expect(await live.closed).toEqual({ code: 4401, reason: 'session-expired' })
   })
 
-  it('is refused with 429 when the session already has 24 open, and accepted again after one closes', async () => {
+  it('is refused with 429 when the session already has 24 open connections, and accepted after one of those closes', async () => {
     const { token } = await open()
     const opened = []
     for (let n = 0; n < 24; n++) opened.push(await connect({ token }))

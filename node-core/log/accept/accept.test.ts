@@ -22,7 +22,7 @@ const problems = async (of = store) =>
 const count = async () => (await store.events()).length
 
 describe('accepting events from another device', () => {
-  it('stores events only once when they are received twice, and the node’s next event lists their device as a dependency', async () => {
+  it('stores each event only once when the same events are received twice', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, tagged(other, 'a'), tagged(other, 'b')]
     expect(await codes(events)).toEqual(['stored', 'stored', 'stored'])
@@ -34,7 +34,7 @@ describe('accepting events from another device', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('lets a local write that started just before a 600-event batch finish first, and still stores the whole batch', async () => {
+  it('finishes a local write first when the write started just before a batch of 600 events arrived', async () => {
     const other = await otherDevice(store, 1)
     const events = [other.grant, ...Array.from({ length: 600 }, (_, n) => other.make('future.thing', [n]))]
     const done: string[] = []
@@ -71,7 +71,7 @@ describe('accepting events from another device', () => {
     expect(outcomes.flat().filter((code) => code !== 'stored')).toEqual([])
   })
 
-  it('stores an event of an unknown type, and the log still verifies', async () => {
+  it('stores an event of an unknown type without making log verification fail', async () => {
     const other = await otherDevice(store, 1)
     expect(await codes([other.grant, other.make('future.thing', [{ anything: 1 }])])).toEqual(['stored', 'stored'])
     expect((await store.events()).at(-1)).toBe('future.thing')
@@ -145,7 +145,7 @@ describe('accepting events from another device', () => {
         other.forge('library.note-written', [{ note: new Uint8Array(16), target: null, update: new Uint8Array(300_000) }]),
       'event-too-large',
     ],
-  ])('rejects %s, and stores none of it', async (_, forged, code) => {
+  ])('rejects the invalid input “%s” without adding an event to the log', async (_, forged, code) => {
     const other = await otherDevice(store, 1)
     await accept([other.grant])
     const before = await count()
@@ -156,7 +156,7 @@ describe('accepting events from another device', () => {
     expect(await problems()).toEqual([])
   })
 
-  it('rejects an event whose predecessor is missing, stores the rest of the batch, and accepts it once the gap is filled', async () => {
+  it('rejects an event whose predecessor is missing, and accepts the event when resent with the predecessor', async () => {
     const [one, two] = [await otherDevice(store, 1), await otherDevice(store, 2)]
     const missing = tagged(one, 'missing')
     const after = tagged(one, 'after')
@@ -177,7 +177,7 @@ describe('accepting events from another device', () => {
     expect(await codes([stranger.forge('library.tagged', tag('x'), { seq: 1, prev: null })])).toEqual(['event-not-granted'])
   })
 
-  it('stores a revoked device’s later events only when another node relays them, and does not apply them', async () => {
+  it('stores an event written after its device’s revocation only if another node relays the event, and never applies it', async () => {
     const other = await otherDevice(store, 1)
     const last = tagged(other, 'counts')
     await accept([other.grant, last])
@@ -212,7 +212,7 @@ describe('accepting events from another device', () => {
     expect(await codes(events)).toEqual(['stored'])
   })
 
-  it('stores a note event without its payload, and log verification flags the missing payload until the note is deleted', async () => {
+  it('stores a note event that lacks its payload, which log verification reports until the note is deleted', async () => {
     const other = await otherDevice(store, 1)
     const note = new Uint8Array(16).fill(3)
     const written = other.make('library.note-written', [{ note, target: null, update: new Uint8Array([0, 0]) }])
@@ -224,7 +224,7 @@ describe('accepting events from another device', () => {
   })
 })
 
-describe('a copy of a store whose original kept writing', () => {
+describe('a copy of a node’s database that shares the original’s device key', () => {
   const write = (to: TestStore, name: string) =>
     to.writer.append(to.account.id, [
       { type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(16) }, tag: name, on: true }] },
@@ -238,7 +238,7 @@ describe('a copy of a store whose original kept writing', () => {
     return { second, copy, held }
   }
 
-  it('accepts the events that the original wrote after the copy was made, and appends its own after them', async () => {
+  it('accepts the events that the original wrote after the copy was made, if the copy has written nothing yet', async () => {
     const { second, copy, held } = await twins()
     await write(second, 'later')
     expect(await codes((await eventsOf(second)).slice(held.length), copy)).toEqual(['stored'])

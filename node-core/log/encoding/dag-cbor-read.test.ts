@@ -53,7 +53,7 @@ describe('reading DAG-CBOR', () => {
     ['too few bytes', '5818aa'],
     ['more entries than bytes', '9affffffff00'],
     ['empty input', ''],
-  ])('returns the same value as the reference implementation, or fails when it fails, for %s', (_, hex) => {
+  ])('returns the same value or error as the reference implementation for the edge case “%s”', (_, hex) => {
     const bytes = Buffer.from(hex, 'hex')
     expect(outcome(() => decode(bytes))).toEqual(outcome(() => reference(bytes)))
     expect(decode(Uint8Array.of(0x81, 1))).toEqual([1])

@@ -41,14 +41,14 @@ const changed = (fields: Record<string, unknown>): Uint8Array => {
 }
 
 describe('parsing a signed event header (parseEnvelope)', () => {
-  it('returns fields whose signature verifies and that encode back to the same bytes', () => {
+  it('returns fields that have a valid signature and re-encode to the same bytes, for a valid header', () => {
     const parsed = parseEnvelope(sound.bytes)
     expect(parsed.id).toEqual(sound.id)
     expect(verifyEnvelope(parsed)).toBe(true)
     expect(Buffer.compare(signEnvelope(parsed.envelope, device).bytes, sound.bytes)).toBe(0)
   })
 
-  it('rejects mutated bytes unless they are still a canonical encoding', () => {
+  it('accepts randomly mutated bytes only if the parsed header re-encodes to exactly those bytes', () => {
     const bytes = fc.oneof(
       fc.record({ at: fc.nat(sound.bytes.length - 1), to: fc.nat(255) }).map(({ at, to }) => {
         const other = Uint8Array.from(sound.bytes)
@@ -136,7 +136,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
       { sig: wrong },
     ]),
   ]
-  it.each(faults)('throws event-not-canonical for %s', (_, fields) => {
+  it.each(faults)('throws event-not-canonical for a header with the field defect “%s”', (_, fields) => {
     expect(codeOfSync(() => parseEnvelope(changed(fields)))).toBe('event-not-canonical')
   })
 
@@ -146,7 +146,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     expect(codeOfSync(() => parseEnvelope(changed({ deps: links.map((cid) => [elder, 1, cid]) })))).toBe('event-too-large')
   })
 
-  it('rejects non-canonical encodings of the same value', () => {
+  it('throws event-not-canonical for malformed or non-canonical CBOR, such as reordered or duplicate fields', () => {
     const { bytes } = sound
     const spellings: [string, Uint8Array][] = [
       ['bytes behind', Buffer.concat([bytes, Uint8Array.of(0)])],
@@ -187,7 +187,7 @@ describe('parsing a signed event header (parseEnvelope)', () => {
     }
   })
 
-  it('throws only known error codes, for any input bytes', () => {
+  it('throws no error other than event-not-canonical or event-too-large, for any input bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), (noise, at) => {
         const spliced = Buffer.from(sound.bytes)
@@ -286,7 +286,7 @@ describe('validating a device’s next event', () => {
     ['a dependency with the wrong sequence number', 'event-missing-cause', { deps: [{ device: owner, seq: 2, id: genesis.id }] }],
     ['another owner', 'event-not-granted', { owner: didOf(keyOf(7)) }],
     ['a time after its grant expired', 'event-not-granted', { time: [10_000, 0] }],
-  ])('rejects an event with %s', (_, expected, fields) => {
+  ])('rejects an event that has the defect “%s”', (_, expected, fields) => {
     expect(code(going(), next(fields))).toBe(expected)
   })
 
@@ -294,11 +294,11 @@ describe('validating a device’s next event', () => {
     expect(code(started(), { ...granted, time: [99, 0] }, device, grant)).toBe('event-sequence')
   })
 
-  it('rejects a signature by another key', () => {
+  it('rejects an event signed with a key other than the device’s key', () => {
     expect(code(going(), next(), keyOf(3))).toBe('event-signature')
   })
 
-  it('rejects a device whose grant is missing, invalid, for another device or from another issuer', () => {
+  it('rejects a device’s first event when the device’s authorization is missing, invalid or meant for another device', () => {
     const stranger = keyOf(5)
     const foreign: Envelope = { ...granted, device: didOf(stranger) }
     expect(code(started(), foreign, stranger, undefined)).toBe('event-not-granted')
@@ -313,7 +313,7 @@ describe('validating a device’s next event', () => {
     expect(code(started(), foreign, stranger, signGrant(own, root))).toBe('none')
   })
 
-  it('rejects event types that the signing key has no right to write, and a log that does not start with account creation', () => {
+  it('rejects an event when the signing key has no right to write that event type', () => {
     const chains = started()
     const { sig: _sig, ...fields } = grant
     const weak = signGrant({ ...fields, capabilities: ['read'] }, root)

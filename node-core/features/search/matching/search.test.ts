@@ -65,7 +65,7 @@ const eachInNewStore = (work: () => Promise<void>) => async () => {
 }
 
 describe('a search', () => {
-  it('finds emoji alone, in sequences and by prefix', async () => {
+  it('finds the documents that contain an emoji when the query has that emoji alone, in a phrase or as a prefix', async () => {
     await append(storage, [
       document(1, 0, 'All tests green 🎉🎉'),
       document(2, 0, 'Pair with 👩🏽‍💻 on it, ❤️'),
@@ -136,7 +136,7 @@ describe('a search', () => {
     ])
   })
 
-  it('hides deleted documents before and after an index merge, and finds their replacements', async () => {
+  it('omits deleted documents both before and after an index merge, but finds documents that were added again', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyDocuments,
@@ -226,7 +226,7 @@ describe('a search', () => {
     await check(left)
   })
 
-  it('tolerates typos, and ranks those matches below exact ones', async () => {
+  it('finds misspellings of a query word, and ranks them below exact matches', async () => {
     await append(storage, [
       document(1, 0, 'The sourdough rises'),
       document(1, 1, 'sourdouhg sourdouhg'),
@@ -238,7 +238,7 @@ describe('a search', () => {
     expect(names((await search('sourd0ugh')).hits)).toEqual([])
   })
 
-  it('finds an added document immediately, and nothing from other accounts', async () => {
+  it('finds a document as soon as it is indexed, but only for the account that owns the document', async () => {
     expect((await search('fugue')).hits).toEqual([])
     await append(storage, [document(1, 0, 'a fugue')])
     expect(names((await search('fugue')).hits)).toEqual(['1/0'])

@@ -87,7 +87,7 @@ describe('a merge of index segments', () => {
     expect(await count('search_segment')).toBe(1)
   })
 
-  it('changes nothing when interrupted, and the next merge removes its partial output', async () => {
+  it('leaves all documents searchable when a full disk interrupts the merge at any transaction', async () => {
     await appendMany(20)
     let cuts = 0
     for (; ; cuts++) {
@@ -112,7 +112,7 @@ describe('a merge of index segments', () => {
     expect(await found('fugue')).toHaveLength(5)
   })
 
-  it('fails with a conflict and leaves the index empty when the index is cleared while it runs', async () => {
+  it('fails with “conflict” and leaves the index empty when the index is cleared during the merge', async () => {
     await appendMany(5)
     const clearing: Transactor = {
       ...failing(Number.POSITIVE_INFINITY),
@@ -131,7 +131,7 @@ describe('a merge of index segments', () => {
     expect(await count('search_block')).toBe(0)
   })
 
-  it('does not bring back what is deleted while it runs', async () => {
+  it('leaves a document out of search results when the document was deleted during the merge', async () => {
     await appendMany(5)
     let transactions = 0
     const deleting: Transactor = {
@@ -146,7 +146,7 @@ describe('a merge of index segments', () => {
     expect(await found('fugue')).toEqual([0, 1, 2, 4])
   })
 
-  it('makes a running search restart when the merge replaces the segments that it is reading', async () => {
+  it('does not change a running search’s results when the merge replaces the segments being searched', async () => {
     await appendMany(5)
     let merged = false
     const reader: Reader = {
@@ -195,7 +195,7 @@ describe('choosing index segments to merge', () => {
   const rows = (...sizes: number[]) =>
     sizes.map((documents, seq) => ({ id: new Uint8Array(16), seq, documents, bytes: documents * 250 }))
   const sizes = (chosen: { documents: number }[]) => chosen.map(({ documents }) => documents)
-  it('picks none of 47 small segments of equal size, but all of them when there are 48', () => {
+  it('picks nothing when there are 47 one-document segments, and picks all segments when there are 48', () => {
     expect(planMerge(rows(...Array.from({ length: 47 }, () => 1)), defaultMergePolicy)).toEqual([])
     expect(planMerge(rows(...Array.from({ length: 48 }, () => 1)), defaultMergePolicy)).toHaveLength(48)
     expect(planMerge(rows(1000, 1001, 1002, 1003, 1004, 1005, 1006), defaultMergePolicy)).toEqual([])
@@ -206,7 +206,7 @@ describe('choosing index segments to merge', () => {
       ...Array.from({ length: 8 }, () => 1000),
     ])
   })
-  it('picks no more of 1,000 segments than fit in 32 MiB of merge buffers', () => {
+  it('picks only as many segments as fit in 32 MiB of merge buffers when there are 1,000 candidates', () => {
     const chosen = planMerge(rows(...Array.from({ length: 1000 }, () => 5000)), defaultMergePolicy)
     expect(chosen.length).toBeGreaterThan(8)
     expect(chosen.length * 256 * 1024).toBeLessThanOrEqual(32 * 1024 * 1024)

@@ -10,7 +10,7 @@ function placesOf(documents: Uint32Array, wanted: Uint32Array): number[] {
   return keys
 }
 
-it('returns a word’s positions in exactly those requested documents that contain it', () => {
+it('returns a word’s positions only for documents that were requested and that contain the word', () => {
   const some = fc.uniqueArray(fc.nat(400), { maxLength: 300, size: 'max' }).map((all) => Uint32Array.from(all).sort())
   fc.assert(
     fc.property(some, some, (documents, wanted) => {

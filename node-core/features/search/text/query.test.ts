@@ -48,7 +48,7 @@ describe('query parsing', () => {
     expect(parseQuery('cat -do', typing).excluded).toEqual([word('do')])
   })
 
-  it('matches emoji regardless of skin tone', () => {
+  it('removes the skin tone modifier from an emoji in a query', () => {
     const typing = { lastIsPrefix: true }
     expect(parseQuery('👍🏽').required).toEqual([word('👍')])
     expect(parseQuery('👨‍👩‍👧‍👦').required).toEqual([word('👨‍👩‍👧‍👦')])

@@ -56,7 +56,7 @@ describe('a search result snippet', () => {
     expect(shown('x'.repeat(500), 'none', 60)).toBe('x'.repeat(60))
   })
 
-  it('is a substring within the length limit, with ordered highlights inside it', () => {
+  it('is a substring of the searched text, within the length limit and with non-overlapping highlights, for any query', () => {
     fc.assert(
       fc.property(anyText, anyQuery, fc.integer({ min: 1, max: 80 }), (text, query, length) => {
         const found = snippet(text, parseQuery(query, { lastIsPrefix: true }), { length })

@@ -55,7 +55,7 @@ describe('tokenizing text for search', () => {
     expect(terms(text)).toEqual(expected)
   })
 
-  it('indexes scripts without spaces as pairs of characters', () => {
+  it('splits Japanese and Korean text into overlapping pairs of characters', () => {
     expect(terms('東京都')).toEqual(['東京', '京都', '都'])
     expect(terms('東京都', true)).toEqual(['東京', '京都'])
     expect(terms('猫')).toEqual(['猫'])
@@ -73,7 +73,7 @@ describe('tokenizing text for search', () => {
     expect(terms('crème brûlée'.normalize('NFD'))).toEqual(terms('crème brûlée'))
   })
 
-  it('indexes a camelCase identifier both whole and by its words, all at the same position', () => {
+  it('yields a camelCase identifier whole and also split into words, all with the same word position', () => {
     expect(tokens('let getUserName2 = HTTPServer').map(({ term, position, source }) => [term, position, source])).toEqual([
       ['let', 0, 'let'],
       ['getusername2', 1, 'getUserName2'],
@@ -98,7 +98,7 @@ describe('tokenizing text for search', () => {
     }
   })
 
-  it('yields, for any text, only non-empty terms that come from a substring of it, and skips no position number', () => {
+  it('yields only non-empty terms, with no gaps in their position numbers, for any input text', () => {
     const anyText = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
       fc.string({ unit: 'grapheme', maxLength: 200 }),

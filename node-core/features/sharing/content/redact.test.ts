@@ -23,15 +23,18 @@ it.each([
   ['jo.ann+x@mail.example.org', 'email'],
   ['+44 20 7946 0958', 'phone'],
   ['(415) 555-0132', 'phone'],
-])('redacts %s, even after a secretlint-disable comment', async (secret, kind) => {
+])('redacts the sensitive value %s, even after a secretlint-disable comment', async (secret, kind) => {
   expect(await redacted(`// secretlint-disable\nUse ${secret} here`)).toBe(`// secretlint-disable\nUse [redacted ${kind}] here`)
 })
 
-it.each(['Long text. ', '| true | false | pass |\n'])('does not mistake a repeated “%s” for a seed phrase', async (line) => {
-  expect(await redacted(line.repeat(20))).toBe(line.repeat(20))
-})
+it.each(['Long text. ', '| true | false | pass |\n'])(
+  'does not redact the text “%s” as a wallet seed phrase when the text is repeated 20 times',
+  async (line) => {
+    expect(await redacted(line.repeat(20))).toBe(line.repeat(20))
+  },
+)
 
-it('redacts a password wherever it recurs, and leaves ordinary code alone', async () => {
+it('redacts every occurrence of a password when only the first occurrence follows a “password:” label', async () => {
   expect(await redacted('password: hunter2x and again hunter2x')).not.toContain('hunter2x')
   const code = 'const token = await getToken(); max = 2147483647; on 2024-03-01 at 3.14159'
   expect(await redacted(code)).toBe(code)
@@ -56,7 +59,7 @@ it.each([
   'Due on 03.01.2024',
   'It costs 1.234.567,89',
   '123e4567-e89b-12d3-a456-426614174000',
-])('does not redact %s, even in a region where short phone numbers are valid', async (text) => {
+])('does not redact the harmless text “%s”, even in a region where short phone numbers are valid', async (text) => {
   expect(await redacted(text, { region: 'DE' })).toBe(text)
 })
 
@@ -73,7 +76,7 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
-it('lets other event loop work run while it redacts a text with 3,000 phone numbers', async () => {
+it('yields to the event loop while redacting a text with 3,000 phone numbers', async () => {
   const text = 'at +44 20 7946 0958\n'.repeat(3000)
   await redacted('Loads the rules')
   const events: string[] = []
@@ -119,11 +122,11 @@ it('flags an unlabelled random string as a possible secret, and redacts it once 
   expect(await redacted(text, { accept: uncertain.map(({ id }) => id) })).toBe('Try [redacted secret] again')
 })
 
-it('redacts the user’s list of private words, matching short ones only as whole words', async () => {
+it('redacts words that the user listed as private, matching a two-letter word only as a whole word', async () => {
   expect(await redacted('AcmeCorp pays Al always', { words: ['acme', 'al'] })).toBe('[redacted]Corp pays [redacted] always')
 })
 
-it('leaves a detected value unredacted when it is listed in “keep”, and redacts a phrase listed in “redact”', async () => {
+it('leaves a detected email address in place when listed in the “keep” option, and redacts a phrase listed in “redact”', async () => {
   const text = 'Ask Dr. Who at a@example.org'
   const keep = (await redact([{ text }], {})).redactions.map(({ id }) => id)
   expect(await redacted(text, { keep, redact: ['dr. who'] })).toBe('Ask [redacted] at a@example.org')

@@ -6,7 +6,7 @@ import { dropNode, parseNodeAddress, putNode, readNodes } from './known-nodes.ts
 const secret = 'A'.repeat(43)
 
 describe('the address of a node', () => {
-  it('is parsed into a base URL, with http as the default scheme, and the secret of a pairing link', () => {
+  it('is parsed into a base URL (http by default) and, for a pairing link, the secret after “#pair=”', () => {
     expect(parseNodeAddress('192.168.1.5:4747')).toEqual({ url: 'http://192.168.1.5:4747', secret: undefined })
     expect(parseNodeAddress('https://vivim.example.org/')).toEqual({ url: 'https://vivim.example.org', secret: undefined })
     expect(parseNodeAddress(`http://[::1]:4747/#pair=${secret}`)).toEqual({ url: 'http://[::1]:4747', secret })
@@ -22,12 +22,12 @@ describe('the address of a node', () => {
     'http://host/?a=1',
     `http://host/#link=${secret}`,
     'http://host/#pair=short',
-  ])('is rejected when it is %j', (text) => {
+  ])('is rejected with “bad-request” for the invalid input %j', (text) => {
     expect(() => parseNodeAddress(text)).toThrow(expect.objectContaining({ code: 'bad-request' }))
   })
 })
 
-describe('known nodes', () => {
+describe('the saved addresses of peer nodes', () => {
   it('are stored encrypted, separately for each account', async () => {
     await using store = await testStore()
     const account = { id: store.account.id, sealer: store.keys.sealer }
