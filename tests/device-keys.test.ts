@@ -94,7 +94,7 @@ describe('a device’s keys', () => {
     expect(await makeDeviceKeys({ subtle: { generateKey } } as unknown as Crypto)).toBeUndefined()
   })
 
-  it('are encoded as base64url exactly as Node does it, and decoded to the same bytes', () => {
+  it('are base64url-encoded exactly as by Node.js’s Buffer, and decode to the original bytes', () => {
     const bytes = Uint8Array.from({ length: 256 }, (_, n) => n)
     for (let end = 0; end < 256; end++) {
       const text = Buffer.from(bytes.subarray(0, end)).toString('base64url')
@@ -117,7 +117,7 @@ describe('a paired device’s web page', () => {
     expect([page.token(), state.proofs]).toEqual(['token 8', 2])
   })
 
-  it('deletes its key when the node says the device was revoked, but not when the node does not recognize the device', async () => {
+  it('deletes its device key when the node answers “device-revoked”, but not when the node does not know the device', async () => {
     const { device, state, page } = await setUp()
     state.known = false
     await page.start()
@@ -143,7 +143,7 @@ describe('a paired device’s web page', () => {
     expect([state.proofs, await device.load()]).toEqual([0, expect.anything()])
   })
 
-  it('forgets its key when the user signs out', async () => {
+  it('deletes its stored device key when the user signs out', async () => {
     const { device, page } = await setUp()
     await page.start()
     await page.leave()

@@ -19,7 +19,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
   }
 
   it.each(Object.entries(sources))(
-    'loads that release’s %s with all its content, then finds a conversation in it and saves a new snippet',
+    'loads all content from that release’s saved data of the kind “%s”, and can then search and write',
     async (name, load) => {
       await using machine = await newMachine({ bare: name === 'backup' })
       await load(machine)
@@ -41,7 +41,7 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     ['a renamed field', '"lastSynced"', '"synced"'],
     ['a removed enum value', '"chatgpt",', ''],
     ['a new required input', '"required":["text"]', '"required":["text","title"]'],
-  ])('detects %s as a breaking change to the OpenAPI document', (_, from, to) => {
+  ])('detects the edit “%s” as a breaking change to that release’s OpenAPI document', (_, from, to) => {
     expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
   })
 })

@@ -117,7 +117,7 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       expect(card).toMatchObject({ account: made.ada.did, urls: [made.ada.origin] })
     })
 
-    it('opens a share package that the release wrote, and still serves the link', async () => {
+    it('decrypts a link share’s content that the release wrote, both from a file and as served after the upgrade', async () => {
       await using ada = await upgradedNodes()('ada')
       const served = await (await fetch(`${ada.url}/s/${made.linkPost}/package`)).bytes()
       for (const bytes of [readFileSync(fixture('share-package.bin')), served]) {
@@ -127,11 +127,14 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       }
     })
 
-    it.each(Object.entries(samples))('parses that release’s %s message without losing any field', (type, { body, reply }) => {
-      const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
-      const kind = kinds.get(type)
-      expect({ value: kind?.schema.parse(read(body).value) }).toMatchObject(read(body))
-      if (reply) expect({ value: kind?.reply?.parse(read(reply).value) }).toMatchObject(read(reply))
-    })
+    it.each(Object.entries(samples))(
+      'parses that release’s node-to-node message of type %s without losing any field',
+      (type, { body, reply }) => {
+        const read = (base64: string) => ({ value: decode(new Uint8Array(Buffer.from(base64, 'base64'))) })
+        const kind = kinds.get(type)
+        expect({ value: kind?.schema.parse(read(body).value) }).toMatchObject(read(body))
+        if (reply) expect({ value: kind?.reply?.parse(read(reply).value) }).toMatchObject(read(reply))
+      },
+    )
   },
 )

@@ -84,7 +84,7 @@ it('verifies all data, rebuilds the index and opens the data folder from buttons
     .toMatchObject([{ details: app.data }])
 })
 
-it('verifies a backup that the user chooses', async () => {
+it('reports “Backup verified” for an intact backup, and an error for a damaged backup or a wrong recovery phrase', async () => {
   await using other = await newMachine()
   const words = newPhrase(randomBytes)
   const paper = join(other.folder, 'words')

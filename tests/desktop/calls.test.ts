@@ -20,7 +20,7 @@ import { openPairing } from '../kit/nodes/paired-nodes.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 
-it('makes a video call with a paired phone', async (test) => {
+it('carries video and audio both ways when the desktop app calls a friend’s phone', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'network')
   using network = newCallNetwork()

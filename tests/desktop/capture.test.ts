@@ -36,7 +36,7 @@ it('registers no global shortcut for the capture window until the user records o
   expect(await app.drive.shortcuts()).toEqual([keys])
 })
 
-it('opens the capture window with the global shortcut, and saves its text', async () => {
+it('opens the quick-capture window on the global shortcut, and saves the typed text to the library on Ctrl+Enter', async () => {
   await app.drive.pressShortcut(keys)
   const capture = await small()
   expect(await app.urlOf(capture)).toBe('app://vivim/capture/alone')
@@ -70,7 +70,7 @@ it('offers Paste in the capture window’s context menu, and disables the Reload
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('closes the capture window on Escape, and asks first when it has text', async () => {
+it('closes an empty capture window on Escape, but asks for confirmation when the window contains text', async () => {
   await app.drive.pressShortcut(keys)
   const capture = await small()
   const field = capture.getByRole('textbox', { name: 'Write or paste something' })
@@ -87,14 +87,14 @@ it('closes the capture window on Escape, and asks first when it has text', async
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('opens the capture window when the app is launched again with --capture, and closes it on Escape', async () => {
+it('opens the quick-capture window when the running app is launched again with --capture', async () => {
   expect(await app.secondInstance(['--capture'])).toBe(0)
   const capture = await small()
   await capture.keyboard.press('Escape').catch(() => undefined)
   await expect.poll(async () => (await app.windows()).length).toBe(1)
 })
 
-it('quits when the capture window closes if it was started with --capture, but keeps running if started with --hidden', async () => {
+it('quits when the capture window closes if the app was started with --capture, but not if started with --hidden', async () => {
   const prepare = async ({ userData }: Place) => {
     await mkdir(userData, { recursive: true })
     await writeFile(join(userData, 'computer.json'), JSON.stringify({ whenClosed: 'quit' }))
@@ -118,7 +118,7 @@ it('quits when the capture window closes if it was started with --capture, but k
   }
 })
 
-it('hides the capture window’s text without a prompt when the screen locks, and restores it on unlock', async () => {
+it('hides the capture window’s text without a prompt when the screen locks, and shows the text again on unlock', async () => {
   await app.drive.clickMenu(['menu-go', 'notes'])
   const note = page.getByRole('textbox', { name: 'Your note' })
   await note.fill('half a note')

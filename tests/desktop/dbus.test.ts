@@ -23,7 +23,7 @@ const nameHasOwner = (name: string) => ({
   arguments: [name],
 })
 
-it('extracts the Unix socket path from a D-Bus address, and returns undefined when it has none', () => {
+it('extracts the Unix socket path from a D-Bus address, and returns undefined for an address without a socket', () => {
   expect(busSocket('unix:path=/run/user/1/bus')).toBe('/run/user/1/bus')
   expect(busSocket('tcp:host=x;unix:abstract=/tmp/dbus-%41,guid=1')).toBe('\0/tmp/dbus-A')
   for (const none of [undefined, '', 'tcp:host=x,port=1', 'unix:tmpdir=/tmp']) expect(busSocket(none)).toBeUndefined()

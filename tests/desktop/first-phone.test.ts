@@ -16,7 +16,7 @@ import { leaveOut, requires } from '../kit/requires.ts'
 const talk = 'How long until savings double?'
 const go = (page: Page, name: string) => page.getByRole('link', { name, exact: true }).first().click()
 
-it('pairs the first phone using only the desktop app', async (test) => {
+it('pairs a phone with a fresh desktop installation by QR code, and then receives a note written on the phone', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'network')
   using network = newNetwork()

@@ -18,7 +18,7 @@ const unlock = async (page: Page) => {
 }
 const imported = (page: Page, name: RegExp) => page.getByRole('link', { name }).first().waitFor()
 
-it('waits until the user unlocks the app, and then imports a file that was opened while it was locked', async (test) => {
+it('imports a file opened while the app was locked as soon as the user enters the passphrase', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   await using first = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -79,7 +79,7 @@ it('relaunches the app and imports the file when a file is opened while the app 
   await imported(await again.firstWindow(), /chatgpt-5/)
 })
 
-it('relaunches from the AppImage file when it runs as an AppImage', async (test) => {
+it('relaunches an AppImage installation through its .AppImage file when a file is opened while the app is quitting', async (test) => {
   await requires(test, 'desktop')
   await requires(test, 'posix')
   const folder = testFolder()

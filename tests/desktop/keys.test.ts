@@ -30,7 +30,7 @@ const type = async (page: Page, label: string, text: string, button: string) => 
 const lock = (page: Page, name: string) =>
   page.evaluate((name) => void Reflect.get(globalThis, 'vivim').call(name), name).catch(() => undefined)
 
-describe('without a keychain', () => {
+describe('the desktop app without a system keychain', () => {
   const passphrase = 'planted-passphrase-of-the-person'
   let phrase = ''
   let app: LaunchedApp
@@ -111,7 +111,7 @@ describe('without a keychain', () => {
     await inLibrary(page)
   })
 
-  it('reloads the page and answers its API requests with 423 Locked when the user locks the app, without stopping the node', async (test) => {
+  it('answers the page’s API requests with 423 Locked after the user locks the app, while the node keeps running', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     const node = await app.nodePid()
@@ -138,7 +138,7 @@ describe('without a keychain', () => {
     await expect.poll(offered).toEqual(expect.arrayContaining(['palette', 'import', 'updates']))
   })
 
-  it('stops the node on “lock everything”, and requires the passphrase to start it again', async (test) => {
+  it('stops the node when the user chooses “Lock everything”, and requires the passphrase to restart the node', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await page.goto(new URL('/capture', page.url()).href)
@@ -176,7 +176,7 @@ describe('without a keychain', () => {
     ).toEqual([])
   })
 
-  it('recovers from a damaged key file with the phrase, and moves the file aside', async (test) => {
+  it('opens the library with the recovery phrase when the key file is damaged, and keeps the damaged file renamed', async (test) => {
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await app.quit()
@@ -195,7 +195,7 @@ describe('without a keychain', () => {
   })
 })
 
-describe('with a keychain', () => {
+describe('the desktop app with a system keychain', () => {
   let bus: SessionBus
   let app: LaunchedApp
   const launch = async (on: SessionBus, folder?: string): Promise<Page> => {
@@ -212,7 +212,7 @@ describe('with a keychain', () => {
     await bus?.stop()
   })
 
-  it('stores the keys in the system keyring, and leaves no copy of them in the app’s files', async (test) => {
+  it('stores the account’s keys in the system keychain, and leaves no copy of the keys in the app’s files', async (test) => {
     await requires(test, 'desktop')
     await requires(test, 'secret-service')
     bus = await SessionBus.start()

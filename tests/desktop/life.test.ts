@@ -42,7 +42,7 @@ describe('the desktop app', () => {
     await expect.poll(foremost).toBeGreaterThanOrEqual(constants.priority.PRIORITY_BELOW_NORMAL)
   })
 
-  it('runs as a single instance: a second start exits and focuses the first', async () => {
+  it('focuses the existing window, and exits the new process, when launched a second time', async () => {
     await shown()
     const [window] = await app.drive.windows()
     await app.drive.minimizeWindow(window?.id ?? 0)
@@ -58,7 +58,7 @@ describe('the desktop app', () => {
     }
   })
 
-  it('restarts a killed node, and the page reconnects', async () => {
+  it('restarts its node process after a kill, so that the open window can still load a conversation', async () => {
     const page = await shown()
     const before = await app.nodePid()
     await app.kill('node')

@@ -43,7 +43,7 @@ async function rootBeyond(port: number): Promise<string | undefined> {
   }
 }
 
-it('accepts network connections only after the user enables them, shows the address for phones, and can disable them again', async (test) => {
+it('accepts connections from the local network only while “Allow devices on my network to connect” is on', async (test) => {
   if (process.platform === 'darwin') leaveOut(test, 'this system has one loopback address only')
   await goTo(page, 'Settings')
   await page.getByRole('link', { name: 'Devices' }).click()

@@ -62,7 +62,7 @@ const toRestore = async (page: Page) => {
 }
 const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes')).items.map(({ text }: { text: string }) => text)
 
-it('restores a backup into a fresh installation, which gets the same account but a new device identity', async () => {
+it('gives a fresh installation the backup’s account and conversations, but a new device identity, after a restore', async () => {
   await using app = await launchApp()
   const page = await app.firstWindow()
   await page.getByRole('link', { name: 'Restore an existing account' }).click()
@@ -193,7 +193,7 @@ async function bringAccountBack(page: Page): Promise<void> {
   await page.getByText('This account is already on this computer.').waitFor()
 }
 
-it('recovers the account from the recovery phrase alone, and stores its keys in the system keyring', async (test) => {
+it('recovers an account from the recovery phrase alone, and reopens the account after a restart with the system keyring', async (test) => {
   await requires(test, 'secret-service')
   const bus = await SessionBus.start()
   await using _ = { [Symbol.asyncDispose]: () => bus.stop() }
@@ -209,7 +209,7 @@ it('recovers the account from the recovery phrase alone, and stores its keys in 
   expect((await ask(page, 'account')).did).toBe(account.did)
 })
 
-it('recovers the account from the recovery phrase alone, and protects its keys with the user’s passphrase', async (test) => {
+it('recovers an account from the recovery phrase alone, and reopens the account after a restart with a passphrase', async (test) => {
   await requires(test, 'no-keychain')
   const passphrase = 'long enough for it'
   await using app = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -229,7 +229,7 @@ it('recovers the account from the recovery phrase alone, and protects its keys w
   expect((await ask(next, 'account')).did).toBe(account.did)
 })
 
-it('can still open a library with an auto-generated passphrase after a restore has replaced it and moved it aside', async (test) => {
+it('can still open the old library that a restore moved aside, when that library used an auto-generated passphrase', async (test) => {
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
   await using app = await launchApp(options)

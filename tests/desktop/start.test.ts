@@ -18,7 +18,7 @@ it('serves the UI from the app’s own URL scheme', async () => {
   expect(await app.urlOf(page)).toMatch(/^app:\/\/vivim\//)
 })
 
-it('gives the page neither Node.js access nor a token', async () => {
+it('exposes no Node.js globals to the web page, and leaves the page’s web storage and cookies empty', async () => {
   const seen = await page.evaluate(() => ({
     vivim: Object.keys(Reflect.get(globalThis, 'vivim')),
     node: ['require', 'process', 'module', 'Buffer'].filter((name) => name in globalThis),
@@ -37,7 +37,7 @@ it('grants the page clipboard writing, full screen and media, but not clipboard 
     expect(await ask(permission), permission).toEqual({ request: false, check: false })
 })
 
-it('blocks navigation away from the app and new windows', async () => {
+it('blocks the web page from navigating to an external site and from opening a new window', async () => {
   const address = await app.urlOf(page)
   await page.evaluate(() => {
     location.href = 'https://example.org/'
@@ -49,7 +49,7 @@ it('blocks navigation away from the app and new windows', async () => {
   expect(await app.windows()).toHaveLength(1)
 })
 
-it('warns in the settings when its windows are not fully sandboxed', async () => {
+it('shows a “Window sandbox” warning in the settings when the app is started with --no-sandbox', async () => {
   const notice = (of: Page) => of.getByRole('heading', { name: 'Window sandbox' })
   const settings = async (of: Page) => {
     await of.goto(new URL('/settings/computer', of.url()).href)

@@ -63,7 +63,7 @@ it('shows the node’s status and recent conversation titles in the tray menu', 
   expect(titles).toContain((await recent())[0]?.label.replaceAll('&&', '&'))
 })
 
-it('saves the answer “keep running” when the user closes the window on a Linux desktop that has no tray', async (test) => {
+it('saves the choice “keep running” to computer.json when the user closes the window on Linux without a tray', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere there is always a place for it')
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
   await closeWindow()
@@ -78,7 +78,7 @@ it('saves the answer “keep running” when the user closes the window on a Lin
   await page.locator('h1').first().waitFor()
 })
 
-it('preloads a hidden window after the last one closes, and shows that window when the tray icon is clicked', async () => {
+it('preloads a hidden window after the last window closes, and shows the preloaded window on a tray icon click', async () => {
   await closeWindow()
   page = await app.firstWindow()
   await page.locator('h1').first().waitFor()
@@ -88,7 +88,7 @@ it('preloads a hidden window after the last one closes, and shows that window wh
   expect(await app.windows()).toEqual([page])
 })
 
-it('opens a conversation or the search from the tray', async () => {
+it('opens a recent conversation or the search dialog when its item in the tray menu is clicked', async () => {
   await closeWindow()
   const [recent] = (await entries()).filter(({ id }) => id.startsWith('recent-'))
   await app.drive.clickTrayMenu(0, [recent?.id ?? ''])
@@ -100,7 +100,7 @@ it('opens a conversation or the search from the tray', async () => {
   expect(await windowCount()).toBe(1)
 })
 
-it('opens a window when the app is launched a second time, unless it is launched hidden', async () => {
+it('opens a window when the app is launched a second time, unless the second launch has --hidden', async () => {
   await closeWindow()
   expect(await app.secondInstance(['--hidden'])).toBe(0)
   expect(await windowCount()).toBe(0)
@@ -109,7 +109,7 @@ it('opens a window when the app is launched a second time, unless it is launched
   await page.locator('h1').first().waitFor()
 })
 
-it('restarts the node after each crash until the fifth, and then shows “VIVIM keeps crashing”', async () => {
+it('restarts the node after each of four crashes, and shows “VIVIM keeps crashing” after the fifth', async () => {
   await app.kill('node')
   await expect.poll(async () => (await reports()).length).toBe(1)
   const [name] = await reports()
@@ -162,7 +162,7 @@ it('still answers requests after system sleep and wake, and shuts down cleanly o
   expect(existsSync(join(app.data, 'running'))).toBe(false)
 })
 
-it('shows “still running” only once when its window closes to the tray, and not while notifications are off', async (test) => {
+it('shows the “VIVIM is still running” notification only once on closing to the tray, and not with notifications off', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere a test cannot say whether there is a tray')
   await using bus = await startSystemBus({ 'org.kde.StatusNotifierWatcher': true })
   await using other = await launchApp({
@@ -204,7 +204,7 @@ it('shows “still running” only once when its window closes to the tray, and 
   for (let time = 0; time < 2; time++) expect((await closeAndOpen()).before).toMatchObject([{ title: 'VIVIM is still running' }])
 })
 
-it('enters power-saving mode on battery on Linux, where Electron does not report the power source', async (test) => {
+it('pauses importing from watched folders while a Linux computer is on battery, and resumes on mains power', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'elsewhere Electron says it')
   await using bus = await startSystemBus({ OnBattery: true })
   await using other = await launchApp({ environment: { DBUS_SYSTEM_BUS_ADDRESS: bus.address } })
@@ -220,7 +220,7 @@ it('enters power-saving mode on battery on Linux, where Electron does not report
   await expect.poll(state).toBe('watching')
 })
 
-it('shows the unread count in the tray and the title until the notifications are opened', async () => {
+it('shows the unread notification count in the tray tooltip and window title until the notifications are opened', async () => {
   await using friend = await socialNode({ handle: 'bo' })
   await using own = await launchApp({
     async prepare({ data }) {

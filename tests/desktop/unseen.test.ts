@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { launchApp } from '../electron/launch-app.ts'
 import { requires } from '../kit/requires.ts'
 
-it('shows a “Your library is locked” notification instead of a window when started with --hidden', async (test) => {
+it('shows a “Your library is locked” notification, and no window, when a start with --hidden needs the passphrase', async (test) => {
   await requires(test, 'no-keychain')
   await requires(test, 'desktop')
   const options = { passphrase: null, storage: 'basic_text' } as const

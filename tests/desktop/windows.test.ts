@@ -122,7 +122,7 @@ it('imports a chat export file that is dropped on a window', async (test) => {
     .waitFor()
 })
 
-it('accepts files and links from the macOS open events', async () => {
+it('imports the file of a macOS open-file event, and follows the link of an open-url event after confirmation', async () => {
   const opened = writeExport(app.home, 'claude', { seed: 10, conversations: 2 })
   expect(await app.drive.tellApp('open-file', opened.path)).toBe(true)
   await page
@@ -136,7 +136,7 @@ it('accepts files and links from the macOS open events', async () => {
   await expect.poll(address).toBe('/settings/storage')
 })
 
-it('chooses files with the app’s native dialog', async () => {
+it('imports the file picked in the native file dialog after the user clicks “Choose files”', async () => {
   await app.drive.clickMenu(['menu-file', 'import'])
   const other = writeExport(app.home, 'claude', { seed: 6, conversations: 2 })
   await app.drive.answerNextDialog({ canceled: false, filePaths: [other.path] })
@@ -159,7 +159,7 @@ it('refuses to open a file by a path that the web page supplies', async () => {
   expect(refused).toEqual(['refused', null])
 })
 
-it('shows a context menu for the element under the pointer', async () => {
+it('shows a context menu with Paste and Select All when a text field is right-clicked', async () => {
   await page.goto(new URL('/search', page.url()).href)
   const field = page.locator('main input').first()
   await field.waitFor()
@@ -196,7 +196,7 @@ it('writes no PDF file when the page is reloaded while the save dialog is still 
   expect(await readdir(app.home)).not.toContain('stale.pdf')
 })
 
-it('runs a menu command chosen during a page load once the page is ready, and disables commands that the page lacks', async () => {
+it('defers a menu command chosen while the page is loading, and runs the command once the page is ready', async () => {
   await expect.poll(enabled).toContain('find')
   // This page says of no command that it does it, as one that still loads.
   await page.goto(new URL(captureWindowPath, page.url()).href)
@@ -229,7 +229,7 @@ it('shows a system notification, without the file name, when an import finishes 
   await expect.poll(address).toMatch(/^\/import\//)
 })
 
-it('applies a preference change to every window, and no other window reverts it', async () => {
+it('applies a language or theme change made in one window to a second window, without undoing earlier changes', async () => {
   const root = (of: Page, attribute: string) => of.locator('html').getAttribute(attribute)
   await using several = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const one = await several.firstWindow()
@@ -249,7 +249,7 @@ it('applies a preference change to every window, and no other window reverts it'
   expect((await several.drive.menu())?.find(({ id }) => id === 'menu-file')?.label).toBe('Datei')
 })
 
-it('opens several windows, and restores them where they were', async () => {
+it('reopens each window with its previous screen, position and size after the app restarts', async () => {
   await page.goto(new URL('/notes', page.url()).href)
   await app.drive.clickMenu(['menu-file', 'new-window'])
   await expect.poll(async () => (await app.windows()).length).toBe(2)
@@ -275,7 +275,7 @@ it('opens several windows, and restores them where they were', async () => {
   })
 })
 
-it('restores all windows when the app started hidden and the user first hovers over the tray', async () => {
+it('reopens all windows of the last session when the user hovers over and clicks the tray icon after a hidden start', async () => {
   const paths = ['/notes', '/settings/backup', '/']
   await using hidden = await launchApp({
     args: ['--hidden'],
@@ -294,7 +294,7 @@ it('restores all windows when the app started hidden and the user first hovers o
   expect(windows.map(({ path }: { path: string }) => path).sort()).toEqual([...paths].sort())
 })
 
-it('restores all windows after the user discarded a draft in one while quitting', async () => {
+it('saves every open window for the next start, even when quitting made the user discard a window’s unsaved draft', async () => {
   await using quitting = await launchApp({ languages: ['en-GB'], prepare: markOnboarded })
   const first = await quitting.firstWindow()
   await shown(first)

@@ -23,7 +23,7 @@ setUpWith('chromium', async (cleanup) => {
   await bridgeTo(page, token, {})
 })
 
-it('the first-run setup creates a backup when its button is pressed', async () => {
+it('the first-run setup downloads a .backup file when the user presses “Create a backup”', async () => {
   await page.goto(`${node.origin}/welcome`)
   await page.getByRole('button', { name: 'Keep it safe' }).click()
   const download = page.waitForEvent('download')
@@ -41,7 +41,7 @@ async function withStatus(some: object, act: () => Promise<void>): Promise<void>
   await page.unroute('**/api/v1/status')
 }
 
-it('a damaged store opens the restore screen', () =>
+it('the status screen shows an alert that links to the restore screen when the database is damaged', () =>
   withStatus({ integrity: { state: 'damaged', checked: 1, problems: ['page 7'] } }, async () => {
     const notice = page.getByRole('alert').filter({ hasText: 'page 7' })
     expect(await notice.locator('code').count()).toBe(0)

@@ -31,7 +31,7 @@ describe('in the desktop app', () => {
     await apart.close()
   }
 
-  it('the update settings enable checks, show progress and release notes, restart to install, and pass accessibility checks', () =>
+  it('the update settings show an update’s download progress and release notes, and request a restart on “Restart now”', () =>
     within({ 'updates.state': state, 'updates.choose': { ...state, on: true } }, async (inside, app) => {
       const part = inside.getByRole('region', { name: 'Updates' })
       await part.getByText('This is VIVIM 1.4.0.', { exact: false }).waitFor()

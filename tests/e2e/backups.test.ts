@@ -74,7 +74,7 @@ describe('backups into a folder', () => {
 })
 
 describe('scheduled backups', () => {
-  it('are configured from the command line, and continue after a restart', async () => {
+  it('keep the folder, interval and retention count given to “vivim backups set” after the node restarts', async () => {
     const shown = async () => (await machine.done(['backups', 'show', '--json'])).json()
     expect(await shown()).toMatchObject({ folder: null, every: 24, keep: 3, next: null, last: null })
     for (const wrong of [
@@ -95,7 +95,7 @@ describe('scheduled backups', () => {
     expect(await shown()).toMatchObject({ folder: null, next: null })
   })
 
-  it('cannot be viewed or changed from a browser (403) once the node has several accounts, but the CLI still shows them', async () => {
+  it('cannot be viewed or changed from a browser (403) once the node has several accounts', async () => {
     const http = await signIn((await machine.done(['link', '--json'])).json().link)
     expect((await http.ask('backups.schedule')).status).toBe(200)
     await machine.done(['account', 'new', '--name', 'Other'])

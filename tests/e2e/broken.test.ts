@@ -69,7 +69,7 @@ describe('a rendering error', () => {
     await page.close()
   })
 
-  it('in one content block shows that block’s source, and renders the others normally', async () => {
+  it('in one block of a message shows that block’s source text, while the message’s other blocks render normally', async () => {
     const page = await here.context.newPage()
     await page.addInitScript(() => {
       const { trim } = String.prototype

@@ -33,7 +33,7 @@ it('keeps a snippet’s text when saving fails offline, and saves the snippet ex
   for (const tag of ['rye', 'baking']) await page.getByText(tag, { exact: true }).first().waitFor()
 })
 
-it('retries a snippet that could not be saved offline, and clears its draft, even after the user has left the screen', async () => {
+it('saves a snippet submitted offline and clears its draft on reconnecting, even if the user has left the screen', async () => {
   const { page, context } = here
   const field = page.getByRole('textbox', { name: 'Write or paste something' })
   const elsewhere = () => page.getByRole('link', { name: 'Library' }).first().click()

@@ -127,7 +127,7 @@ describe('vivim', () => {
     expect(existsSync(join(folder, 'none'))).toBe(false)
   })
 
-  it('behaves the same when run from source as from the build', async () => {
+  it('prints the same help, and opens the same data directory, whether run from source or from the build', async () => {
     const help = await vivim(['--help'], { entry: source })
     expect(help).toMatchObject({ code: 0, err: '', out: (await vivim(['--help'])).out })
     const data = ['--data', join(folder, 'from-source'), '--passphrase-file', passphrase]
@@ -135,7 +135,7 @@ describe('vivim', () => {
     expect(await vivim(['list', '--json', ...data])).toMatchObject({ code: 0, err: '' })
   })
 
-  it('exits with 1 and creates no store when it has no terminal and no passphrase file', async (test) => {
+  it('exits with 1 and creates no store when run without a terminal and without a passphrase file', async (test) => {
     await requires(test, 'posix')
     const { code, err } = await vivim(['list', '--data', join(folder, 'none')])
     expect(code).toBe(1)
@@ -175,7 +175,7 @@ describe('commands on a data directory without a running node', () => {
     expect((await run('list')).out.split('\n').filter(Boolean)).toHaveLength(conversations)
   })
 
-  it('show the branch of a conversation that “show --branch” names', async () => {
+  it('print the requested branch of a conversation when “show” is given --branch', async () => {
     const all = (await run('list', '--limit', '200', '--json')).json().items
     const forked = all.find((one: { branches: number }) => one.branches > 0)
     const { conversation, leaf } = (await run('show', forked.id, '--json')).json()
@@ -209,7 +209,7 @@ describe('commands on a data directory without a running node', () => {
     expect(await run('config', 'set', 'metricsToken', 'on the command line')).toMatchObject({ code: 2 })
   })
 
-  it('cancel an import on Ctrl-C and resume it later', async (test) => {
+  it('stop an import on Ctrl-C, and complete that import with “imports resume”', async (test) => {
     await requires(test, 'posix')
     const { path, truth } = makeExport('large.json', '--format', 'chatgpt-json', '--conversations', '1500', '--seed', '6')
     const data = ['--data', join(folder, 'cancelled'), '--passphrase-file', passphrase]
@@ -261,7 +261,7 @@ describe('a running node', () => {
     expect((await run('status')).out).toContain('running for')
   })
 
-  it('saves a snippet that is searchable immediately', async () => {
+  it('finds a snippet with “vivim search” immediately after “vivim capture” has saved the snippet', async () => {
     const kept = await run('capture', 'rye', 'needs', 'more', 'levainwater', '--tag', 'rye', '--json')
     expect(kept.json()).toMatchObject({ source: 'vivim', tags: ['rye'], messages: 1 })
     expect((await run('search', 'levainwater', '--json')).json()).toMatchObject({
@@ -271,7 +271,7 @@ describe('a running node', () => {
     expect(await run('capture', ' ')).toMatchObject({ code: 2 })
   })
 
-  it('tags, annotates and deletes a conversation', async () => {
+  it('applies the CLI commands “tag”, “note” and “delete” to a conversation', async () => {
     const [first] = (await run('list', '--limit', '1', '--json')).json().items
     expect(await run('tag', first.id, 'bread')).toMatchObject({ code: 0 })
     expect((await run('list', '--tag', 'bread', '--json')).json().items).toHaveLength(1)
@@ -285,7 +285,7 @@ describe('a running node', () => {
     expect(await run('show', first.id)).toMatchObject({ code: 1, out: '' })
   })
 
-  it('creates single-use sign-in links', async () => {
+  it('accepts a sign-in link once, and answers 401 when the same link is used again', async () => {
     const { origin, token } = await signIn(link)
     const listed = await fetch(`${origin}/api/v1/conversations?limit=1`, { headers: { authorization: `Bearer ${token}` } })
     expect((await listed.json()).items).toHaveLength(1)
@@ -294,7 +294,7 @@ describe('a running node', () => {
     expect((await signIn(another.json().link)).status).toBe(200)
   })
 
-  it('prevents a second node from using its data directory', async () => {
+  it('makes a second “vivim serve” on the same data directory exit with 1 and print the running node’s address', async () => {
     const second = await run('serve', '--port', '0')
     expect(second).toMatchObject({ code: 1 })
     expect(second.err).toContain(`, at ${new URL(link).origin}`)

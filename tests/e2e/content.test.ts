@@ -102,7 +102,7 @@ describe('message content', () => {
     expect(await axeFindings(page)).toEqual([])
   })
 
-  it('collapses long code, copies all of it, and wraps its lines on request', async () => {
+  it('collapses a long code block, while “Copy code” still copies every line', async () => {
     await open('Everything')
     const block = page.locator('figure', { has: page.locator('pre') }).first()
     await expect.poll(() => block.textContent()).not.toContain('value59')
@@ -119,7 +119,7 @@ describe('message content', () => {
     await page.setViewportSize({ width: 1200, height: 3000 })
   })
 
-  it('runs an artifact in isolation, and displays it without running it when the browser cannot block its network access', async () => {
+  it('runs an AI-generated HTML preview in an iframe, but without scripts when the browser cannot block network access', async () => {
     await open('Everything')
     await page.getByRole('button', { name: 'Run preview' }).click()
     const button = page.frameLocator('iframe[title="A counter"]').getByRole('button')
@@ -157,7 +157,7 @@ it('enlarges an image in a zoomable dialog, and returns focus to the image when 
 })
 
 describe('content that has not synced yet', () => {
-  it('shows the file name in place of a missing image, and loads the image on “Try again” once it is available', async () => {
+  it('shows the file name in place of a missing image, and loads the image on “Try again” once the image has synced', async () => {
     await page.route('**/api/v1/blobs/**', (route) =>
       route.fulfill({ status: 404, contentType: 'application/problem+json', json: toProblem(new VivimError('blob-awaited')) }),
     )

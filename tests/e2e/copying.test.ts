@@ -35,7 +35,7 @@ const copyLink = async (page: Page): Promise<void> => {
 }
 
 describe('a page without the Clipboard API', () => {
-  it('copies through a temporary text field', async () => {
+  it('copies a conversation’s link through a temporary textarea when the user chooses “Copy link”', async () => {
     const page = await opened(() => {
       Object.defineProperty(navigator, 'clipboard', { value: undefined })
       document.addEventListener('copy', ({ target }) => {
@@ -48,7 +48,7 @@ describe('a page without the Clipboard API', () => {
     expect(await page.locator('textarea').count()).toBe(0)
   })
 
-  it('reports that the browser blocked copying when the fallback fails too', async () => {
+  it('shows “The browser blocked copying.” when the execCommand fallback fails too', async () => {
     const page = await opened(() => {
       Object.defineProperty(navigator, 'clipboard', { value: undefined })
       document.execCommand = () => false

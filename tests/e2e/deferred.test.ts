@@ -34,7 +34,7 @@ const delaySlices = (page: Page, milliseconds: number) =>
     }
   }, milliseconds)
 
-it('opens a conversation scrolled to its last question when the answer below it is long', async () => {
+it('scrolls a search hit near the top of the screen when a long answer follows the hit and rendering is slow', async () => {
   const { page, node } = here
   await page.goto(`${node.origin}/search`)
   await page.getByRole('main').getByRole('searchbox').fill('quince')
@@ -46,7 +46,7 @@ it('opens a conversation scrolled to its last question when the answer below it 
   await expect.poll(async () => (await page.getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
 })
 
-it('shows no results of a cleared search while the next one is loading', async () => {
+it('shows none of the previous query’s results while a new query is loading, after the search field was cleared', async () => {
   const { page, node } = here
   await page.goto(`${node.origin}/search`)
   const field = page.getByRole('main').getByRole('searchbox')
@@ -62,7 +62,7 @@ it('shows no results of a cleared search while the next one is loading', async (
   await page.unroute(next)
 })
 
-it('opens a conversation that matches a title search by keyboard, even before its row is rendered', async () => {
+it('opens the conversation matching a title filter when Enter is pressed before the matching row has rendered', async () => {
   const { page, node } = here
   await page.goto(node.origin)
   const rows = page.locator('[data-conversation]')

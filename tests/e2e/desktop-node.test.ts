@@ -54,7 +54,7 @@ function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly s
 }
 
 describe('the desktop app’s node', () => {
-  it('starts, gives the window a session, and closes its store when told to stop', async () => {
+  it('issues a session token after starting, and exits with 0 and a cleanly closed store on a “stop” message', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token, expiresAt } = await node.next('session')
@@ -95,7 +95,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('still answers the app’s “busy” query, with false, while the windows are locked', async () => {
+  it('answers the main process’s “busy” query with false while the app’s windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })
@@ -106,7 +106,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('gives the windows a new session when theirs was ended elsewhere', async () => {
+  it('issues a new session token for the app’s windows after their previous session was signed out', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -120,7 +120,7 @@ describe('the desktop app’s node', () => {
     expect(await node.ended).toBe(0)
   })
 
-  it('ends the windows’ session and its streams while they are locked, and keeps running', async () => {
+  it('rejects the windows’ token and closes their event stream when the app is locked, but keeps running', async () => {
     const node = app({ port: 0 })
     const { origin } = await node.next('ready')
     const { token } = await node.next('session')
@@ -142,7 +142,7 @@ describe('the desktop app’s node', () => {
     expect(await node.ended).toBe(0)
   })
 
-  it('tells the app why it cannot start when the store is in use or the passphrase is wrong', async () => {
+  it('sends the app a failure code at startup when the store is already in use or the passphrase is wrong', async () => {
     const first = app({ port: 0 })
     await first.next('ready')
     const second = app({ port: 0 })
@@ -154,7 +154,7 @@ describe('the desktop app’s node', () => {
     expect(await app({ port: 0 }).next('failed')).toMatchObject({ code: 'keychain-wrong-passphrase' })
   })
 
-  it('listens on another port when the one in config.json is taken, but fails to start when a port passed at launch is taken', async () => {
+  it('falls back to another port when the port in config.json is taken, but fails when a port passed at launch is taken', async () => {
     const other = createServer().listen(0, '127.0.0.1')
     await once(other, 'listening')
     const address = other.address()

@@ -41,7 +41,7 @@ const states = async () =>
   )
 
 describe('a device', () => {
-  it('is listed, renamed and revoked by the command line', async () => {
+  it('can be listed, renamed and revoked with the “vivim device” commands', async () => {
     const phone = await authorize(http, remoteDevice(owner), 'Old phone', ['read', 'write'])
     expect(await phone.push(http)).toEqual([])
     const listed = await machine.done(['device', 'list'])
@@ -70,7 +70,7 @@ describe('a device', () => {
     expect(await title()).toBe(titled)
   })
 
-  it('loses the edits it made after the event named in its revocation, and the node closes its open event streams', async () => {
+  it('that is revoked retroactively has its edits after the cut-off undone and its open event streams closed', async () => {
     const desk = await authorize(http, remoteDevice(owner), 'Desk', ['read', 'write', 'grant'])
     const thief = remoteDevice(owner)
     desk.grant(thief, ['read', 'write'])

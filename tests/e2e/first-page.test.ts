@@ -36,7 +36,7 @@ describe('signing in to the web UI', () => {
     await page.context().close()
   })
 
-  it('signs in with a sign-in link, removes its secret from the URL, and stores no token in the browser', async () => {
+  it('succeeds with a sign-in link, removes the link’s secret from the URL, and stores no token in the browser', async () => {
     const page = await context.newPage()
     expect(await open(page, node.link)).toEqual([])
     // An account with nothing in it begins with the first steps.

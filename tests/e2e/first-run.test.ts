@@ -69,7 +69,7 @@ it('guides a new user from confirming the recovery phrase and choosing a backup 
   await page.getByRole('dialog').getByText('Twice a day').first().waitFor()
 })
 
-it('subscribes to a push service, and shows a push while no page of the app is open', async () => {
+it('shows a “New message” push notification without the message’s text when no page of the app is open', async () => {
   using service = await pushService()
   await using bo = await socialNode({ handle: 'bo' })
   const context = page.context()

@@ -54,7 +54,7 @@ const offline = async (page: Page, work: () => Promise<void>): Promise<void> => 
 }
 
 describe('a phone whose key signed conflicting events (a fork)', () => {
-  it('shows that it needs a new key, pairs again, and then sends its pending changes', async () => {
+  it('shows “This device needs a new key”, and sends its pending changes after pairing again', async () => {
     const page = await openHeld(context, node.origin, 2)
     await offline(page, () => tagFirst(page, 'before'))
     await context.setOffline(false)
@@ -128,7 +128,7 @@ describe('a phone whose key signed conflicting events (a fork)', () => {
     await page.close()
   })
 
-  it('can no longer sign in with its old key once the user revokes it, but the tags written with that key remain', async () => {
+  it('cannot sign in with its old key after the user revokes that key, while the tags written with that key remain', async () => {
     const desktop = await (await browser.newContext({ locale: 'en' })).newPage()
     await desktop.goto((await machine.done(['link'])).stdout.trim())
     await desktop.getByRole('navigation', { name: 'Main navigation' }).waitFor()

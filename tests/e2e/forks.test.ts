@@ -48,7 +48,7 @@ const sound = async (machine: Machine) =>
   expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
 
 describe('a machine that is restarted from an old copy of its data', () => {
-  it('switches to a new device key, and both nodes get the notes written before and after the rollback', async () => {
+  it('switches to a new device key, and shares notes from before and after the rollback with the account’s second node', async () => {
     await follow(second)
     here = await second.serve()
     b = await signIn(here.link)
@@ -98,7 +98,7 @@ describe('a machine that is restarted from an old copy of its data', () => {
     await same(b)
   }, 180_000)
 
-  it('switches to a new device key when the node that it syncs with detects the conflicting events, and loses no note', async () => {
+  it('switches to a new device key and loses no note when a peer node detects the machine’s conflicting events', async () => {
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })
@@ -141,7 +141,7 @@ describe('a machine that is restarted from an old copy of its data', () => {
 })
 
 describe('a machine without the recovery phrase that is restarted from an old copy of its data', () => {
-  it('writes nothing until another node authorizes its new key, and then syncs everything', async () => {
+  it('refuses writes after its conflicting events are detected, until another node authorizes a new device key', async () => {
     const old = await ownOf(b)
     const port = new URL(here.origin).port
     await here.stop()
@@ -188,7 +188,7 @@ describe('a machine without the recovery phrase that is restarted from an old co
 })
 
 describe('a device that signs two events with the same sequence number', () => {
-  it('has those events rejected as a fork, can no longer sign in, and is listed as forked on both nodes', async () => {
+  it('has the conflicting events rejected, can no longer sign in, and is listed as “forked” on the account’s nodes', async () => {
     const phone = await authorize(a, remoteDevice(a.account as Did), 'Copied phone', ['read', 'write'])
     const tag = (name: string) => ({ target: { conversation: new Uint8Array(16) }, tag: name, on: true })
     const twin = remoteDevice(a.account as Did, phone.key, phone.make('library.tagged', tag('both')))

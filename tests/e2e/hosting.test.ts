@@ -6,7 +6,7 @@ import { press } from '../kit/browser/social-browser.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('lets an invited user sign up in the browser and sign in again by recovery phrase, and lets the operator suspend them', {
+it('lets an invited user sign up on a hosted node and sign in by recovery phrase, until the operator suspends the user', {
   timeout: 240_000,
 }, async (context) => {
   await requires(context, 'chromium')

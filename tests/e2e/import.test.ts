@@ -49,8 +49,8 @@ const broken = (count: number): Promise<Buffer> =>
     count,
   )
 
-describe('the first run', () => {
-  it('can be skipped, and is not shown again', async () => {
+describe('the first-run introduction', () => {
+  it('opens the library and is marked as seen in the preferences when the user clicks “Skip the introduction”', async () => {
     await go('/welcome')
     await heading('Welcome to VIVIM').waitFor()
     await button('Skip the introduction').click()
@@ -108,7 +108,7 @@ describe('the first run', () => {
 })
 
 describe('an import', () => {
-  it('accepts several files dropped on the search screen, and shows how many conversations each one imported', async () => {
+  it('accepts several files dropped on the search screen, and shows the number of conversations imported per file', async () => {
     const exports = [
       writeExport(here.machine.folder, 'openwebui', { seed: 1, conversations: 6 }),
       writeExport(here.machine.folder, 'grok', { seed: 2, conversations: 7 }),
@@ -162,7 +162,7 @@ describe('an import', () => {
     expect(await other.getByText('“session” imported').count()).toBe(0)
   })
 
-  it('continues while the user is on another screen, and notifies them when it finishes', async () => {
+  it('continues while the user is on another screen, and shows an “imported” notification on finishing', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude', { seed: 3, conversations: 300 })
     await go('/import')
     await choose('Choose files', path)
@@ -182,7 +182,7 @@ describe('an import', () => {
     await page.getByText('From one import').waitFor()
   })
 
-  it('imports a folder as a single import', async () => {
+  it('of a folder produces one report that counts the conversations from all of the folder’s files', async () => {
     const { path, truth } = writeExport(here.machine.folder, 'claude-parts', { seed: 4, conversations: 12 })
     await go('/import')
     await choose('Choose a folder', path)
@@ -191,7 +191,7 @@ describe('an import', () => {
     await page.getByText(`${truth.conversations} conversations are new.`).waitFor()
   })
 
-  it('lists every unreadable item with its reason, and can search the list', async () => {
+  it('reports every unreadable item with a reason, in a list that the user can filter', async () => {
     const path = join(here.machine.folder, 'broken.zip')
     await writeFile(path, await broken(12))
     await go('/import')
@@ -273,7 +273,7 @@ describe('an import', () => {
     await setLanguage('en')
   })
 
-  it('of a file that is no export fails, says that the library is unchanged, and lists the supported formats', async () => {
+  it('of a file that is not a chat export fails with “Your library is unchanged” and a list of supported formats', async () => {
     const path = join(here.machine.folder, 'shopping-list.txt')
     await writeFile(path, 'milk, bread')
     const before = await stored()

@@ -46,7 +46,7 @@ const devices = async (where: Machine): Promise<{ did: string }[]> => {
 }
 
 describe('the recovery phrase', () => {
-  it('can be shown in a terminal repeatedly until it is confirmed', async (test) => {
+  it('is shown by “account phrase” in a terminal only until the user confirms the phrase with “account confirm”', async (test) => {
     await requires(test, 'terminal')
     for (const args of [
       ['account', 'phrase'],
@@ -125,7 +125,7 @@ describe('a missing key file', () => {
 })
 
 describe('the passphrase', () => {
-  it('is changed in the terminal, and the old one stops working', async (test) => {
+  it('can be changed with “account passphrase” in a terminal, after which the old passphrase is rejected', async (test) => {
     await requires(test, 'terminal')
     expect((await machine.vivim(['account', 'passphrase'])).stderr).toMatch(/terminal only/)
     const bad = await atScreen(
@@ -192,7 +192,7 @@ describe('the passphrase', () => {
 })
 
 describe('a data directory', () => {
-  it('can be opened by only one process at a time, and a second process reports which one has it open', async () => {
+  it('that a running node has open makes a second “vivim serve” exit with 1 and say that a node is running', async () => {
     await using node = await machine.serve()
     const again = await machine.vivim(['serve', '--port', '0'])
     expect(again.code).toBe(1)
@@ -216,7 +216,7 @@ describe('a data directory', () => {
     expect(await contentOf(http)).toEqual(content)
   })
 
-  it('is reported as damaged by the status API and by “doctor” when it was corrupted while the node was stopped', async () => {
+  it('that was corrupted while the node was stopped is reported as damaged by the status API and by “doctor”', async () => {
     await using broken = await damagedCopy()
     const http = await signIn(broken.node.link)
     let { integrity } = await http.json('status.get')
@@ -255,7 +255,7 @@ describe('the doctor command', () => {
     expect(await readdir(machine.folder)).not.toContain('nowhere')
   })
 
-  it('finds a stored file (blob) that was modified or deleted when it is run with --verify', async () => {
+  it('reports a modified or deleted attachment file (blob) when run with --verify', async () => {
     const data = join(machine.folder, 'copy')
     await cp(machine.data, data, { recursive: true })
     const [blob] = await filesIn(join(data, 'blobs'))
@@ -281,7 +281,7 @@ describe('the doctor command', () => {
 })
 
 describe('a backup', () => {
-  it('restores everything on an empty machine, which becomes a new device', async (test) => {
+  it('restores all content on an empty machine, and adds that machine to the account as a new device', async (test) => {
     await requires(test, 'terminal')
     const path = join(machine.folder, 'whole.backup')
     await machine.done(['backup', path])

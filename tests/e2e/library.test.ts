@@ -63,7 +63,7 @@ const focused = (page: Page) =>
   page.evaluate(() => document.activeElement?.querySelector('[dir="auto"]')?.textContent ?? document.activeElement?.tagName)
 
 describe('the library', () => {
-  it('can be browsed by keyboard with thousands of conversations, and keeps its scroll position while one is read', async () => {
+  it('can be browsed by keyboard with thousands of conversations, and keeps its scroll position when a conversation opens', async () => {
     const page = await open()
     await page.keyboard.press('f')
     await page.keyboard.press('ArrowDown')
@@ -97,7 +97,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('applies filters immediately, shows the active ones, and keeps them after navigating away and back', async () => {
+  it('keeps the chosen filters active after the user navigates away and back', async () => {
     const page = await open()
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
@@ -121,7 +121,7 @@ describe('the library', () => {
     await page.close()
   })
 
-  it('finds a title while typing, and leaves no trace of the query in the browser', async () => {
+  it('filters by title as the user types, and leaves the query out of the URL, history and web storage', async () => {
     const page = await open()
     await page.getByRole('searchbox', { name: 'Filter by title' }).fill('quin')
     await list(page).locator('mark').getByText('quince').waitFor()

@@ -72,7 +72,7 @@ describe('a node in the local network', () => {
     expect(await phone.trust(page)).toBe(fingerprint)
   })
 
-  it('pairs over HTTPS with a phone that trusts its certificate, and window.isSecureContext is true on the phone', async () => {
+  it('pairs over HTTPS with a phone that trusts the node’s certificate, and gives the phone’s page a secure context', async () => {
     const { link } = (await machine.done(['pair', '--json'])).json()
     expect(link.startsWith(`${secure()}/#pair=`)).toBe(true)
     const page = await phone.open(link)
@@ -110,7 +110,7 @@ describe('a node in the local network', () => {
     await page.context().close()
   })
 
-  it('can be paired with a node on another machine once its root certificate’s fingerprint is confirmed', async () => {
+  it('pairs with a node on another machine only once the root certificate’s fingerprint is confirmed there', async () => {
     await using other = await newMachine({ place: (line) => network.at('phone', line) })
     const { fingerprint } = (await machine.done(['tls', 'status', '--json'])).json().certificate
     const refused = await other.vivim(['device', 'add-node', (await openPairing(machine, secure())).link])

@@ -31,7 +31,7 @@ async function say(user: SocialUser, text: string): Promise<void> {
   await field(user).press('Enter')
 }
 
-it('starts a chat from a profile, and the recipient sees it as a message request', async () => {
+it('delivers the first message of a chat started from a profile as a message request that the recipient can accept', async () => {
   await ada.go('People')
   await ada.page.getByRole('combobox', { name: 'Address' }).fill(bo.address)
   await press(ada.page, 'Find')
@@ -88,7 +88,7 @@ it('shows one user’s edits, reactions, replies and deletions of chat messages 
   await shows(ada, 'This message was deleted.')
 })
 
-it('sends files and library content in a chat, with none of it readable in network traffic', async () => {
+it('delivers files and library conversations sent in a chat, without their text appearing in network traffic', async () => {
   const buffer = Buffer.from('marmalade recipe')
   const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }
   await ada.page
@@ -117,7 +117,7 @@ it('sends files and library content in a chat, with none of it readable in netwo
   expect(ada.traffic() + bo.traffic()).not.toMatch(/marmalade|Lisbon|recipe/)
 })
 
-it('manages a group chat from a browser, a paired phone and the command line', async () => {
+it('delivers group chat messages between a browser, a paired phone and the command line', async () => {
   await press(ada.page, 'New chat')
   await press(ada.page, 'New group')
   await ada.page.getByLabel('Group name').fill('Picnic')

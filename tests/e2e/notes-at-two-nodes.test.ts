@@ -6,7 +6,7 @@ import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requires } from '../kit/requires.ts'
 import { atOnce, importOneMessage, noteStore } from '../kit/sync/note-store.ts'
 
-it('shows the other editor’s text and cursor in a note open on two nodes', async (context) => {
+it('shows each editor’s typing and cursor to the other editor when one note is open on two synced nodes', async (context) => {
   await requires(context, 'chromium')
   await using first = await newMachine()
   await using second = await newMachine()

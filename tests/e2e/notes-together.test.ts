@@ -32,8 +32,8 @@ const both = async (wanted: string): Promise<void> => {
 const stored = async (): Promise<string[]> =>
   (await machine.done(['note', 'list', '--json'])).json().items.map(({ text }: { text: string }) => text)
 
-describe('a note edited in two browsers', () => {
-  it('merges edits made while one is offline, shows the other’s caret, and undoes only one’s own edits', async () => {
+describe('the collaborative note editor', () => {
+  it('merges two browsers’ edits to the same note after one browser was offline and reconnects', async () => {
     await machine.done(['note', conversation, 'bread'])
     for (const one of [desk, phone]) {
       await one.open()
@@ -87,7 +87,7 @@ describe('a note edited in two browsers', () => {
     await desk.page.getByText('rye dark bread', { exact: true }).waitFor()
   })
 
-  it('is deleted in one browser, which closes its editor in the other', async () => {
+  it('closes in the second browser when the first browser deletes the note being edited', async () => {
     await phone.edit()
     await desk.page.getByRole('button', { name: 'Delete this note' }).click()
     await desk.page.getByRole('alertdialog').getByRole('button', { name: 'Delete this note' }).click()
@@ -95,7 +95,7 @@ describe('a note edited in two browsers', () => {
     await eventually(stored, [])
   })
 
-  it('follows each line’s text direction, does not trigger page shortcuts while typing, and accepts IME input', async () => {
+  it('shows each line in its own text direction, and accepts IME input and page-shortcut letters as plain text', async () => {
     await desk.open()
     const unit = desk.page.getByRole('article').first()
     await unit.focus()
@@ -121,7 +121,7 @@ describe('a note edited in two browsers', () => {
 })
 
 describe('a browser that is not a paired device', () => {
-  it('warns about unsent note edits when the user navigates away while offline, and sends them once back online', async () => {
+  it('warns about unsent note edits when the user navigates away while offline, and sends the edits once back online', async () => {
     await machine.done(['note', conversation, 'milk'])
     await desk.open()
     await desk.page.getByText('milk', { exact: true }).waitFor()
@@ -144,7 +144,7 @@ describe('a browser that is not a paired device', () => {
 })
 
 describe('the user’s edit of a content block', () => {
-  it('is shown in place of the original, which can still be viewed, until the edit is discarded', async () => {
+  it('is shown in place of the original text until the user chooses “Revert to original”', async () => {
     const { page } = desk
     await desk.open()
     const unit = page.getByRole('article').first()

@@ -68,7 +68,7 @@ describe('notes', () => {
     await page.close()
   })
 
-  it('are saved once, with their latest text, when a response was lost', async () => {
+  it('are saved once, with the latest text, when the user saves again after the first response was lost', async () => {
     const page = await here.context.newPage()
     await page.goto(`${here.node.origin}/notes`)
     await loseAnswer(page, 'POST', /\/api\/v1\/notes$/)
@@ -85,7 +85,7 @@ describe('notes', () => {
     await page.close()
   })
 
-  it('keep their draft during navigation, and warn before the page closes', async () => {
+  it('keep unsaved text when the user navigates away and back, and trigger a warning before the page closes', async () => {
     const page = await here.context.newPage()
     await page.goto(`${here.node.origin}/notes`)
     await field(page).fill('Half a thought')

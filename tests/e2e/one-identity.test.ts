@@ -88,7 +88,7 @@ const same = (one: PlainHttp, other: PlainHttp) =>
 const notes = async (http: PlainHttp) => (await http.all('notes.list')).map(({ text }) => text).sort()
 
 describe('one account on several devices', () => {
-  it('lists both paired browsers as devices on both of its nodes', async () => {
+  it('lists two browsers paired with one node in the device list of both of the account’s nodes', async () => {
     const local = socketClient(socketOf(desktop), undefined)
     const { pairing, link } = await local.call('pairings.create', {})
     const joining = server.done(['device', 'add-node', `${there.origin}${link}`])
@@ -111,7 +111,7 @@ describe('one account on several devices', () => {
     conversation = (await a.all('conversations.list'))[0].id
   })
 
-  it('merges the notes and tags that each device wrote while disconnected once they reconnect', async () => {
+  it('merges every device’s offline notes and tags when the devices reconnect', async () => {
     const pages = { laptop: await openHeld(laptop, there.origin, talks), phone: await openHeld(phone, there.origin, talks) }
     for (const context of [laptop, phone]) await context.setOffline(true)
     for (const [name, page] of Object.entries(pages)) {
@@ -137,7 +137,7 @@ describe('one account on several devices', () => {
     }
   })
 
-  it('signs a revoked phone out immediately, lists it as revoked on the other node, and keeps its notes', async () => {
+  it('signs a phone out as soon as the phone is revoked, and keeps the notes that the phone wrote', async () => {
     const pocket = await openHeld(phone, there.origin, talks)
     await screen.goto(`${there.origin}/settings/devices`)
     await screen.getByRole('button', { name: 'Revoke Pocket phone' }).click()

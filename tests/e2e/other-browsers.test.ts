@@ -9,7 +9,7 @@ import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 it.for(['webkit', 'firefox'] as const)(
-  'pairs with a node, stays paired after a reload, and shows new conversations live in %s',
+  'the web UI pairs with a node, stays paired after a reload, and shows new conversations live in the browser %s',
   async (engine, test) => {
     await requires(test, engine)
     await using machine = await newMachine()

@@ -54,8 +54,8 @@ const ask = async (code: string): Promise<void> => {
   await button(dialog(b), 'Request access').click()
 }
 
-describe('other nodes in the settings', () => {
-  it('can be paired with the right to authorize devices, when that is chosen', async () => {
+describe('the account’s other nodes in the settings', () => {
+  it('can authorize new devices when “Also add and revoke devices” was chosen during pairing', async () => {
     const fingerprint = (await first.done(['tls', 'status', '--json'])).json().certificate.fingerprint
     const code = await pairing()
     const joining = second.done(['device', 'add-node', secure, '--code', code, '--authority', fingerprint])
@@ -92,7 +92,7 @@ describe('other nodes in the settings', () => {
     await a.getByText('Paired at the second', { exact: true }).waitFor()
   }, 120_000)
 
-  it('are listed with their status, removed after confirmation, and added after a fingerprint check', async () => {
+  it('can be removed after a confirmation, and added again after the user compares certificate fingerprints', async () => {
     await b.getByText('Synced and connected').waitFor()
     expect(await axeFindings(b)).toEqual([])
     await button(b, `Remove ${secure}`).click()
@@ -140,7 +140,7 @@ describe('other nodes in the settings', () => {
     await b.getByText('1 change to send').waitFor({ state: 'detached' })
   }, 120_000)
 
-  it('are mentioned in the status and privacy settings as places that data is synced to', async () => {
+  it('are counted as sync destinations on the Status and Privacy screens', async () => {
     await a.goto(`${there.origin}/settings/status`)
     await a.getByText('It syncs with no other computer.').waitFor()
     await b.goto(`${here.origin}/settings/status`)

@@ -38,7 +38,7 @@ const pairing = () => openPairing(first, secure)
 const nodeOf = async (): Promise<OtherNode> => (await b.json('nodes.list')).items[0]
 
 describe('a node with its own certificate authority', () => {
-  it('receives no data before its certificate fingerprint is confirmed', async () => {
+  it('gets no pairing request from a second node that was given no certificate fingerprint, or a wrong fingerprint', async () => {
     const { link, claimed } = await pairing()
     const asked = await second.vivim(['device', 'add-node', link])
     expect([asked.code, asked.stderr]).toEqual([1, expect.stringContaining(fingerprint)])
@@ -47,7 +47,7 @@ describe('a node with its own certificate authority', () => {
     expect(await claimed()).toBeNull()
   })
 
-  it('can be synced with once its fingerprint is confirmed, without installing a certificate', async () => {
+  it('syncs over TLS with a second node that was given the authority’s fingerprint but installed no certificate', async () => {
     const { link, confirm } = await pairing()
     await Promise.all([confirm(), second.done(['device', 'add-node', link, '--authority', fingerprint])])
     here = await second.serve()
@@ -60,7 +60,7 @@ describe('a node with its own certificate authority', () => {
     await expect.poll(async () => (await nodeOf()).behind, longPoll).toEqual({ here: 0, there: 0 })
   })
 
-  it('is added by another node’s “nodes.add” API call only when the call includes its certificate fingerprint', async () => {
+  it('is added by a second node’s “nodes.add” API call only when the call includes the authority’s fingerprint', async () => {
     await second.done(['device', 'remove-node', secure])
     const local = socketClient(socketOf(second), undefined)
     const events = async (authority: string | undefined) => {

@@ -23,7 +23,7 @@ setUpWith('chromium', async (cleanup) => {
 
 const planned = async () => (await machine.done(['backups', 'show', '--json'])).json()
 
-it('scheduled backups can be set up, viewed, changed and stopped on the page', async () => {
+it('scheduled backups can be set up, viewed, changed and stopped on the Backup settings screen', async () => {
   const folder = join(machine.folder, 'backups')
   const field = page.getByLabel('Folder', { exact: true })
   await field.fill(folder)

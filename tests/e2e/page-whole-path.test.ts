@@ -150,83 +150,86 @@ describe('importing, searching, annotating and exporting in the browser', () => 
   const inputs: [InputMethod, Ways][] = [[touch, byTouch]]
   // The tests of each screen already use the mouse and the keyboard.
   if (soak) inputs.push([mouse, byMouse], [keyboard, byKeys])
-  it.each(inputs)('ends with an export that a second node imports completely, using $name input', async (method, ways) => {
-    const { chatgpt, claude, sessions, answers } = brought
-    await using first = await newMachine()
-    await using second = await newMachine()
-    const [here, there] = await Promise.all([first.serve(), second.serve()])
-    const context = await browser.newContext(method.context)
-    // Where a browser cannot ask for a place the file is offered as a download.
-    await context.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
-    const page = await context.newPage()
+  it.each(inputs)(
+    'produces an export from which a second node rebuilds the same library, with the input method $name',
+    async (method, ways) => {
+      const { chatgpt, claude, sessions, answers } = brought
+      await using first = await newMachine()
+      await using second = await newMachine()
+      const [here, there] = await Promise.all([first.serve(), second.serve()])
+      const context = await browser.newContext(method.context)
+      // Where a browser cannot ask for a place the file is offered as a download.
+      await context.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
+      const page = await context.newPage()
 
-    // Sign in and complete the first run.
-    await page.goto(here.link)
-    await heading(page, 'Welcome to VIVIM').waitFor()
-    await method.press(button(page, 'Continue'))
-    const progress = await watchProgress(page, basename(chatgpt.path))
-    await choose(page, method, 'Choose files', [chatgpt.path, claude.path])
-    await past(page, chatgpt.path).waitFor()
-    await past(page, claude.path).waitFor()
-    expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
-    await method.press(button(page, 'Continue'))
-    await heading(page, 'Keep it safe').waitFor()
-    await method.press(button(page, 'Continue'))
-    await method.press(button(page, 'Open your library'))
+      // Sign in and complete the first run.
+      await page.goto(here.link)
+      await heading(page, 'Welcome to VIVIM').waitFor()
+      await method.press(button(page, 'Continue'))
+      const progress = await watchProgress(page, basename(chatgpt.path))
+      await choose(page, method, 'Choose files', [chatgpt.path, claude.path])
+      await past(page, chatgpt.path).waitFor()
+      await past(page, claude.path).waitFor()
+      expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
+      await method.press(button(page, 'Continue'))
+      await heading(page, 'Keep it safe').waitFor()
+      await method.press(button(page, 'Continue'))
+      await method.press(button(page, 'Open your library'))
 
-    // Import a folder and read the reports.
-    await method.press(place(page, 'Library'))
-    await method.press(link(page, /^Import/).first())
-    await heading(page, 'Import').waitFor()
-    await choose(page, method, 'Choose a folder', sessions.path)
-    await past(page, sessions.path).waitFor()
-    for (const { path, truth } of [sessions, chatgpt, claude]) {
-      await method.press(past(page, path))
-      await heading(page, basename(path)).waitFor()
-      await reads(page, truth)
-      await method.press(link(page, 'All imports'))
-    }
+      // Import a folder and read the reports.
+      await method.press(place(page, 'Library'))
+      await method.press(link(page, /^Import/).first())
+      await heading(page, 'Import').waitFor()
+      await choose(page, method, 'Choose a folder', sessions.path)
+      await past(page, sessions.path).waitFor()
+      for (const { path, truth } of [sessions, chatgpt, claude]) {
+        await method.press(past(page, path))
+        await heading(page, basename(path)).waitFor()
+        await reads(page, truth)
+        await method.press(link(page, 'All imports'))
+      }
 
-    // Search for a phrase and open it.
-    await ways.find(page, answers.older)
-    await page.waitForURL(/\/c\/[a-z2-7]{26}\?unit=[a-z2-7-]+-\d+(&leaf=[a-z2-7-]+)?$/)
-    await withText(page, answers.older).and(page.locator(':focus')).waitFor()
-    expect(await inSight(withText(page, answers.older))).toBe(true)
-    await ways.switchBranch(page, answers.older)
-    await withText(page, answers.newer).and(page.locator(':focus')).waitFor()
-    await expect.poll(() => withText(page, answers.older).count()).toBe(0)
-    await ways.remark(page, answers.newer, 'Worth a second look', 'to keep')
-    await withText(page, answers.newer).getByText('Worth a second look').waitFor()
-    await withText(page, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
+      // Search for a phrase and open it.
+      await ways.find(page, answers.older)
+      await page.waitForURL(/\/c\/[a-z2-7]{26}\?unit=[a-z2-7-]+-\d+(&leaf=[a-z2-7-]+)?$/)
+      await withText(page, answers.older).and(page.locator(':focus')).waitFor()
+      expect(await inSight(withText(page, answers.older))).toBe(true)
+      await ways.switchBranch(page, answers.older)
+      await withText(page, answers.newer).and(page.locator(':focus')).waitFor()
+      await expect.poll(() => withText(page, answers.older).count()).toBe(0)
+      await ways.remark(page, answers.newer, 'Worth a second look', 'to keep')
+      await withText(page, answers.newer).getByText('Worth a second look').waitFor()
+      await withText(page, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
 
-    // Export everything.
-    await ways.toExport(page)
-    await heading(page, 'Storage').waitFor()
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      method.press(page.getByRole('button', { name: 'Export everything' })),
-    ])
-    const whole = join(first.folder, download.suggestedFilename())
-    await download.saveAs(whole)
-    await page.getByText('File saved:').waitFor()
+      // Export everything.
+      await ways.toExport(page)
+      await heading(page, 'Storage').waitFor()
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        method.press(page.getByRole('button', { name: 'Export everything' })),
+      ])
+      const whole = join(first.folder, download.suggestedFilename())
+      await download.saveAs(whole)
+      await page.getByText('File saved:').waitFor()
 
-    // Import the export into an empty node.
-    const other = await (await browser.newContext(method.context)).newPage()
-    await other.goto(there.link)
-    await method.press(button(other, 'Skip the introduction'))
-    await method.press(place(other, 'Library'))
-    await method.press(link(other, /^Import/).first())
-    await choose(other, method, 'Choose files', whole)
-    await method.press(past(other, whole))
-    const all = [chatgpt, claude, sessions].reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)
-    await other.getByText(`${all.toLocaleString('en')} conversations are new.`).waitFor()
-    await ways.find(other, answers.newer)
-    await withText(other, answers.newer).getByText('Worth a second look').waitFor()
-    await withText(other, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
-    expect(await libraryOf(second)).toEqual(await libraryOf(first))
-    await context.close()
-    await other.context().close()
-  })
+      // Import the export into an empty node.
+      const other = await (await browser.newContext(method.context)).newPage()
+      await other.goto(there.link)
+      await method.press(button(other, 'Skip the introduction'))
+      await method.press(place(other, 'Library'))
+      await method.press(link(other, /^Import/).first())
+      await choose(other, method, 'Choose files', whole)
+      await method.press(past(other, whole))
+      const all = [chatgpt, claude, sessions].reduce((sum, { truth }) => sum + (truth.conversations ?? 0), 0)
+      await other.getByText(`${all.toLocaleString('en')} conversations are new.`).waitFor()
+      await ways.find(other, answers.newer)
+      await withText(other, answers.newer).getByText('Worth a second look').waitFor()
+      await withText(other, answers.newer).getByRole('list', { name: 'Tags' }).getByText('to keep').waitFor()
+      expect(await libraryOf(second)).toEqual(await libraryOf(first))
+      await context.close()
+      await other.context().close()
+    },
+  )
 })
 
 const figure = (page: Page, name: string): Locator =>

@@ -48,7 +48,7 @@ function readScreen(screen: string): string {
 }
 
 describe('vivim pair', () => {
-  it('displays the pairing link, asks to confirm the device’s verification number, and authorizes the device', async (test) => {
+  it('shows the pairing link as a QR code, and authorizes a device when the user confirms its verification number', async (test) => {
     await requires(test, 'terminal')
     const { code, screen, phone, link } = await pairAtScreen('y')
     expect(readScreen(screen)).toBe(node.origin + link)
@@ -69,7 +69,7 @@ describe('vivim pair', () => {
     expect(await phone.signIn(owner.account)).toMatchObject({ code: 'unauthenticated' })
   })
 
-  it('starts a pairing non-interactively for scripts, and requires a running node', async () => {
+  it('prints a pairing link without prompting when given --json, and exits with 1 when no node is running', async () => {
     const { pairing, link } = (await machine.done(['pair', '--json'])).json()
     const { items } = await owner.json('pairings.list')
     expect(items).toMatchObject([{ pairing, link: link.slice(node.origin.length) }])

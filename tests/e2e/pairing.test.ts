@@ -115,7 +115,7 @@ describe('pairing', () => {
     await context.close()
   })
 
-  it('pairs a phone by a typed code, announces the new device in another browser, and lets that browser rename it', async () => {
+  it('by a typed code authorizes the phone, and shows “was added to your account” in another signed-in browser', async () => {
     const other = await (await browser.newContext({ locale: 'en' })).newPage()
     await other.goto((await machine.done(['link'])).stdout.trim())
     await inside(other).waitFor()
@@ -156,7 +156,7 @@ describe('pairing', () => {
     await other.context().close()
   })
 
-  it('tells a device that it was refused, or that its link was already used', async () => {
+  it('shows “Access denied” on a phone that the user denies, and an error on a second phone that reuses the link', async () => {
     const [first, second] = [await phoneContext(), await phoneContext()]
     const { link } = await begin()
     const phone = await first.newPage()

@@ -7,7 +7,7 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('imports shared text, continues the conversation in Codex, and adds VIVIM to Codex’s settings', {
+it('imports a chat transcript shared to the web app, and offers a “codex resume” command to continue the chat', {
   timeout: 180_000,
 }, async (context) => {
   await requires(context, 'chromium')

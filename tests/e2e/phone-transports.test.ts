@@ -112,7 +112,7 @@ const withLoopbackWebRtc = (line: readonly string[]): string[] => [
 ]
 
 it.for(['directly', 'through a relay'])(
-  'connects a phone to its restarted node over libp2p %s when the node’s web address is unreachable',
+  'connects a phone to its restarted node over libp2p, by the route “%s”, when the node’s web address is unreachable',
   async (path, test) => {
     if (process.platform !== 'linux' || process.arch !== 'x64') leaveOut(test, 'needs the packaged Chromium')
     await using stack = new AsyncDisposableStack()

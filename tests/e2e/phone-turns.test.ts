@@ -42,7 +42,7 @@ async function serveAt(where: Machine, port: string): Promise<() => Promise<void
 const status = (page: Page) => page.locator('header [role=status]').first()
 
 describe('a newly paired phone', () => {
-  it('reads cached conversations offline, sends an offline note later, and deletes its cache when it signs out', async () => {
+  it('reads conversations and writes a note while offline, and deletes its offline cache when the user signs out', async () => {
     const own = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
     const page = await own.newPage()
     const { link, pairing } = await http.json('pairings.create')
@@ -165,7 +165,7 @@ describe('a phone whose browser evicted everything, including its key', () => {
 })
 
 describe('a phone that was revoked while offline', () => {
-  it('shows its unsent changes once, and then erases its local data', async () => {
+  it('shows its unsent changes until the next reload, and erases its offline data, after reconnecting', async () => {
     const own = await browser.newContext()
     const device = await makeDevice(own, node.origin, http)
     const page = await openHeld(own, node.origin, 2)

@@ -34,7 +34,7 @@ const isKeeping = (page: Page) =>
 const status = (page: Page) => page.locator('header [role=status]').first()
 
 describe('a phone', () => {
-  it('can install the web app', async () => {
+  it('gets a valid web app manifest and no installability errors from the browser', async () => {
     const page = await context.newPage()
     await page.goto(node.origin)
     const devtools = await context.newCDPSession(page)
@@ -108,7 +108,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('does not duplicate a note saved just before the connection broke, even if it was edited meanwhile', async () => {
+  it('does not duplicate a note whose save response was lost, even if the note was edited on the node meanwhile', async () => {
     const page = await openHeld(context, node.origin, 2)
     await page.goto(`${node.origin}/c/${ids['moon']}`)
     await page.getByText('Tides slowed its spin.').waitFor()
@@ -169,7 +169,7 @@ describe('a phone', () => {
       (page: Page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))),
     ],
   ] as const)
-    it(`sends a note’s offline edits to the node after reconnecting, even though the note’s editor was ${way} while offline`, async () => {
+    it(`sends a note’s offline edits to the node after reconnecting, when the editor’s last state was “${way}”`, async () => {
       const page = await openHeld(context, node.origin, 2)
       const fetched = new Set<string>()
       page.on('response', (response) => fetched.add(new URL(response.url()).pathname))
@@ -203,7 +203,7 @@ describe('a phone', () => {
       await page.close()
     })
 
-  it('writes, edits and finds standalone notes', async () => {
+  it('creates, edits and searches standalone notes while offline, and sends the changes to the node after reconnecting', async () => {
     const page = await openHeld(context, node.origin, 2)
     const notes = page.getByRole('list', { name: 'Your notes' }).getByRole('listitem')
     const change = async (words: string, more: string) => {
@@ -242,7 +242,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('saves snippets offline, and shows them', async () => {
+  it('shows a snippet saved while offline, and sends the snippet to the node after reconnecting', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -293,7 +293,7 @@ describe('a phone', () => {
     await other.close()
   })
 
-  it('lists an offline change that the node rejects until it is discarded, and still sends the other changes', async () => {
+  it('offers “Discard” for an offline change that the node rejected, and still sends the remaining changes', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -315,7 +315,7 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('shows offline notes from two tabs in both tabs, and sends both to the node once online', async () => {
+  it('shows both notes in both tabs when two tabs each write a note offline, and sends the notes once online', async () => {
     const [one, two] = [await openHeld(context, node.origin, 2), await openHeld(context, node.origin, 2)]
     await context.setOffline(true)
     try {
@@ -338,7 +338,7 @@ describe('a phone', () => {
     await Promise.all([one.close(), two.close()])
   })
 
-  it('has its offline changes accepted by the node even when its clock is an hour ahead', async () => {
+  it('has its offline changes accepted by the node even when the phone’s clock is an hour ahead', async () => {
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {

@@ -67,7 +67,7 @@ it('delivers posts and replies between three nodes, and a caching proxy serves t
   await ada.call('shares.revoke', { share: closed.id })
 })
 
-it('posts anonymously from the command line', async () => {
+it('shows a post sent with “vivim circle post-anonymously” to the circle’s owner as from “A member of this circle”', async () => {
   await ada.machine.done(['circle', 'edit', circle, '--anonymous', 'on'])
   await canPost(cy)
   const { id } = (await cy.machine.done(['circle', 'post-anonymously', circle, '-', '--json'], { input: `Typed ${MARK}` })).json()
@@ -77,7 +77,7 @@ it('posts anonymously from the command line', async () => {
   expect((await ada.call('anonymous-posts.list', { circle })).items).toEqual([])
 })
 
-it('shows a member’s anonymous post in a circle, and lets the circle’s owner delete it and disable anonymous posting', async (test) => {
+it('shows a member’s anonymous post in a circle, and lets the owner delete the post and disable anonymous posting', async (test) => {
   await requires(test, 'chromium')
   await using browser = await launchChromium()
   async function circleScreen({ node, call }: User) {
@@ -109,7 +109,7 @@ it('shows a member’s anonymous post in a circle, and lets the circle’s owner
   await member.getByRole('heading', { name: 'Anonymous posts' }).waitFor({ state: 'detached' })
 })
 
-it('logs no content, handles, DIDs, peer ids or client addresses, even when things fail', async () => {
+it('logs no content, handles, DIDs, peer ids or IP addresses on nodes, relay or proxy, even when requests fail', async () => {
   await cy.node.stop()
   await ada.call('shares.create', { comment: `Missed ${MARK}`, policy: { circles: [circle] } })
   await expect(bo.call('people.follow', { who: `other_${cy.address}` })).rejects.toMatchObject({ code: 'peer-unreachable' })

@@ -107,7 +107,7 @@ describe('a tag', () => {
     await expect.poll(cut).toBe('ellipsis')
   })
 
-  it('that the node refuses on a full disk is removed again, and the error is announced', async () => {
+  it('disappears again, with a “The disk is full” announcement, when the node has no space to save the tag', async () => {
     await page.route(/\/tags/, async (route) => {
       if (route.request().method() === 'GET') return await route.continue()
       await route.fulfill({ status: 507, json: { code: 'storage-full' } })
@@ -121,7 +121,7 @@ describe('a tag', () => {
     await page.unroute(/\/tags/)
   })
 
-  it('can be cancelled with Escape while it is being entered, which returns focus to the toolbar’s “Tag” button', async () => {
+  it('that is being typed is cancelled by Escape, and focus returns to the selection toolbar’s “Tag” button', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('x')
     const bar = page.getByRole('toolbar', { name: 'Selection' })
@@ -150,7 +150,7 @@ describe('a note', () => {
 })
 
 describe('the user’s edit of a content block', () => {
-  it('is discarded only after confirmation', async () => {
+  it('is reverted to the original text only after the user confirms “Revert to original”', async () => {
     await withText('Which soil?').focus()
     await page.keyboard.press('e')
     await page.getByRole('textbox', { name: 'Your version' }).fill('Which soil for peas?')
@@ -167,15 +167,18 @@ describe('the user’s edit of a content block', () => {
   })
 })
 
-describe('a dialog opened from the menu', () => {
-  it.each(['Details', 'Delete …'])('returns focus to the menu button: %s', async (entry) => {
-    await take(entry)
-    const dialog = page.getByRole('dialog').or(page.getByRole('alertdialog'))
-    await dialog.waitFor()
-    await page.keyboard.press('Escape')
-    await dialog.waitFor({ state: 'detached' })
-    await hasKeys(button('Conversation options'))
-  })
+describe('a dialog opened from the conversation menu', () => {
+  it.each(['Details', 'Delete …'])(
+    'returns focus to the menu button when closed with Escape, for the menu item “%s”',
+    async (entry) => {
+      await take(entry)
+      const dialog = page.getByRole('dialog').or(page.getByRole('alertdialog'))
+      await dialog.waitFor()
+      await page.keyboard.press('Escape')
+      await dialog.waitFor({ state: 'detached' })
+      await hasKeys(button('Conversation options'))
+    },
+  )
 })
 
 describe('a conversation branch', () => {
@@ -191,8 +194,8 @@ describe('a conversation branch', () => {
   })
 })
 
-describe('when printed', () => {
-  it('footnote and source numbers appear in the text, and source URLs are visible', async () => {
+describe('a printed conversation', () => {
+  it('shows footnote and citation numbers in the text, and the URL of each cited source', async () => {
     await withText('Loam holds water.').waitFor()
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')))
     await page.emulateMedia({ media: 'print' })

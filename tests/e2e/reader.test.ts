@@ -103,8 +103,8 @@ const scrollTo = (share: number): Promise<void> =>
     box.scrollTop = at * box.scrollHeight
   }, share)
 
-describe('the reader', () => {
-  it('collapses a conversation’s intermediate steps, and shows hidden messages only on request', async () => {
+describe('the conversation reader', () => {
+  it('collapses a conversation’s tool messages into “intermediate steps”, and shows hidden messages only on request', async () => {
     await open('bread')
     await withText('Why does my dough').waitFor()
     await expect.poll(() => page.getByText('You are a baker.').count()).toBe(0)
@@ -129,7 +129,7 @@ describe('the reader', () => {
     }
   })
 
-  it('names an untitled conversation by its first words, as the list does', async () => {
+  it('uses the first message’s opening words as the heading of an untitled conversation', async () => {
     await page.goto(`${node.origin}/c/${ids['unnamed']}`)
     await page.getByRole('heading', { level: 1, name: 'What makes a crust thin?' }).waitFor()
   })
@@ -141,7 +141,7 @@ describe('the reader', () => {
     await withText('Why does my dough').waitFor()
   })
 
-  it('passes the axe accessibility checks with its panel open and with content selected', async () => {
+  it('passes the axe accessibility checks with the outline panel open and a content block selected', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
     await button('Outline and notes').click()
@@ -153,7 +153,7 @@ describe('the reader', () => {
   })
 })
 
-describe('navigation', () => {
+describe('navigation in the conversation reader', () => {
   it('opens at the content block named in the URL, on any branch, and keeps conversation text out of the URL', async () => {
     await open('bread')
     await button('Previous version').click()
@@ -166,7 +166,7 @@ describe('navigation', () => {
     await expect.poll(() => page.title()).toBe('VIVIM')
   })
 
-  it('switches to another version of an answer by mouse or keyboard, and the question above it does not move', async () => {
+  it('keeps the question at the same screen position when the user switches to another version of the answer', async () => {
     await open('bread')
     const question = withText('Why does my dough')
     await withText('Rye takes more').waitFor()
@@ -181,7 +181,7 @@ describe('navigation', () => {
     await page.getByText('Version 2 of 2').waitFor({ state: 'attached' })
   })
 
-  it('applies navigation keys pressed while messages are loading once they have loaded', async () => {
+  it('applies keys such as End and ArrowUp, pressed while messages are loading, after the messages arrive', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     const release = await delayRequests(page, /\/units\?/)
@@ -223,7 +223,7 @@ describe('navigation', () => {
     expect((await head.boundingBox())?.height).toBe(height)
   })
 
-  it('scrolls through thousands of content blocks, and restores the position on return', async () => {
+  it('restores the scroll position in a conversation of thousands of blocks when the user leaves and goes back', async () => {
     await open('long')
     await withText('Question 0').waitFor()
     await scrollTo(1)
@@ -383,7 +383,7 @@ describe('selected content blocks', () => {
     await expect.poll(() => page.getByText('3 selected').count()).toBe(0)
   })
 
-  it('are selected from the margin, as a range with Shift, and saved as a file', async () => {
+  it('are downloaded as a Markdown file when the user Shift-clicks a range and chooses “Save as a file”', async () => {
     await open('bread')
     const box = (words: string) => withText(words).first().getByRole('checkbox')
     await withText('Why does').hover()
@@ -497,7 +497,7 @@ describe('annotating and printing in the reader', () => {
     await page.getByText('Only the visible content').waitFor({ state: 'detached' })
   })
 
-  it('prints all of a long conversation on Ctrl+P, and shows “Conversation not found” once it has been deleted', async () => {
+  it('prints the whole of a long conversation, including messages not yet on screen, when the user presses Ctrl+P', async () => {
     await open('long')
     await page.evaluate(() => {
       const words = ['Question 0', 'let five = 833', 'Question 833']

@@ -35,7 +35,7 @@ afterAll(async () => {
 })
 
 describe('an empty machine', () => {
-  it('recovers nothing from an invalid phrase', async () => {
+  it('creates no store, and “account recover” exits with 1, when the recovery phrase is invalid', async () => {
     const wrong = join(empty.folder, 'wrong')
     await writeFile(wrong, phrase.split(' ').reverse().join(' '))
     const ran = await empty.vivim(['account', 'recover', '--phrase-file', wrong])
@@ -43,7 +43,7 @@ describe('an empty machine', () => {
     expect(await readdir(empty.data).catch(() => [])).not.toContain('store.db')
   })
 
-  it('becomes a new device of the account with the recovery phrase, and has all data after a sync', async () => {
+  it('becomes a new device of the account when given the recovery phrase, and has all data after a sync', async () => {
     const did = (await old.done(['account', 'list', '--json'])).json().items[0].did
     const recovered = await empty.done(['account', 'recover', '--phrase-file', words, '--json'])
     expect(recovered.json()).toMatchObject({ did, anew: true })
@@ -70,7 +70,7 @@ describe('an empty machine', () => {
     expect((await b.json('status.get')).warnings).toEqual([])
   })
 
-  it('can replace the account’s root key after recovery, which revokes the account’s stolen machine', async () => {
+  it('revokes the account’s stolen machine when the user recovers the account and then replaces its root key', async () => {
     await using here = await empty.serve()
     await using there = await old.serve()
     const [a, b] = [await signIn(there.link), await signIn(here.link)]
@@ -130,7 +130,7 @@ describe('an empty machine', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('keeps its conversations and notes when it pairs with a node that has replaced the account’s root key meanwhile', async () => {
+  it('keeps conversations and notes written after account recovery when pairing with a node that has a newer root key', async () => {
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

@@ -5,7 +5,7 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, socialUser } from '../kit/browser/social-browser.ts'
 import { requires } from '../kit/requires.ts'
 
-it('replaces the user’s private words and a marked secret with “[redacted]” placeholders in a share made in the browser', async (test) => {
+it('replaces words from the user’s “Words to remove” list and a ticked secret with placeholders in a new share', async (test) => {
   await requires(test, 'chromium')
   await using cleanup = new AsyncDisposableStack()
   const browser = cleanup.adopt(await launchChromium(), (one) => one.close())

@@ -33,7 +33,7 @@ describe('a machine whose device was revoked', () => {
     { answer: 'Keep changes', changes: 'bring' },
     { answer: 'Discard changes', changes: 'leave' },
   ])(
-    'asks whether to keep its unsynced changes when it pairs again, and sends the choice “$answer” made by keyboard',
+    'asks whether to keep its unsynced changes when pairing again, and submits the user’s answer “$answer”',
     async ({ answer, changes }) => {
       const page = await here.context.newPage()
       const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })

@@ -94,7 +94,7 @@ const sayToPalette = async (page: Page, words: string): Promise<void> => {
 }
 
 describe('the command palette', () => {
-  it('opens a search result by keyboard, and returns focus to the previous element when it is closed', async () => {
+  it('opens a search result on Enter, and returns focus to the previously focused element on Escape', async () => {
     const page = await open('/search')
     await page.getByRole('link', { name: 'People' }).focus()
     await page.keyboard.press('/')
@@ -135,7 +135,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('receives text typed while it was loading, and the page behind it receives none of it', async () => {
+  it('receives text typed while the palette was still loading, so that the text triggers no page shortcut', async () => {
     const page = await here.context.newPage()
     const release = await delayRequests(page, /\/palette-[^/]*\.js$/)
     await page.goto(here.node.origin)
@@ -200,7 +200,7 @@ describe('the command palette', () => {
     await page.close()
   })
 
-  it('runs commands for navigation, settings, themes and full search', async () => {
+  it('switches the theme, opens a settings screen or opens the full search when the matching command is chosen', async () => {
     const page = await open('/')
     const say = (words: string) => sayToPalette(page, words)
     const option = (name: string | RegExp) => page.getByRole('option', { name }).and(page.locator('[data-active-item]'))
@@ -253,7 +253,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('moves focus to the intended result once it loads, when “next result” was pressed past the last loaded one', async () => {
+  it('focuses the intended result after more results load, when the “next result” key was pressed past the loaded results', async () => {
     const page = await open('/search')
     await field(page).fill('beans water')
     await page.getByText('120 results').waitFor()
@@ -268,7 +268,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('opens the newly selected result when Enter is pressed before the focus has moved to it', async () => {
+  it('opens the newly selected result when Enter is pressed before that result has received focus', async () => {
     const page = await open('/search')
     await toEndWithoutFrames(page)
     const address = await results(page).locator('a[tabindex="0"]').getAttribute('href')
@@ -287,7 +287,7 @@ describe('search', () => {
     await page.close()
   })
 
-  it('loads more results when the first ones all come from one conversation', async () => {
+  it('loads more results automatically when the first page of results all comes from one conversation', async () => {
     const page = await open('/search')
     await field(page).fill('ladder')
     await page.getByRole('radio', { name: 'Newest first' }).check()

@@ -38,7 +38,7 @@ const open = async (section: string): Promise<void> => {
 }
 const root = (attribute: string): Promise<string | null> => page.locator('html').getAttribute(attribute)
 
-describe('settings', () => {
+describe('the settings screens', () => {
   it('show the node’s address, the number of conversations, and a warning with a “Show recovery phrase” button', async () => {
     await open('status')
     await page.getByText('One thing needs your attention.').waitFor()
@@ -47,7 +47,7 @@ describe('settings', () => {
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })
 
-  it('scroll without scrolling the surrounding page', async () => {
+  it('never make the whole document taller than the browser window, in any section', async () => {
     for (const section of sectionIds) {
       await open(section)
       const longer = () => page.evaluate(() => document.documentElement.scrollHeight - innerHeight)
@@ -72,7 +72,7 @@ describe('settings', () => {
     await page.getByRole('radio', { name: 'Match system' }).check()
   })
 
-  it('switch language immediately in all tabs, including right-to-left layout', async () => {
+  it('apply a language change immediately in all tabs, with right-to-left layout for Arabic', async () => {
     const other = await context.newPage()
     await other.goto(node.origin)
     await other.locator('h1').first().waitFor()
@@ -86,7 +86,7 @@ describe('settings', () => {
     await expect.poll(() => root('dir')).toBe('ltr')
   })
 
-  it('are reached and changed by keyboard alone', async () => {
+  it('let the user open a section and change the text size with the keyboard alone', async () => {
     await open('status')
     const entry = page.getByRole('navigation', { name: 'Settings sections' }).getByRole('link', { name: 'Appearance' })
     await entry.focus()
@@ -107,7 +107,7 @@ describe('settings', () => {
     await expect.poll(() => button('Create sign-in link').evaluate((one) => one === document.activeElement)).toBe(true)
   })
 
-  it('authorize another browser with the chosen rights, and revoke it', async () => {
+  it('create a read-only sign-in link for a second browser, and sign that browser out on “End session”', async () => {
     await open('sessions')
     await button('Create sign-in link').click()
     const dialog = page.getByRole('dialog')
@@ -134,7 +134,7 @@ describe('settings', () => {
     await other.context().close()
   })
 
-  it('export exactly the chosen content as a ZIP', async () => {
+  it('export a ZIP with only one service’s conversations when that service is chosen in “Custom export”', async () => {
     // Where a browser cannot ask for a place the file is offered as a download.
     const own = await context.newPage()
     await own.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
@@ -156,7 +156,7 @@ describe('settings', () => {
     await own.close()
   })
 
-  it('stream a backup to the chosen location', async () => {
+  it('write a backup to the file chosen in the browser’s save dialog when the user presses “Create a backup”', async () => {
     const own = await context.newPage()
     // The browser's own question cannot be answered by a test; the file that it would open is a real one.
     await own.addInitScript(() =>
@@ -191,14 +191,17 @@ describe('settings', () => {
     await page.setViewportSize({ width: 1280, height: 800 })
   })
 
-  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])('have no axe accessibility violations at %s', async (path) => {
-    await pushRoute(page, path)
-    await page.locator('h1').first().waitFor()
-    await expect.poll(() => page.getByText('Loading …').count()).toBe(0)
-    expect(await axeFindings(page)).toEqual([])
-  })
+  it.each([...sectionIds.map((id) => `/settings/${id}`), '/help'])(
+    'have no axe accessibility violations at the path %s',
+    async (path) => {
+      await pushRoute(page, path)
+      await page.locator('h1').first().waitFor()
+      await expect.poll(() => page.getByText('Loading …').count()).toBe(0)
+      expect(await axeFindings(page)).toEqual([])
+    },
+  )
 
-  it('sign this browser out, and remove its credentials', async () => {
+  it('clear sessionStorage, and require a new sign-in, after the user chooses “Sign out of this browser”', async () => {
     await open('sessions')
     // Where a conversation was left.
     await page.evaluate(() => sessionStorage.setItem('numbers reader', '{"version":1,"entries":[["one",[1,2,3]]]}'))

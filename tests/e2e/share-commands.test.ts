@@ -6,7 +6,7 @@ import { socketOf } from '../kit/nodes/socket-path.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
 
-it('shares with a circle on another node from the command line', async () => {
+it('“vivim share --circle” delivers a snippet to the feed of a circle member on another node', async () => {
   await using cleanup = new AsyncDisposableStack()
   async function user(handle: string) {
     const machine = cleanup.use(await newMachine())

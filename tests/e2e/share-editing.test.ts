@@ -8,7 +8,7 @@ import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { requires } from '../kit/requires.ts'
 import { stranger } from '../kit/social/strangers.ts'
 
-it('makes a link share public without adding the messages that its conversation gained after it was shared', async (test) => {
+it('leaves out messages added to a conversation after sharing when the user changes its link share to public', async (test) => {
   await requires(test, 'chromium')
   await using cleanup = new AsyncDisposableStack()
   const browser = cleanup.adopt(await launchChromium(), (one) => one.close())

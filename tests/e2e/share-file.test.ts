@@ -51,7 +51,7 @@ async function opensBoth({ goto, evaluate }: Tab) {
   await expect.poll(() => evaluate(drawn)).toBe('Tides · VIVIM,128,true,true')
 }
 
-it('opens a share file offline in Chromium, also without JavaScript, and makes no request', async (context) => {
+it('renders a conversation shared as an HTML file offline in Chromium, without making any network request', async (context) => {
   await requires(context, 'chromium')
   await using browser = await launchChromium()
   const page = await browser.newPage({ offline: true, viewport: { width: 390, height: 844 } })
@@ -96,9 +96,12 @@ it('shows a subagent’s steps and an untruncated file path on a phone screen, b
 it.for([
   ['firefox', firefox],
   ['webkit', webkit],
-] as const)('opens a share file in %s', async ([name, start], context) => {
-  if (!soak) leaveOut(context, 'runs in the soak suite')
-  await requires(context, name)
-  await using cleanup = new AsyncDisposableStack()
-  await opensBoth(await start(await mkdtemp(path(name)), cleanup))
-})
+] as const)(
+  'renders a conversation shared as a plain or passphrase-encrypted HTML file in the browser %s',
+  async ([name, start], context) => {
+    if (!soak) leaveOut(context, 'runs in the soak suite')
+    await requires(context, name)
+    await using cleanup = new AsyncDisposableStack()
+    await opensBoth(await start(await mkdtemp(path(name)), cleanup))
+  },
+)

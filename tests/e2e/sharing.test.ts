@@ -33,7 +33,7 @@ async function compose(comment: string, audience: string) {
   return dialog
 }
 
-it('lets one user create a profile and a circle, and another user follow them and accept an invitation to the circle', async () => {
+it('makes a user a member of a newly created circle when that user accepts the owner’s invitation in the browser', async () => {
   await ada.go('Circles')
   await ada.page.getByLabel('Display name').fill('Ada')
   await ada.page.getByLabel('Username').fill('ada')
@@ -99,7 +99,7 @@ it('delivers one selected message, encrypted, to a circle’s members only, and 
   expect(traffic).not.toMatch(/Lisbon|Questions to|Take the tram|Travellers/)
 })
 
-it('holds back a post until the user mentioned in it consents, and removes it from feeds when that user withdraws consent', async () => {
+it('withholds a post until the user it mentions consents, and removes the post from feeds when consent is withdrawn', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = await compose(`Planned with @${cy.address}`, 'Travellers')
@@ -122,7 +122,7 @@ it('holds back a post until the user mentioned in it consents, and removes it fr
   await bo.page.getByText('Planned with').waitFor({ state: 'detached' })
 })
 
-it('shows a link share to a visitor without an account, until it is revoked', async () => {
+it('shows a post shared by link to a visitor without an account, until the author revokes the share', async () => {
   await press(ada.page, 'New post')
   const dialog = await compose('Packing list', 'Anyone with the link')
   await press(dialog, 'Share')
@@ -143,7 +143,7 @@ it('shows a link share to a visitor without an account, until it is revoked', as
   await visitor.getByText('This link has expired').waitFor()
 })
 
-it('restores a draft post with its picture and recipient after Escape and a reload, and delivers it when shared', async () => {
+it('restores a draft post with its picture and recipient after the user closes the dialog and reloads the page', async () => {
   await ada.go('Feed')
   await press(ada.page, 'New post')
   const dialog = ada.page.getByRole('dialog')
@@ -172,7 +172,7 @@ it('restores a draft post with its picture and recipient after Escape and a relo
   await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')
 })
 
-it('restores the feed’s scroll position on going back, and says so when the open post is revoked by its author', async () => {
+it('restores the feed’s scroll position when the user goes back from a post, even if that post was revoked meanwhile', async () => {
   const ids: string[] = []
   for (let n = 0; n < 30; n++)
     ids.push((await cy.call('shares.create', { comment: `Number ${n}.`, policy: { public: true } })).id)
