@@ -109,7 +109,7 @@ describe('import jobs', () => {
     await jobs.close()
   })
 
-  it('store the uploaded file encrypted while they run, and delete it when they finish', async () => {
+  it('keep an uploaded file encrypted on disk while running, and delete the file on completion', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs, over, ends } = make({ gate })
     const { id, state } = await jobs.receive(store.account, 'conversations.json', stream(exportOf('Quinces', 'Medlars')))
@@ -203,7 +203,7 @@ describe('import jobs', () => {
     expect(await titles(store)).toEqual(['A'])
   })
 
-  it('can be cancelled while queued or running', async () => {
+  it('end in the state “cancelled” when cancelled while queued or running', async () => {
     const { gate, inProgress, open } = gates()
     const { jobs } = make({ gate })
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A')))
@@ -241,7 +241,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('resume at the next start after a shutdown', async () => {
+  it('resume and complete at the next app start when a shutdown interrupted them', async () => {
     const { gate, inProgress, open } = gates()
     const before = make({ gate })
     const first = await before.jobs.receive(store.account, 'a', stream(exportOf('A')))
@@ -264,7 +264,7 @@ describe('import jobs', () => {
     expect((await after.jobs.get(store.account, first.id)).record.state).toBe('done')
   })
 
-  it('can be undone, which hides their conversations unless another import also contains them', async () => {
+  it('hide their conversations when undone, except conversations that another import also contains', async () => {
     const { jobs, over } = make()
     const first = await jobs.receive(store.account, 'a', stream(exportOf('A', 'B')))
     await over(first.id)
@@ -311,7 +311,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('that a full disk interrupted can be resumed or undone without a restart once there is room', async () => {
+  it('can be resumed or undone without a restart when a full disk interrupted them and space has been freed', async () => {
     let full = false
     const append = store.writer.append
     store.writer.append = (account, changes, root) =>
@@ -340,7 +340,7 @@ describe('import jobs', () => {
     expect(stagedFiles()).toEqual([])
   })
 
-  it('that failed are not resumed at the next start, even if a full disk prevented saving the failure', async () => {
+  it('are not resumed at the next app start after failing, even if a full disk prevented saving the failure', async () => {
     const { jobs, over } = make()
     const write = store.writer.write
     const append = store.writer.append
@@ -368,7 +368,7 @@ describe('import jobs', () => {
     return createDispatch(imports, handlers, { checkOutputs: true })
   }
 
-  it('discard all files of a folder upload when one file has an unsafe name or its upload is aborted', async () => {
+  it('discard all files of a folder upload when one file has an unsafe name or the upload is aborted', async () => {
     const { jobs, over } = make()
     const dispatch = dispatchOf(jobs)
     const caller = { kind: 'local' as const, account: store.account.did }
@@ -426,7 +426,7 @@ describe('import jobs', () => {
     })
   })
 
-  it('keep their uploaded file and finish when a cleanup deletes stray temporary files during the import', async () => {
+  it('still complete when a cleanup of stray temporary files runs during the import', async () => {
     mkdirSync(join(folder, 'staging'))
     writeFileSync(join(folder, 'staging', 'stray'), 'x')
     const { gate, inProgress, open } = gates()

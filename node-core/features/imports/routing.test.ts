@@ -211,7 +211,7 @@ const samples: [source: string, name: string, content: unknown][] = [
 ]
 
 it.each(samples)(
-  'imports a %s conversation from the file %s, and counts it as unchanged on a second import',
+  'imports a conversation in the format %s from the file %s, and counts it as unchanged on a second import',
   async (source, name, content) => {
     expect(await imported({ [name]: content }, { [name]: content })).toMatchObject({
       shown: [exchange(source)],
@@ -239,14 +239,14 @@ it('imports a complete JSONL record that follows a truncated one on the same lin
   })
 })
 
-it('does not let the change log of a VS Code session cause prototype pollution', async () => {
+it('lists a VS Code chat file as unreadable, without prototype pollution, when it assigns to a “constructor” path', async () => {
   const { report } = await imported({
     'a.jsonl': jsonl({ kind: 0, v: { requests: [] } }, { kind: 1, k: ['requests', 'constructor', 'polluted'], v: 1 }),
   })
   expect([report?.conversations.unreadableTotal, 'polluted' in Array]).toEqual([1, false])
 })
 
-it('reads 01/02/2026 as day-first if the file also has 13/02/2026, and as month-first with a warning if no date decides it', async () => {
+it('reads 01/02/2026 in a CSV as day-first if the file also has 13/02/2026, otherwise as month-first with a warning', async () => {
   const csv = (date: string) => ({ 'a.csv': `Timestamp,ClientApp,Prompt\n${date},App,Later\n01/02/2026,App,First` })
   expect(await imported(csv('13/02/2026'))).toMatchObject({ created: Date.UTC(2026, 1, 1), report: { warnings: [] } })
   expect(await imported(csv('03/02/2026'))).toMatchObject({
@@ -277,14 +277,14 @@ it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
   },
 )
 
-it('treats “Q:” and “A:” as speaker labels, except in a transcript that already uses other labels', async () => {
+it('treats “Q:” and “A:” as speaker labels when importing a transcript, unless the transcript uses other labels', async () => {
   for (const text of ['**Q:** Why\n\n**A:** Because', 'Q: Why\nA: Because', '## Q\nWhy\n## A\nBecause'])
     expect((await imported({ 'chat.md': text })).shown).toEqual([exchange('transcript')])
   const { shown } = await imported({ 'quiz.md': 'Question: Quiz\nAnswer: Pick one\nQ: Colour?\nA: Red' })
   expect(shown).toEqual(['transcript Quiz user:Quiz assistant:Pick one\nQ: Colour?\nA: Red'])
 })
 
-it('imports two chats that start with the same message as two conversations, and adds later messages to the right one', async () => {
+it('imports two chats as separate conversations when they start with the same messages and then differ', async () => {
   const chat = (...texts: string[]) => ({
     messages: texts.map((content, at) => ({ role: at % 2 ? 'assistant' : 'user', content })),
   })

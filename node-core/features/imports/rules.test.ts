@@ -24,18 +24,18 @@ describe('a conversation’s active branch', () => {
     message('c', 'a', { time: 3 }),
     message('d', 'c', { time: 4 }),
   ]
-  it('runs from the root to the provider’s current message', () => {
+  it('runs from the root to the message that the export marks as current', () => {
     expect(ids(activePath(conversation(fork, 'd')))).toBe('a c d')
     expect(ids(activePath(conversation(fork, 'c')))).toBe('a c')
   })
-  it('ends at the newest leaf when the current message is unspecified or missing', () => {
+  it('ends at the newest leaf message when the export marks no existing message as current', () => {
     expect(ids(activePath(conversation(fork)))).toBe('a b')
     expect(ids(activePath(conversation(fork, 'gone')))).toBe('a b')
   })
-  it('ends at the last listed leaf when no leaf is newer than the others', () => {
+  it('ends at the last listed leaf message when no message has a timestamp', () => {
     expect(ids(activePath(conversation([message('a', null), message('b', 'a'), message('c', 'a')])))).toBe('a c')
   })
-  it('ends at a leaf with a timestamp rather than at an undated leaf whose parent is older', () => {
+  it('ends at a leaf message with a timestamp rather than at an undated leaf whose parent is older', () => {
     const messages = [
       message('a', null, { time: 1 }),
       message('b', 'a', { time: 9 }),

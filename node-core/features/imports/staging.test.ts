@@ -8,7 +8,7 @@ const folder = fileFolder()
 const spoolOf = (name: string, seal: StagingSeal['seal']) =>
   createStaging(folder, { seal, open: async () => ({ size: 0 }) as never }, () => name).spool.create()
 
-it('writes upload chunks to the staging file in order, even if the caller reuses its buffer', async () => {
+it('writes an upload’s chunks to a temporary file in order, even if the caller reuses its buffer', async () => {
   const spool = await spoolOf('whole', (_name, bytes) => bytes)
   const buffer = new Uint8Array(2)
   for (const value of [1, 2, 3]) await spool.write(buffer.fill(value))
@@ -16,7 +16,7 @@ it('writes upload chunks to the staging file in order, even if the caller reuses
   expect([...readFileSync(join(folder, 'whole'))]).toEqual([1, 1, 2, 2, 3, 3])
 })
 
-it('rejects a write with the original error when the staging file cannot be written', async () => {
+it('rejects a write with the underlying disk error when an upload’s temporary file cannot be written', async () => {
   const spool = await spoolOf('failed', async function* (_name, bytes) {
     for await (const piece of bytes) {
       yield piece

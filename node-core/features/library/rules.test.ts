@@ -89,7 +89,7 @@ describe('merging imported versions of a conversation', () => {
     )
   })
 
-  it('takes each field from the newest version that has it, and keeps the messages of every version', () => {
+  it('takes each field from the newest version that has the field, and includes the messages of every version', () => {
     fc.assert(
       fc.property(contributions, (all) => {
         const newest = all.reduce((best, one) => (one.stamp.updated >= best.stamp.updated ? one : best))
@@ -179,7 +179,7 @@ describe('merging the user’s edits of a conversation', () => {
     for (const { edits: some, time, device } of all) mergeEdit(state, some, time, device)
     return state.edits
   }
-  it('keeps the latest value of each field, regardless of order and repetition', () => {
+  it('gives each field its most recently edited value, even when edits arrive out of order or twice', () => {
     fc.assert(
       fc.property(
         edits.chain((all) => fc.tuple(fc.constant(all), shuffled([...all, ...all]))),
@@ -195,7 +195,7 @@ describe('merging the user’s edits of a conversation', () => {
     )
   })
 
-  it('shows the user’s value over the imported one, and restores the imported one on reset', () => {
+  it('shows the user’s title and archived flag instead of the imported values, until the user resets them', () => {
     const state = fold([
       { n: 0, stamp: { updated: 9, time: [1, 0], device: 'a', import: '' }, fields: { title: 'theirs' }, blobs: {}, entries: [] },
     ])

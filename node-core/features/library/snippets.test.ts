@@ -17,8 +17,8 @@ const textOf = async (conversation: string) => {
   return items.map(({ role, parts }) => ({ role, parts }))
 }
 
-describe('a captured text snippet', () => {
-  it('is a one-message conversation that can be searched, tagged, listed and deleted', async () => {
+describe('a text snippet that the user saves to the library', () => {
+  it('is stored as a one-message conversation that can be searched, tagged, listed and deleted', async () => {
     const text = 'The shuttle needs **new bobbins** before Friday.\n'
     const kept = await store.call('library.capture', { text, title: 'Errands', tags: ['loom', 'shopping'] })
     expect(kept).toMatchObject({

@@ -40,7 +40,7 @@ describe('the test vectors in ids.json', () => {
     expect(initialNoteUpdates(id, text).map((one) => Buffer.from(one).toString('hex'))).toEqual([update])
   })
 
-  it('are specific to one account: another account gets a different id for the same conversation', () => {
+  it('use account-specific ids, so a second account gets a different id for the same conversation', () => {
     const other = 'did:key:z6MkjdtgAQB5ZEd1a5AvDc2pM45mKm5G9mFD8EnXc1TJRDt3' as Did
     expect(toBase32(conversationIdFor(other, 'chatgpt', 'a'))).not.toBe(toBase32(conversationIdFor(owner, 'chatgpt', 'a')))
   })

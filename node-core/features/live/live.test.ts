@@ -5,7 +5,7 @@ import type { Capability } from '../../contract/method.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
 import { createLive } from './live.ts'
 
-it('refuses to add a subscription to an event stream when the caller is another account or lacks the stream opener’s rights', async () => {
+it('refuses to add a subscription to an event stream when the caller’s account or permissions differ from its opener’s', async () => {
   const stop = new AbortController()
   const callOf = (account: string, ...capabilities: Capability[]) =>
     ({ caller: 'session', account: account as Did, capabilities, signal: stop.signal }) as const

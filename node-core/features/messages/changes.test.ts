@@ -9,7 +9,7 @@ const target: StoredMessage = { id: 'm', chat: 'c', from: ada, key: '', time: 1,
 const edit = (time: number, text: string): StoredMessage => ({ ...target, time, text, change: { kind: 'edit', target: 'm' } })
 const deletion: StoredMessage = { ...target, time: 3, change: { kind: 'delete', target: 'm' } }
 
-it('ignores a message edit or deletion that comes from another member or another chat', () => {
+it('ignores an edit or deletion of a chat message when it comes from someone other than the author, or from another chat', () => {
   for (const change of [edit(2, 'Second'), deletion])
     for (const other of [{ from: bo }, { chat: 'other' }]) expect(applyChange(target, { ...change, ...other })).toBe(target)
 })

@@ -5,7 +5,7 @@ import { type ConversationId, type NoteId, toBase32, unitIdOf } from '../../cont
 import { conversationIdFor } from '../library/ids.ts'
 import { syncOnce, unknownPeer } from '../sync/outbound.ts'
 
-it('lists the tags of a conversation or message, and also those of its messages and blocks when “within” is set', async () => {
+it('includes the tags of nested messages and blocks when tags are listed for a conversation or message with “within” set', async () => {
   const store = await testStore()
   await store.import([
     {
@@ -51,7 +51,7 @@ describe('a note with a client-chosen id', () => {
       await expect(store.call('notes.create', { id: bad as NoteId, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('merges into one text when it is created on two nodes', async () => {
+  it('becomes a single note without duplicated text when two nodes each create it and then sync', async () => {
     const first = await testStore({ seed: 'one' })
     const second = await testStore({ replicaOf: first, seed: 'two' })
     for (const store of [first, second]) await store.call('notes.create', { id, text: 'Ask the baker' })
@@ -87,7 +87,7 @@ describe('notes created concurrently', () => {
     expect(found.items.map(({ snippet }) => snippet.text)).toEqual(['douglas 🌲'])
   })
 
-  it('are accepted or rejected individually: one over the storage quota is rejected, and the other two are accepted', async () => {
+  it('are still accepted when one note in the same batch is rejected for exceeding the storage quota', async () => {
     await using store = await testStore()
     await store.writer.write([{ sql: 'UPDATE account SET quota = ?', parameters: [10_000] }])
     const large = Buffer.from(store.random(30_000)).toString('base64')

@@ -62,7 +62,7 @@ describe('a subscription to a note’s live edits', () => {
     expect((await store.call('notes.get', { note })).text).toMatch(/more /)
   })
 
-  it('ends on a leave message or a disconnect, and the other editors are told', async () => {
+  it('ends when the subscriber leaves or disconnects, and remaining editors receive a “left” event', async () => {
     const { note, connect, settled } = await opened()
     const [one, two, three] = [connect(), connect(), connect()]
     for (const each of [one, two, three]) await each.say({ do: 'follow', note })
@@ -76,7 +76,7 @@ describe('a subscription to a note’s live edits', () => {
     expect(two.sent.at(-1)?.payload).toMatchObject({ event: 'opened', data: { others: [{ name: 'a browser' }] } })
   })
 
-  it('is required before a session can send a change, and does not let a read-only session send one', async () => {
+  it('rejects a change from a client that has not subscribed or has read-only access', async () => {
     const { note, connect } = await opened()
     const [reader, writer] = [connect(['read']), connect()]
     await reader.say({ do: 'follow', note })

@@ -32,7 +32,7 @@ async function opened(given: Partial<Parameters<typeof createLiveNotes>[0]> = {}
 const written = async (store: TestStore) => (await store.events()).filter((type) => type === 'library.note-written').length
 
 describe('a note that is open on several devices', () => {
-  it('updates all devices immediately, and writes one log event per editor after a pause in typing', async () => {
+  it('shows an edit on every device immediately, and saves one log event per editor after a pause in typing', async () => {
     const { store, live, time, note } = await opened()
     const [one, two] = [await notePage(store, live, note.id, 1), await notePage(store, live, note.id, 2)]
     for (const letter of 'hello ') one.shared.insert(one.shared.length - 5, letter)
@@ -50,7 +50,7 @@ describe('a note that is open on several devices', () => {
     expect(one.received.at(-1)).toEqual({ event: 'saved', data: { count: 7 } })
   })
 
-  it('is saved to the log during continuous typing', async () => {
+  it('is saved periodically when a user types without pausing', async () => {
     const { store, live, time, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     for (let n = 0; n < 25; n++) {
@@ -75,7 +75,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('mine begin theirs')
   })
 
-  it('closes for everyone when it is deleted, and cannot be opened again', async () => {
+  it('sends open editors a “deleted” event when the note is deleted, and cannot be opened again', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'late ')
@@ -88,7 +88,7 @@ describe('a note that is open on several devices', () => {
     await expect(notePage(store, live, note.id, 2)).rejects.toMatchObject({ code: 'not-found' })
   })
 
-  it('stays open during a library rebuild, but cannot be newly opened until the rebuild ends', async () => {
+  it('stays editable while the database is rebuilt from the event log, although other notes cannot be opened meanwhile', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const other = await store.call('notes.create', { text: 'closed' })
@@ -110,7 +110,7 @@ describe('a note that is open on several devices', () => {
     await notePage(store, live, other.id, 2)
   })
 
-  it('is saved with its full text when its stored copy was removed while it was being edited', async () => {
+  it('is saved with its full text when its database row was removed during editing', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     one.shared.insert(0, 'my ')
@@ -123,7 +123,7 @@ describe('a note that is open on several devices', () => {
     expect((await store.call('notes.get', { note: note.id })).text).toBe('all my begin')
   })
 
-  it('sends a new editor the others’ cursor positions, and a “left” event when one disconnects', async () => {
+  it('sends a joining editor the other editors’ cursor positions, and a “left” event when an editor disconnects', async () => {
     const { store, live, note } = await opened()
     const one = await notePage(store, live, note.id, 1)
     const caret = { anchor: 'AAA', head: 'AAB' }

@@ -153,7 +153,7 @@ describe('a note that is open at two nodes', () => {
     expect(nodes.flatMap(({ errors }) => errors)).toEqual([])
   })
 
-  it('shows cursors from the other node, and removes them when their editor leaves', async () => {
+  it('shows on each node the cursor of the remote editor, and removes the cursor when that editor disconnects', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -168,7 +168,7 @@ describe('a note that is open at two nodes', () => {
     await expect.poll(() => seenBy(there)).toEqual([])
   })
 
-  it('is subscribed to again, after a longer delay each time, when the other node refuses the subscription', async () => {
+  it('retries its subscription to remote edits with a growing delay when the remote node refuses the subscription', async () => {
     const { note, nodes } = await openNodes(1)
     const [one] = nodes as [Node]
     const output: { do: string; id: number | undefined }[] = []
@@ -197,7 +197,7 @@ describe('a note that is open at two nodes', () => {
     expect(follows()).toEqual([1, 2, 3])
   })
 
-  it('stops exchanging edits with the other node as soon as that node’s session is ended', async () => {
+  it('stops syncing live edits when one node revokes the second node’s login session', async () => {
     const { note, nodes } = await openNodes(2)
     const [one, two] = nodes as [Node, Node]
     await two.follow(one)
@@ -214,7 +214,7 @@ describe('a note that is open at two nodes', () => {
   })
 })
 
-it('relays a note’s edits through an intermediate node without looping', async () => {
+it('relays a note’s live edits between two nodes through a third, and does not loop when all three are interconnected', async () => {
   const { note, nodes } = await openNodes(3)
   const [one, two, three] = nodes as [Node, Node, Node]
   await two.follow(one)

@@ -48,7 +48,7 @@ describe('the user’s edit of a block of an imported message', () => {
     await expect(store.call('units.edit', { unit: tool, text: 'x' })).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('merges into one text when two devices start it independently', async () => {
+  it('contains both devices’ changes after a sync when two devices edit the same block independently', async () => {
     const first = await testStore({ seed: 'one' })
     await first.import([talk('Use less yeast.')])
     const second = await testStore({ replicaOf: first, seed: 'two' })
@@ -89,7 +89,7 @@ describe('importing an export with an edited message block', () => {
 })
 
 describe('rebasing the user’s edit onto a changed original text', () => {
-  it('applies both the user’s change and the original’s change, and only the user’s when both change the same word', () => {
+  it('combines the user’s change with the original’s change, and prefers the user’s when both change the same word', () => {
     expect(rebaseEdits('one two three', 'one 2 three', 'one two three four')).toBe('one 2 three four')
     expect(rebaseEdits('one two three', 'one two 3', 'zero one two three')).toBe('zero one two 3')
     expect(rebaseEdits('one two three', 'one 2 three', 'one TWO three')).toBe('one 2 three')

@@ -14,7 +14,7 @@ async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
 }
 const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
 
-it('two hash trees reconciled from epoch N hold the same items for epochs N and later, and earlier items are unchanged', async () => {
+it('two hash trees hold the same items for time period N and later after syncing from N, and earlier items are unchanged', async () => {
   const random = seededRandom(testSeed)
   const below = (limit: number): number => (random(1)[0] ?? 0) % limit
   for (let run = 0; run < sized(50, 10_000); run++) {
@@ -35,14 +35,14 @@ it('two hash trees reconciled from epoch N hold the same items for epochs N and 
   }
 })
 
-it('does not restore a deleted item when an undeleted copy with the same or an older version number is added', () => {
+it('a hash tree does not restore a deleted item when an undeleted copy with the same or an older version is added', () => {
   const tree = createTree()
   tree.put({ id: 'post', epoch: 0, version: 2, removed: true })
   for (const version of [1, 2]) tree.put({ id: 'post', epoch: 0, version, removed: false })
   expect(tree.get('post')?.removed).toBe(true)
 })
 
-it('transfers fewer than 120 items to reconcile two sets of 20,000 that differ in ten', async () => {
+it('syncing two hash trees of 20,000 items transfers fewer than 120 items when the trees differ in ten', async () => {
   const [a, b] = [createTree(), createTree()]
   for (let n = 0; n < 20_000; n++)
     for (const tree of n < 10 ? [b] : [a, b]) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
@@ -50,7 +50,7 @@ it('transfers fewer than 120 items to reconcile two sets of 20,000 that differ i
   expect(a.branch('', 0)).toEqual(b.branch('', 0))
 })
 
-it('throws an invalid-summary error when a peer sends a truncated hash, too few hashes, or an empty reply', async () => {
+it('comparing hash trees throws summary-invalid when a peer sends a truncated hash, too few hashes or an empty reply', async () => {
   const tree = createTree()
   for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
   const invalid = expect.objectContaining({ code: 'summary-invalid' })

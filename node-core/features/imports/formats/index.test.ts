@@ -14,7 +14,7 @@ describe('detectFormat', () => {
     'gemini',
     'gemini-html',
     'deepseek',
-  ])('identifies the provider of a generated %s export', async (name) => {
+  ])('identifies the AI service that an export came from, for a generated export in the format %s', async (name) => {
     const { source, truth } = await makeExport(name, { seed: 4, conversations: 3 })
     expect((await detectFormat(source)).source).toBe(truth.format)
   })
@@ -23,10 +23,10 @@ describe('detectFormat', () => {
     [{ 'a.txt': 'hello' }],
     [{ 'a.bin': new Uint8Array([0, 1, 2]) }],
     [{ 'holiday.json': [{ title: 'x', chat: 'y', text: '"mapping":{' }] }],
-  ])('rejects the unrelated files %j with import-unknown-format', async (files) => {
+  ])('throws import-unknown-format for files that are not a chat export, given as %j', async (files) => {
     await expect(detectFormat(sourceOf(files))).rejects.toMatchObject({ code: 'import-unknown-format' })
   })
-  it('rejects a source without files with import-empty', async () => {
+  it('throws import-empty when given no files', async () => {
     await expect(detectFormat(sourceOf({}))).rejects.toBeInstanceOf(VivimError)
     await expect(detectFormat(sourceOf({}))).rejects.toMatchObject({ code: 'import-empty' })
   })

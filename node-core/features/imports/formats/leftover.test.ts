@@ -21,27 +21,30 @@ import { openwebui } from './openwebui/openwebui.ts'
 
 const message = (): Message => ({ id: 'm', parent: null, role: 'user', parts: [{ type: 'text', text: 'Hello there' }] })
 
-describe('keeping unrecognized export fields', () => {
-  it('stores each field that was not imported in the message’s extra data, under its JSON path such as “content.0”', () => {
+describe('collecting the unrecognized fields of an exported message', () => {
+  it('stores each field in the imported message’s metadata under its JSON path, such as “content.0”', () => {
     const kept = message()
     const raw = { id: 'x', content: [{ type: 'text', text: 'Hello there', language: 'go' }, 'lost'], note: 'aside' }
     keepLeftover(kept, raw, new Set(['id']))
     expect(kept.extra).toEqual({ raw: { '': { note: 'aside' }, content: { '1': 'lost' }, 'content.0': { language: 'go' } } })
   })
-  it('adds no extra data to a message whose fields were all imported', () => {
+  it('adds no metadata to the imported message when every field is recognized', () => {
     const whole = message()
     keepLeftover(whole, { text: 'Hello there' }, new Set())
     expect(whole).toEqual(message())
   })
 })
 
-it.each(Object.keys(exportFormats))('finds no unrecognized message fields in a generated %s export', async (name) => {
-  const { source } = await makeExport(name, { seed: 1 })
-  const read = await readAll(await detectFormat(source), source)
-  const kept = read.conversations.flatMap(({ messages }) => messages.flatMap(({ extra }) => extra?.['raw'] ?? []))
-  expect(read.conversations.length).toBeGreaterThan(0)
-  expect(kept).toEqual([])
-})
+it.each(Object.keys(exportFormats))(
+  'recognizes every message field when importing a generated export in the format %s',
+  async (name) => {
+    const { source } = await makeExport(name, { seed: 1 })
+    const read = await readAll(await detectFormat(source), source)
+    const kept = read.conversations.flatMap(({ messages }) => messages.flatMap(({ extra }) => extra?.['raw'] ?? []))
+    expect(read.conversations.length).toBeGreaterThan(0)
+    expect(kept).toEqual([])
+  },
+)
 
 describe('export fields named “__proto__” or “constructor”', () => {
   it('do not pollute prototypes', () => {
@@ -64,7 +67,7 @@ const first = async (format: Format, file: unknown): Promise<Message> => {
 const gpt = (raw: unknown) => first(chatgpt, [{ id: 'c', mapping: { m: { id: 'm', parent: null, children: [], message: raw } } }])
 const user = { role: 'user' }
 
-describe('preserving unusual export data', () => {
+describe('importing an export with unusual fields', () => {
   it.each([
     ['content', { author: user, content: 'Hi you' }, 'Hi you'],
     ['parts', { author: user, content: { content_type: 'text', parts: 'Hi you' } }, 'Hi you'],
@@ -73,10 +76,13 @@ describe('preserving unusual export data', () => {
     ['message', 'Hi you', 'Hi you'],
     ['author', { author: 'me', content: { content_type: 'text', parts: [] } }, 'me'],
     ['metadata', { author: user, metadata: 'facts', content: { content_type: 'text', parts: [] } }, 'facts'],
-  ])('chatgpt: keeps a “%s” value of an unexpected type as an unknown part', async (kind, raw, value) => {
-    expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
-  })
-  it('chatgpt: stores the “developer” role, a tool call’s programming language and textless citations as extra data', async () => {
+  ])(
+    'stores the ChatGPT field “%s” as a message part of type “unknown” when its value has an unexpected type',
+    async (kind, raw, value) => {
+      expect((await gpt(raw)).parts).toEqual([{ type: 'unknown', kind, raw: value }])
+    },
+  )
+  it('stores ChatGPT values that have no matching message field, such as the “developer” role, in message metadata', async () => {
     const content = { content_type: 'code', language: 'json', text: 'go' }
     const found = await gpt({ author: { role: 'developer' }, recipient: 'web', content, metadata: { citations: [{ n: 7 }] } })
     expect(found.extra).toMatchObject({
@@ -85,7 +91,7 @@ describe('preserving unusual export data', () => {
       raw: { content: { language: 'json' } },
     })
   })
-  it('claude: keeps the plain text field when no block has text, as well as unusual citations and artifact ids', async () => {
+  it('uses a Claude message’s “text” field as the message text when none of its content blocks has text', async () => {
     const read = (text: string, content: unknown[]) =>
       first(claude, [{ uuid: 'c', name: 'T', chat_messages: [{ uuid: 'm', sender: 'human', text, content }] }])
     const call = { type: 'tool_use', id: 'tool-9', name: 'artifacts', input: { id: 'a', content: 'x' } }
@@ -97,7 +103,7 @@ describe('preserving unusual export data', () => {
     const odd = await read('T', [{ type: 'text', text: 'T', citations: { url: 'u' } }])
     expect(odd.extra).toEqual({ raw: { 'content.0.citations': { url: 'u' } } })
   })
-  it('librechat: keeps annotations, file ids and a “text” field that differs from “content” as extra data', async () => {
+  it('stores unused LibreChat fields, such as annotations and file ids, in the imported message’s metadata', async () => {
     const content = [{ type: 'text', text: { value: 'One', annotations: [{ cites: 'page 3' }] }, tool_call_ids: ['t1'] }]
     const files = [{ file_id: 'f9', filepath: '/a.png', filename: 'a.png', source: 'local', context: 'agents' }]
     const raw = { messageId: 'm', parentMessageId: null, isCreatedByUser: true, text: 'Another', content, files }
@@ -111,7 +117,7 @@ describe('preserving unusual export data', () => {
       },
     })
   })
-  it('open webui: keeps annotations, citations and a “content” field that differs from “output” as extra data', async () => {
+  it('stores unused Open WebUI fields, such as annotations and an output’s status, in the imported message’s metadata', async () => {
     const output = [
       { type: 'message', status: 'cut', content: [{ type: 'output_text', text: 'One', annotations: [{ url: 'u1' }] }] },
     ]
@@ -126,7 +132,7 @@ describe('preserving unusual export data', () => {
       },
     })
   })
-  it('deepseek: keeps file status, search results and a “content” field that differs from “fragments” as extra data', async () => {
+  it('stores unused DeepSeek fields, such as a file’s status, in the imported message’s metadata', async () => {
     const fragments = [{ type: 'RESPONSE', content: 'One', results: [{ url: 'u1' }] }]
     const raw = { fragments, content: 'Another', files: [{ id: 'f', file_name: 'a', status: 'OK', token_usage: 5 }] }
     const chat = {
@@ -139,7 +145,7 @@ describe('preserving unusual export data', () => {
       raw: { '': { content: 'Another' }, 'fragments.0.results.0': { url: 'u1' } },
     })
   })
-  it('chatgpt: keeps flags nested in reasoning and image metadata, and a timestamp’s microseconds, as extra data', async () => {
+  it('stores unused ChatGPT values, such as nested flags and a timestamp’s microseconds, in message metadata', async () => {
     const found = await gpt({
       author: user,
       create_time: 1700000000.123456,
@@ -151,7 +157,7 @@ describe('preserving unusual export data', () => {
     const seen = await gpt({ author: user, content: { content_type: 'multimodal_text', parts: [asset] } })
     expect(JSON.stringify(seen.extra)).toContain('"edited":true')
   })
-  it('grok: keeps unknown attachment fields and a timestamp’s microseconds as extra data', async () => {
+  it('stores Grok’s unrecognized attachment fields and a timestamp’s microseconds in the imported message’s metadata', async () => {
     const response = {
       _id: 'm',
       sender: 'human',
@@ -165,7 +171,7 @@ describe('preserving unusual export data', () => {
       micros: { time: 901 },
     })
   })
-  it('le chat, jan and lm studio: keeps unknown fields of a message’s content blocks as extra data', async () => {
+  it('stores unrecognized fields of Le Chat, Jan and LM Studio content blocks in the imported message’s metadata', async () => {
     const chunk = { type: 'text', text: 'Hi you', tone: 'warm', starred: true }
     const chat = [{ id: 'm', chatId: 'c', role: 'user', content: 'Hi you', contentChunks: [chunk] }]
     expect((await first(lechat, chat)).extra).toEqual({ raw: { 'contentChunks.0': { tone: 'warm', starred: true } } })
@@ -184,7 +190,7 @@ describe('preserving unusual export data', () => {
     const studio = { name: 'T', createdAt: 1, tokenCount: 1, messages: [{ versions: [version], currentlySelected: 0 }] }
     expect((await first(lmstudio, studio)).extra).toEqual({ raw: { 'content.0': { pinned: true } } })
   })
-  it('claude code and codex: keeps unknown fields of content blocks, and the number of progress lines, as extra data', async () => {
+  it('stores unrecognized fields of Claude Code and Codex content blocks in the imported message’s metadata', async () => {
     const base = { sessionId: 's', uuid: 'u', timestamp: '2026-01-02T03:04:05.000Z' }
     const session = [
       {
@@ -222,7 +228,7 @@ describe('preserving unusual export data', () => {
     const rollout = (await readAll(codex, sourceOf({ 'rollout-x.jsonl': lines(payloads) }))).conversations[0]
     expect(rollout?.messages[0]?.extra).toEqual({ raw: { 'line 2.content.0': { locale: 'en', trusted: false } } })
   })
-  it('gemini and copilot: stores fields such as an activity’s “Bard” header or a “Rating” CSV column as extra data', async () => {
+  it('stores unrecognized Gemini and Copilot fields, such as a “Rating” CSV column, in the imported message’s metadata', async () => {
     const record = {
       header: 'Bard',
       title: 'Asked Hi you',
@@ -240,7 +246,7 @@ describe('preserving unusual export data', () => {
     const rows = await readAll(copilot, sourceOf({ 'copilot.csv': csv }))
     expect(rows.conversations[0]?.messages[0]?.extra).toEqual({ 'Rating': '5', 'column 6': 'more' })
   })
-  it('keeps an Open WebUI chat’s second title, and senders in Claude design chats and ChatGPT group chats, as extra data', async () => {
+  it('stores unused Open WebUI, Claude and ChatGPT fields, such as a second title or a sender’s name, as metadata', async () => {
     const chat = { title: 'Old', history: { messages: { m: { role: 'user', content: 'Hi you' } }, currentId: 'm' } }
     const web = await readAll(openwebui, sourceOf({ 'c.json': [{ id: 'c', title: 'New', chat }] }))
     expect(web.conversations[0]).toMatchObject({ title: 'New', extra: { chat: { title: 'Old' } } })

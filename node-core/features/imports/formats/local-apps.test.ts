@@ -149,7 +149,7 @@ describe('importing Jan threads', () => {
     metadata: { is_favorite: true, project: { id: 'p', name: 'Garden' } },
   }
 
-  it('reads a thread’s title, model and project, and its messages with reasoning, tool calls and images', async () => {
+  it('converts a thread to a conversation with the same title, model, project and messages', async () => {
     const {
       conversations: [conversation],
       attached,

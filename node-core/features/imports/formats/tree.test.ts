@@ -23,7 +23,7 @@ describe('ordering a message tree', () => {
   it('puts each parent before its children, and siblings in the order of their parent’s list of children', () => {
     expect(shown([node('d', 'b'), node('c', 'a'), node('b', 'a'), node('a', null, ['b', 'c'])])).toBe('>a a>b b>d a>c')
   })
-  it('attaches the children of a node without a message to its parent', () => {
+  it('attaches a node’s children to their grandparent when the node has no message', () => {
     const nodes = [node('r', null, ['a'], true), node('a', 'r'), node('e', 'a', [], true), node('b', 'e')]
     expect(shown(nodes)).toBe('>a a>b')
     expect(orderTree(nodes, 'e')).toMatchObject({ current: 'a' })
@@ -32,7 +32,7 @@ describe('ordering a message tree', () => {
   it('treats a node whose parent is missing as a root', () => {
     expect(shown([node('a', 'gone'), node('b', 'a')])).toBe('>a a>b')
   })
-  it('takes a message’s parent from another message’s list of children when it names no parent itself', () => {
+  it('makes message A the parent of message B when B names no parent and A lists B as a child', () => {
     expect(shown([node('a', null, ['b']), node('b', null)])).toBe('>a a>b')
     expect(shown([node('a', null), node('b', 'a', ['a'])])).toBe('>a a>b')
   })
@@ -40,7 +40,7 @@ describe('ordering a message tree', () => {
     expect(shown([node('a', null), node('b', 'c'), node('c', 'b')])).toMatch(/cycle \(at b\)/)
     expect(shown([node('a', 'a')])).toMatch(/cycle/)
   })
-  it('keeps every message exactly once and after its parent, for any set of trees in any order', () => {
+  it('returns every message exactly once and after its parent, for random trees in random order', () => {
     const seed = 20261104
     fc.assert(
       fc.property(fc.array(fc.nat(), { maxLength: 40 }), fc.infiniteStream(fc.nat()), (parents, shuffle) => {
@@ -66,7 +66,7 @@ describe('ordering a message tree', () => {
       { seed, numRuns: 200 },
     )
   })
-  it('handles a chain of 200,000 messages without exhausting the stack', () => {
+  it('returns all messages of a chain 200,000 deep without a stack overflow', () => {
     const nodes = Array.from({ length: 200_000 }, (_, index) =>
       node(String(index), index === 0 ? null : String(index - 1)),
     ).reverse()

@@ -34,7 +34,7 @@ const reported = ({ id, role, time, parts }: { id: string; role: string; time?: 
 })
 
 describe.each(cases)('the %s importer', (name, format) => {
-  it('reads a conversation’s existing messages unchanged from a later export that appends new ones', async () => {
+  it('returns a conversation’s earlier messages unchanged when a later export has appended new messages', async () => {
     let grown = 0
     for (const seed of [1, 2, 3]) {
       const earlier = await readCounted(name, format, { seed })
@@ -85,11 +85,14 @@ describe('detectFormat', () => {
       .filter(({ name }) => ['chatgpt', 'claude', 'deepseek', 'gemini'].includes(name))
       .map((format): [string, Format] => [format.name, format]),
   ]
-  it.each(all)('detects %s, and no other format matches it', async (name, format) => {
-    const { source } = await makeExport(name, { seed: 4, conversations: 6 })
-    expect(await detectFormat(source)).toBe(format)
-    for (const other of formats) if (other !== format) expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
-  })
+  it.each(all)(
+    'detects the format %s for an export in that format, and finds no match for any other format',
+    async (name, format) => {
+      const { source } = await makeExport(name, { seed: 4, conversations: 6 })
+      expect(await detectFormat(source)).toBe(format)
+      for (const other of formats) if (other !== format) expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
+    },
+  )
   it.each(all)('detects the format %s from one file’s content when the file is renamed to “download”', async (name, format) => {
     const { source } = await makeExport(name, { seed: 5, conversations: 2 })
     const file = source.files.find(({ path }) => !/user\.json|feedback|browser/.test(path)) ?? source.files[0]

@@ -22,7 +22,7 @@ const cases: [string, Format][] = [
 
 describe.each(cases)('the %s importer', (name, format) => {
   it.each(sampled([1, 2, 3], 1))(
-    'reads as many messages and images as were generated, from both an export and a later one (seed %i)',
+    'returns as many messages and images as a generated test export and its later revision contain (seed %i)',
     async (seed) => {
       const exports = [await makeExport(name, { seed }), await makeExport(name, { seed, revise: true })]
       const reads = []

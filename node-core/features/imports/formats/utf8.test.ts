@@ -23,7 +23,7 @@ async function broken(file: ExportFile, word: string): Promise<{ file: ExportFil
 }
 
 describe.each(Object.keys(exportFormats) as ExportFormat[])('the %s importer', (name) => {
-  it('gives the byte offset of invalid UTF-8 in an export, in either a skipped entry’s reason or an import-damaged error', async () => {
+  it('gives the byte offset of the fault in its error message when an export contains invalid UTF-8', async () => {
     const { source } = await makeExport(name, { seed: 3, conversations: 6 })
     const format = await detectFormat(source)
     const before = await readAll(format, source)

@@ -17,7 +17,7 @@ const asReleased = (): Conversation => ({
   })),
 })
 
-it('keeps notes and tags attached to a prompt when a later import removes agent-injected text from it', async () => {
+it('leaves the block ids of a noted or tagged prompt unchanged when a re-import splits off text that an IDE inserted', async () => {
   await using store = await testStore()
   await store.import([asReleased()])
   const conversation = toBase32(conversationIdFor(store.account.did, 'claude-code', 'one')) as ConversationId

@@ -46,7 +46,7 @@ describe('the user’s titles, tags and notes in an imported export', () => {
     expect(store.commits()).toBe(before)
   })
 
-  it('keep a note’s exported timestamps, but use the current time for missing, negative or future ones', async () => {
+  it('are imported with each note’s exported timestamps, or the current time if those are missing, negative or future', async () => {
     const { store, id } = await opened()
     const intake = createIntake(store.intakeParts(store.random(16)))
     const now = store.clock.now()
@@ -103,7 +103,7 @@ describe('the user’s titles, tags and notes in an imported export', () => {
       ])
   })
 
-  it('do not undo a later rename, tag removal or note deletion when imported again', async () => {
+  it('do not undo a later rename, tag removal or note deletion when the export is imported again', async () => {
     const { store, id, again } = await opened()
     await again()
     await store.call('conversations.edit', { conversation: id, title: 'Newer' })

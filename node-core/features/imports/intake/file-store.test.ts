@@ -16,8 +16,8 @@ async function opened(quota: number) {
   return { store, files, counted }
 }
 
-describe('the files of an import', () => {
-  it('count against the storage quota, and one that exceeds it fails with quota-exceeded and is not stored', async () => {
+describe('attachments stored during an import', () => {
+  it('are rejected with quota-exceeded and not stored when they would exceed the account’s storage quota', async () => {
     const { store, files, counted } = await opened(1000)
     const run = files()
     const first = await run.store(stream(600))

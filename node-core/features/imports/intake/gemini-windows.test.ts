@@ -62,12 +62,12 @@ const outcome = async (store: TestStore, source: ExportSource) => {
 describe.each([
   ['JSON', asJson],
   ['HTML', asHtml],
-])('overlapping exports of one Gemini activity log, as %s', (_, logOf) => {
+])('importing overlapping exports of a Gemini activity log in the file format %s', (_, logOf) => {
   const early = [0, 10, 20, 30]
   const late = [20, 30, 40, 50, 300]
   const whole = [thread(0, 10, 20, 30, 40, 50), thread(300)]
 
-  it('add later turns to the end of a stored conversation', async () => {
+  it('appends new turns to a stored conversation when the second export covers a later period', async () => {
     const store = await testStore()
     await store.run(logOf(early))
     expect(await outcome(store, logOf(late))).toEqual({ imported: 1, updated: 1, added: 6 })
@@ -78,7 +78,7 @@ describe.each([
     }
   })
 
-  it('add earlier turns to the beginning of a stored conversation', async () => {
+  it('prepends new turns to a stored conversation when the second export covers an earlier period', async () => {
     const store = await testStore()
     await store.run(logOf(late))
     expect(await outcome(store, logOf(early))).toEqual({ imported: 0, updated: 1, added: 4 })
@@ -92,7 +92,7 @@ describe.each([
     expect((await store.events()).filter((type) => type.startsWith('library.'))).toEqual(events)
   })
 
-  it('keep two stored conversations separate when a third export fills the time gap between them', async () => {
+  it('does not merge two stored conversations when a third export has turns in the time gap between them', async () => {
     const store = await testStore()
     await store.run(logOf([0, 10]))
     await store.run(logOf([40, 50]))
@@ -100,7 +100,7 @@ describe.each([
     expect(await threadsIn(store)).toEqual([thread(0, 10, 20, 30), thread(40, 50)])
   })
 
-  it('leave the second export’s turns in place when the import of the first is undone', async () => {
+  it('still shows the second export’s turns after the import of the first export is undone', async () => {
     const store = await testStore()
     const first = await store.run(logOf(early))
     await store.run(logOf(late))

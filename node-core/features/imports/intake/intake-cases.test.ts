@@ -39,7 +39,7 @@ const sound = async (store: TestStore): Promise<void> => {
 }
 
 describe('storing imported conversations', () => {
-  it('merges a conversation that appears twice in one export', async () => {
+  it('stores one conversation without duplicate messages when an export lists the same conversation several times', async () => {
     const store = await testStore()
     const first = conversation('a', [message('1', 'one')])
     const grown = conversation('a', [message('1', 'one'), message('2', 'two', { parent: '1' })], { updated: 1700000001000 })
@@ -49,7 +49,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('uses the export time to decide which version is newer when the update times are equal', async () => {
+  it('shows the title from the most recent export when all versions of a conversation have the same update time', async () => {
     const as = (asOf: number, title: string) => conversation('a', [message('1', 'one')], { title, asOf: 1700000000000 + asOf })
     const [first, renamed, back] = [as(1, 'First'), as(2, 'Renamed'), as(3, 'First')]
     for (const order of [
@@ -121,7 +121,7 @@ describe('storing imported conversations', () => {
     await sound(store)
   })
 
-  it('stores a re-imported conversation even if its earlier import is undone just before the new one commits', async () => {
+  it('stores a re-imported conversation even if the first import is undone just before the second import commits', async () => {
     const store = await testStore()
     const one = conversation('a', [message('1', 'one')])
     const first = await store.import([one])
@@ -161,7 +161,7 @@ describe('storing imported conversations', () => {
     await intake.abandon()
   })
 
-  it('keeps messages, extra fields and images intact when they are larger than one storage chunk', async () => {
+  it('stores a conversation intact when it has a 420 KB message, 50 KB of metadata and 3,000 image references', async () => {
     const store = await testStore()
     const large = 'quince '.repeat(60_000)
     const pictures = Array.from({ length: 3000 }, (_, n) => ({
@@ -195,7 +195,7 @@ describe('storing imported conversations', () => {
     expect(parts?.parts).toBeLessThanOrEqual(1000)
   })
 
-  it('normalizes invalid timestamps and lone surrogates, and counts the conversation as unchanged on re-import', async () => {
+  it('normalizes a conversation’s invalid timestamps and lone surrogates, and counts it as unchanged on re-import', async () => {
     const store = await testStore()
     const odd = conversation(
       'a',
@@ -282,7 +282,7 @@ describe('an import', () => {
     await sound(store)
   })
 
-  it('warns with the file position about each message whose parent is missing, up to 100 warnings', async () => {
+  it('warns about each message whose parent is missing, naming its file and conversation, up to 100 warnings', async () => {
     const store = await testStore()
     const { report } = await store.run(
       sourceOf({ 'conversations.json': [entry('a', 'one', {}, 'gone'), entry('b', 'two', {}, 'client-created-root')] }),

@@ -29,7 +29,7 @@ const formats = [
 ]
 const kept = async (store: TestStore) => (await store.events()).filter((type) => type.startsWith('library.'))
 
-describe.each(formats)('importing a %s export', (name) => {
+describe.each(formats)('importing an export in the format %s', (name) => {
   it.each(sampled([1, 2, 3], 1))(
     'counts conversations as imported the first time, unchanged the second, and updated after a changed export (seed %i)',
     async (seed) => {

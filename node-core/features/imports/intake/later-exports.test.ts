@@ -21,9 +21,9 @@ async function shownIn(store: TestStore, name: ExportFormat): Promise<Map<string
   )
 }
 
-describe.each(formats)('importing %s exports out of order', (name) => {
+describe.each(formats)('importing two exports in the format %s out of order', (name) => {
   it.each(sampled([11, 12], 1))(
-    'keeps the later export’s data when the earlier export is imported after it, seed %i',
+    'still shows the newer export’s data when the older export is imported afterwards (seed %i)',
     async (seed) => {
       const earlier = (await makeExport(name, { seed, conversations: 24 })).source
       const later = (await makeExport(name, { seed, conversations: 24, revise: true })).source

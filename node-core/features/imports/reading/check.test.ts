@@ -17,7 +17,7 @@ const given = (name: string, bytes: Uint8Array | string): Promise<ExportSource> 
 const check = async (name: string, bytes: Uint8Array | string): Promise<{ bytes: number; warnings: ImportFault[] }> =>
   await validateSource(await given(name, bytes))
 
-describe('checking a source before import', () => {
+describe('validating export files before an import', () => {
   it('returns the byte count and no warnings for valid JSON, JSONL and ZIP files', async () => {
     const json = '[{"a":"x\\"y"}]'
     expect(await check('conversations.json', json)).toEqual({ bytes: 14, warnings: [] })
@@ -71,7 +71,7 @@ describe('checking a source before import', () => {
       '“a.json”',
     ],
   ])(
-    'rejects with the error %s for an invalid %s, and the error says where in the file the fault is',
+    'fails with the error code %s for an invalid file named %s, and says where in the file the fault is',
     async (code, name, bytes, place) => {
       await expect(check(name, bytes)).rejects.toMatchObject({ code, detail: expect.stringContaining(place) })
     },
@@ -84,7 +84,7 @@ describe('checking a source before import', () => {
     expect((await check('photo.png', Buffer.concat([Buffer.from('89504e470d0a1a0a', 'hex'), latin]))).warnings).toEqual([])
   })
 
-  it('accepts a JSON file that holds one 200 MB string, leaving the size limit to the JSON reader', async () => {
+  it('accepts a JSON file with a 200 MB string, although parsing later rejects the string as too large', async () => {
     const piece = Buffer.alloc(1024 * 1024, 'x')
     const size = 200 * piece.length + 4
     const endless = exportFile('conversations.json', size, async function* () {

@@ -37,7 +37,7 @@ describe('htmlCells', () => {
     )
   })
 
-  it('throws for a page that is empty, ends inside a matching element, or has one larger than the size limit', async () => {
+  it('throws when a page is empty, or an element with the requested CSS class is unclosed or over the size limit', async () => {
     await expect(cellsOf('<div class="cell">a')).rejects.toMatchObject({ code: 'import-damaged' })
     await expect(cellsOf('')).rejects.toMatchObject({ code: 'import-empty' })
     const endless = htmlCells(memoryFile('My.html', `<div class="cell">${'x'.repeat(1000)}`), 'cell', { limit: 100 })

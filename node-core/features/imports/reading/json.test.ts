@@ -47,7 +47,7 @@ describe('jsonElements', () => {
     )
   })
 
-  it('finds the list at a nested key path among unrelated keys, at any chunk boundaries', async () => {
+  it('yields the elements of an array at a given nested key path, however the file’s bytes are split into chunks', async () => {
     const others = fc.dictionary(fc.string({ maxLength: 6 }), fc.jsonValue(), { maxKeys: 4 })
     await fc.assert(
       fc.asyncProperty(others, others, document, sizes, async (before, inner, values, chunks) => {
@@ -120,7 +120,7 @@ describe('jsonElements', () => {
     ])
   })
 
-  it('yields an entry-deep error for an element nested over 10,000 levels, and reads the next one', async () => {
+  it('yields an entry-deep error for an array element nested over 10,000 levels, then yields the next element', async () => {
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
     const found = await read(memoryFile('x.json', `[${deep},1]`))
     expect(found).toEqual([

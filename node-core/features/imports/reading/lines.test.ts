@@ -38,7 +38,7 @@ describe('reading a text file line by line', () => {
     ])
   })
 
-  it('drops a byte order mark, and yields an error with the byte offset for a line with invalid UTF-8', async () => {
+  it('yields an error with the byte offset for a line with invalid UTF-8, and still yields the other lines', async () => {
     const bytes = Buffer.concat([Buffer.from('\ufeffa\nb'), Buffer.from([0xe2, 0x82, 0x0a]), Buffer.from('c \ufffd')])
     expect(await collect(lines(memoryFile('a.jsonl', bytes)))).toEqual([
       { number: 1, text: 'a' },

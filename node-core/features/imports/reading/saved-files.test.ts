@@ -53,7 +53,7 @@ it.each([
   ['a truncated zstd', 'damaged', zstd.subarray(0, -2), {}],
   ['a truncated second zstd frame', 'damaged', Buffer.concat([zstd, zstd.subarray(0, -2)]), {}],
   ['other data after a zstd frame', 'damaged', Buffer.concat([zstd, Buffer.from('more text')]), {}],
-])('rejects an archive with %s', (_, code, bytes, limits) =>
+])('rejects a tar, gzip or zstd file that has the defect “%s”', (_, code, bytes, limits) =>
   expect(read('a', bytes, limits)).rejects.toMatchObject({ code: `import-${code}` }),
 )
 

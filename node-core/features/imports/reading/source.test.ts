@@ -35,7 +35,7 @@ const chatgpt = craftZip([
   { name: 'user.json', data: '{}' },
 ])
 
-describe('opening files as an import source', () => {
+describe('opening files for an import', () => {
   it('lists the entries of a ZIP file even when it is named export.bin, and lists a JSON file as a single file', async () => {
     expect(pathsOf(await open([file('export.bin', chatgpt)]))).toEqual(['conversations.json', 'user.json'])
     const bare = await open([file('conversations.json', '[1]')])
@@ -112,7 +112,7 @@ describe('opening files as an import source', () => {
     await expect(open([file('a.zip', nested)], { depth: 3, entries: 4 })).rejects.toMatchObject({ code: 'import-bomb' })
   })
 
-  it('rejects empty input, other archive formats, and a non-ZIP file named .zip', async () => {
+  it('rejects an empty file or ZIP, a RAR archive, and a non-ZIP file named .zip', async () => {
     await expect(open([file('a.json', '')])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([]))])).rejects.toMatchObject({ code: 'import-empty' })
     await expect(open([file('a.zip', craftZip([{ name: 'dir/' }]))])).rejects.toMatchObject({ code: 'import-empty' })
@@ -122,7 +122,7 @@ describe('opening files as an import source', () => {
     await expect(open([file('a.zip', 'no archive')])).rejects.toMatchObject({ code: 'import-damaged' })
   })
 
-  it('closes the input file and temporary files exactly once, whether the source is disposed of or fails to open', async () => {
+  it('closes the input file and temporary files exactly once, both on disposal and when opening fails', async () => {
     const closed: string[] = []
     const watched = (name: string, access: RandomAccess): RandomAccess => ({
       ...access,
@@ -168,7 +168,7 @@ describe('opening files as an import source', () => {
   })
 })
 
-describe('opening a folder as an import source', () => {
+describe('opening a folder for an import', () => {
   let folder = ''
   beforeEach(() => {
     folder = testFolder()
@@ -202,7 +202,7 @@ describe('opening a folder as an import source', () => {
     expect(await textOf(source, 'b/deep/x.json')).toBe('[2]')
   })
 
-  it('does not follow symlinks, and rejects a file replaced by one', async () => {
+  it('does not list symlinks, and refuses to read a file that was replaced by a symlink after listing', async () => {
     await put('a.json', '[1]')
     await put('dir/b.json', '[2]')
     await symlink('/etc/passwd', join(folder, 'out.json'))
@@ -233,7 +233,7 @@ describe('opening a folder as an import source', () => {
     expect(await textOf(source, 'b.jsonl')).toBe('{"a":1}\n')
   })
 
-  it('rejects a folder with too many files', async () => {
+  it('fails when the folder has more files than the configured limit', async () => {
     await put('a.json', '1')
     await put('b.json', '1')
     await expect(openFolder({ entries: 1 })).rejects.toMatchObject({ code: 'import-bomb' })

@@ -19,7 +19,7 @@ describe('utf8Check', () => {
     )
   })
 
-  it('finds the first invalid byte at any chunk boundaries', () => {
+  it('returns the offset of the first invalid byte, however the bytes are split into chunks', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'binary', maxLength: 40 }),
@@ -34,7 +34,7 @@ describe('utf8Check', () => {
     )
   })
 
-  it('detects a truncated last character', () => {
+  it('returns the offset of the last character when the input ends in the middle of that character', () => {
     expect(checked(Buffer.from('ab€').subarray(0, 4))).toBe(2)
     expect(checked(new Uint8Array(0))).toBeUndefined()
   })

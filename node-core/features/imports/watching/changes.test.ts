@@ -35,7 +35,7 @@ it('calls the change listener when a file in a watched folder is created or appe
   await change
 })
 
-it('keeps watching a folder that was deleted and recreated between two scans', async (test) => {
+it('still calls the change listener for new files after a watched folder is deleted and recreated', async (test) => {
   if (process.platform !== 'linux') leaveOut(test, 'folders are listened at one by one on Linux alone')
   let received = 0
   changes = changeWatcherFactory(false)(() => received++)

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { batchOutcome, groupBySession, isCandidate, isSettled, isUnpacked, SETTLE_MS } from './rules.ts'
 
-describe('the rules for watched folders', () => {
-  it('select files by name: agent sessions at any depth, exports at the top level, and no partial downloads', () => {
+describe('the rules for automatic import from watched folders', () => {
+  it('accept agent session files at any depth and exports only at the top level, and skip partial downloads', () => {
     const sessions = [
       'a/b.jsonl',
       '2026/11/23/rollout-x.jsonl',
@@ -69,7 +69,7 @@ describe('the rules for watched folders', () => {
     expect(isSettled({ ...file, size: 0 }, 10 * SETTLE_MS, 2_000_000)).toBe(false)
   })
 
-  it('group a session file with its subagents’ files and tool output', () => {
+  it('group a coding agent’s session file with the files of its subagents and its tool output', () => {
     const all = [
       'p/agent-1.jsonl',
       'p/agent-2.jsonl',
@@ -88,7 +88,7 @@ describe('the rules for watched folders', () => {
     ])
   })
 
-  it('put every changed file into exactly one group', () => {
+  it('put every changed session file into exactly one group of files to import together', () => {
     const path = fc.array(fc.constantFrom('a', 'b', 'subagents', 'agent-1', 'tool-results'), { minLength: 1, maxLength: 4 })
     const files = fc.uniqueArray(
       path.map((segments) => `${segments.join('/')}.jsonl`),
@@ -106,7 +106,7 @@ describe('the rules for watched folders', () => {
     )
   })
 
-  it('retry a failed import of several files in smaller batches, and postpone one that hit a disk, quota or internal error', () => {
+  it('retry a failed multi-file import in smaller batches, but postpone an import after a disk, quota or internal error', () => {
     const failed = (code: string) => ({ state: 'failed', error: { code } })
     expect(batchOutcome({ state: 'done', error: null }, 3)).toBe('taken')
     expect(batchOutcome({ state: 'cancelled', error: null }, 3)).toBe('taken')

@@ -6,7 +6,7 @@ import { testScheduler } from '../../../../tests/kit/clock.ts'
 import { testStore } from '../../../../tests/kit/store/store.ts'
 import { watchedFolder } from './watched-folder.ts'
 
-it('scans the folder a second time when a file changes while a scan is running', async () => {
+it('scans a watched folder a second time when a file changes while a scan is running', async () => {
   const place = testFolder()
   const path = join(place, 'downloads')
   mkdirSync(path)

@@ -6,7 +6,7 @@ import { folderKit, session, turn } from '../../../../tests/kit/store/folders.ts
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 
-describe('watched folders', () => {
+describe('folders watched for automatic import', () => {
   let folder: string
   let store: TestStore
   let projects: string
@@ -52,7 +52,7 @@ describe('watched folders', () => {
       },
     ])
 
-  it('import a session once, and only its new content when it grows', async () => {
+  it('import a coding agent’s session file once, and add only the new messages when the file grows', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     put('s2.jsonl', session('s2', 'Weft and shed'))
     const { watching, idle, imports } = kit()
@@ -74,7 +74,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('give the same titles and message counts whether a session is imported as it grows or once it is complete', async () => {
+  it('give the same titles and message counts whether an agent’s session file is imported while growing or when complete', async () => {
     const whole = await testStore({ seed: 2 })
     const agent = turn('s1', 5, 'Count the heddles', { agentId: 'a1', isSidechain: true, uuid: 'agent' })
     put('s1.jsonl', session('s1', 'Warp the loom'))
@@ -103,7 +103,7 @@ describe('watched folders', () => {
     await whole[Symbol.asyncDispose]()
   })
 
-  it('import only the session added while the app was stopped, and nothing more after the user stops watching them', async () => {
+  it('import only the files added since the last run when the app restarts', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const first = kit()
     await first.watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -216,7 +216,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('import the other eight files when one of nine makes the import fail, and list that one as failed', async () => {
+  it('import eight of nine files when the ninth makes the import fail, and list the ninth as failed', async () => {
     for (let n = 0; n < 9; n++) put(`s${n}.jsonl`, session(`s${n}`, `Pattern ${n}`))
     const { watching, idle, imports, jobs } = kit({
       start: (paths) => paths.some((path) => path.endsWith('s4.jsonl')),
@@ -231,7 +231,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('show a not-found error while the folder is missing, and resume without a second import when it returns', async () => {
+  it('show a not-found error while the folder is missing, and import nothing twice when the folder reappears', async () => {
     put('s1.jsonl', session('s1', 'Warp the loom'))
     const { watching, idle, imports } = kit()
     await watching.add(store.account, { path: projects, kind: 'sessions' }, true)
@@ -266,7 +266,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('follow no symlink out of the folder, even one created between the scan and the import', async () => {
+  it('import nothing through a symlink that points outside the folder, even a symlink created after the scan', async () => {
     const secret = join(folder, 'secret')
     mkdirSync(secret)
     writeFileSync(join(secret, 's7.jsonl'), session('s7', 'Not for you'))
@@ -289,7 +289,7 @@ describe('watched folders', () => {
     await watching.close()
   })
 
-  it('pause their automatic import to let an import started by the user run first, then finish it', async () => {
+  it('pause a running import when the user starts a manual import, and finish afterwards', async () => {
     const order: string[] = []
     const held: (() => void)[] = []
     const { watching, jobs, idle, until } = kit({

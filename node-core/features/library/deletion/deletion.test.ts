@@ -71,7 +71,7 @@ describe('erasing deleted content', () => {
     expect(await leftoverTombstones(store.reader, account.id, keys)).toEqual([])
   })
 
-  it('removes a deleted conversation’s tags, notes and search entries too, and frees its storage quota', async () => {
+  it('removes a deleted conversation’s tags, notes and search entries, and lowers the account’s storage usage', async () => {
     await store.import([withPicture('a', picture)])
     const id = at('a')
     await store.call('conversations.edit', { conversation: id, title: 'Mine' })
@@ -127,7 +127,7 @@ describe('erasing deleted content', () => {
       expect([name, (after.get(name) ?? 0) / bytes]).toEqual([name, expect.toSatisfy((part: number) => part < 0.3)])
   })
 
-  it('keeps an image and a project until the last conversation that uses them is deleted', async () => {
+  it('marks an image for removal only when the last conversation that uses the image is deleted', async () => {
     await store.import([withPicture('a', picture), withPicture('b', picture)])
     await store.call('conversations.delete', { conversation: at('a') })
     expect(await orphans()).toEqual([])
@@ -241,7 +241,7 @@ describe('erasing deleted content', () => {
     await sound()
   })
 
-  it('keeps an undone import’s conversation when another import includes it just before the erasure', async () => {
+  it('does not erase an undone import’s conversation when a second import includes that conversation just before erasure', async () => {
     const one = withPicture('a', picture)
     const first = await store.import([one])
     await store.undo(first.id)

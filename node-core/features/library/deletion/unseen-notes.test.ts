@@ -8,7 +8,7 @@ const send = async (from: TestStore, to: TestStore) => to.writer.accept(1, await
 const tidy = async ({ writer, reader, keys }: TestStore) => writer.append(1, await leftoverTombstones(reader, 1, keys))
 
 it.each([false, true])(
-  'erases a deleted conversation’s notes on sync, except one that another node added concurrently (notes compacted: %s)',
+  'erases a deleted conversation’s notes on sync, except a note that another node added meanwhile (history compacted: %s)',
   async (compacted) => {
     await using deleting = await testStore()
     const conversation = { source: 'chatgpt', key: 'a' } as const

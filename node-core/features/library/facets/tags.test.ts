@@ -54,7 +54,7 @@ describe('a tag', () => {
     await expect(add('  ')).rejects.toMatchObject({ code: 'bad-request' })
   })
 
-  it('is case-insensitive, and shows its most recent spelling', async () => {
+  it('matches regardless of letter case, and is shown with the spelling that was added last', async () => {
     const { store, ids } = await filled(conversation('a'), conversation('b', ['bread', 'Rye']))
     await using _ = store
     const [a, b] = ids
@@ -85,7 +85,7 @@ describe('a tag', () => {
     expect(await listed('BREAD')).toEqual([b])
   })
 
-  it('is stored once for all names with the same case folding (property)', () => {
+  it('appears once in a deduplicated tag list when several names differ only in letter case, for random names', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme', maxLength: 3 }), { maxLength: 8 }), (tags) => {
         const kept = distinctTags(tags)

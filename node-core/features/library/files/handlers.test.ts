@@ -22,7 +22,7 @@ const ask = async (store: TestStore, blob: BlobId) => {
   return await handlers['blobs.get']({ blob }, { account: account.did, signal } as Parameters<(typeof handlers)['blobs.get']>[1])
 }
 
-it('fails a request for an attachment with “blob-awaited” if it has not synced yet, and “blob-not-found” if it is unknown', async () => {
+it('fails a request with “blob-awaited” for an attachment that has not synced yet, and “blob-not-found” for an unknown id', async () => {
   const { id } = await first.blobs.put(
     first.account.did,
     (async function* () {

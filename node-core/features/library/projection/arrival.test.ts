@@ -167,8 +167,8 @@ async function outcomeOf(steps: readonly Step[], order: readonly number[]) {
   return { rows, shown }
 }
 
-describe('events from other devices', () => {
-  it('give the same library whatever their order of arrival', async () => {
+describe('import, edit, tag, note and delete events from the user’s other devices', () => {
+  it('produce the same conversations, tags and notes whatever their order of arrival', async () => {
     const histories = fc.array(step, { minLength: 2, maxLength: 9 })
     await fc.assert(
       fc.asyncProperty(

@@ -81,7 +81,7 @@ async function shown({ storage, account, keys }: TestStore) {
   }
 }
 
-it('shows the same library whether another device’s events are applied in one batch or one by one (property)', async () => {
+it('produces the same conversations and tags whether another device’s events are applied in one batch or one by one', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 14 }), async (steps) => {
       const [one, all] = [await made(steps), await made(steps)]

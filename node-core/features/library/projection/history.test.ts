@@ -108,8 +108,8 @@ const parameters = (numRuns: number) => ({
   ...(process.env['FC_SEED'] ? { seed: Number(process.env['FC_SEED']) } : {}),
 })
 
-describe('the library after any sequence of changes', () => {
-  it('shows the active imports, with later exports overriding earlier ones and user edits overriding both', async () => {
+describe('the conversation library after any sequence of imports, edits and deletions', () => {
+  it('shows each conversation’s values from the newest export whose import was not undone, unless the user edited them', async () => {
     await fc.assert(
       fc.asyncProperty(histories, async (steps) => {
         const { store, model, picture } = await play(steps)

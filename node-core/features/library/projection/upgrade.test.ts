@@ -38,7 +38,7 @@ it('returns no duplicate search results while the search index is being rebuilt 
   expect(totals.slice(2)).toEqual([100, 121])
 })
 
-it('marks the library for a rebuild on upgrade when an imported conversation is in the event log but not in the database tables', async () => {
+it('schedules a database rebuild on upgrade when an imported conversation is in the event log but missing from the tables', async () => {
   await using store = await testStore()
   await store.import(chats.slice(0, 1))
   await store.writer.write([{ sql: 'DELETE FROM contribution', parameters: [] }])

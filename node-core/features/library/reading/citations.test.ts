@@ -34,7 +34,7 @@ describe('citations', () => {
     ])
   })
 
-  it('never have a position outside the text or a non-web URL', () => {
+  it('omit a text range that is invalid or outside the message, and omit a javascript: or data: URL', () => {
     const hostile: Json[] = [
       { start_index: -1, end_index: 1e9, url: 'javascript:alert(1)', title: 'J' },
       { start_index: 3, end_index: 1, url: 'https://a.example/' },

@@ -3,7 +3,7 @@ import { testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 
 describe('conversation details', () => {
-  it('include the provider’s ids and extra fields of any size', async () => {
+  it('include the AI service’s original conversation id and metadata, even when the metadata is 400 KB', async () => {
     await using store = await testStore()
     const extra = { gizmo: 'g-1', nested: { safe: ['a'] }, long: 'x'.repeat(400_000) }
     const given: Conversation = {

@@ -38,7 +38,7 @@ describe('the cache of conversation API responses', () => {
     expect(shown(cache, '899')).toBe(text(899))
   })
 
-  it('holds more than 120 responses, including the newest, after 800 similar ones are added and compressed', async () => {
+  it('holds more than 120 similar responses, by compressing them, in the space of 60 uncompressed responses', async () => {
     const cache = await filled(100, 900)
     const kept = Array.from({ length: 800 }, (_, n) => n + 100).filter((n) => shown(cache, String(n)) === text(n))
     expect(kept.length).toBeGreaterThan(120)
@@ -62,7 +62,7 @@ describe('the cache of conversation API responses', () => {
     for (let n = 0; n < 20; n++) expect([cache.get('105')?.about.version, shown(cache, '105')]).toEqual([3, text(3)])
   })
 
-  it('keeps the first response and does not cache the last when 100 are added faster than they can be compressed', async () => {
+  it('caches the first response but not the last when 100 responses are added faster than they can be compressed', async () => {
     const cache = createPageCache(room)
     for (let n = 100; n < 200; n++) cache.set(String(n), facts(), text(n))
     await cache.settled()

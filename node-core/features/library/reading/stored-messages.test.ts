@@ -6,7 +6,7 @@ import { StoredMessages } from './stored-messages.ts'
 
 const chunkOf = (body: object): Uint8Array => encode([new Uint8Array(16), [{ key: 'messages' }, body]])
 
-it('returns the same message whether it is decoded alone by index or as part of the whole stored list', () => {
+it('decodes the same stored message whether it is read alone by index or as part of the conversation’s whole list', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue(), { maxLength: 30, size: 'max' }), fc.jsonValue(), (values, extra) => {
       const messages = [...values, 'x'.repeat(70_000), 2 ** 40, new Uint8Array(300)]

@@ -43,7 +43,7 @@ const trees = fc
   )
   .map((all) => all.map((fields, n) => entryOf(n, fields)))
 
-it('the message tree index returns the same paths, children and leaves as walking the message list, for random trees', () => {
+it('a conversation’s tree index returns the same paths, children and leaf messages as a plain traversal, for random trees', () => {
   fc.assert(
     fc.property(trees, fc.option(fc.nat(12).map(idOf), { nil: undefined, freq: 2 }), (stored, current) => {
       const index = indexOf(stored, current)

@@ -64,7 +64,7 @@ describe('a note edited concurrently by two writers', () => {
 })
 
 describe('a long note', () => {
-  it('is split into updates within the event size limit, and reads back intact', () => {
+  it('is split into Yjs updates of under 250 KB each, and reads back unchanged', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'é', '語', '👩‍💻', '\ud83d\udd25'), { minLength: 1, maxLength: 5 }),
@@ -83,7 +83,7 @@ describe('a long note', () => {
     )
   })
 
-  it('of the maximum length can be stored, edited and searched in any script', async () => {
+  it('can be stored, edited and searched when it has almost 100,000 Japanese characters', async () => {
     const store = await testStore()
     const text = `${'語'.repeat(99_990)}薔薇園`
     const note = await store.call('notes.create', { text })
@@ -100,7 +100,7 @@ describe('a long note', () => {
   })
 })
 
-describe('a note of many edits', () => {
+describe('a note with an edit history', () => {
   const day = 24 * 3600_000
   const chunksOf = async ({ reader, account }: TestStore) =>
     reader.all<{ bytes: number | null }>(
@@ -108,7 +108,7 @@ describe('a note of many edits', () => {
       [account.id],
     )
 
-  it('is compacted into a single update with the same text, and the event log still verifies', async () => {
+  it('is stored as a single update with the same text after its history is compacted', async () => {
     const store = await testStore()
     const parts = { reader: store.reader, keysOf: store.keyring.keysOf, append: store.writer.append }
     let note = await store.call('notes.create', { text: 'begin' })
@@ -131,7 +131,7 @@ describe('a note of many edits', () => {
     expect((await verified()).problems).toEqual([])
   })
 
-  it('keeps both devices’ text when another device compacts it during a local edit', async () => {
+  it('has the latest text on both devices when one device compacts the history while the second edits the note', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'a' })
     for (let n = 0; n < 40; n++) await first.call('notes.update', { note: note.id, text: `a${'b'.repeat(n + 1)}` })
@@ -152,7 +152,7 @@ describe('a note of many edits', () => {
     expect(await second.call('notes.get', { note: note.id })).toEqual(await first.call('notes.get', { note: note.id }))
   })
 
-  it('has its content erased on both devices when one deletes it while the other edits it', async () => {
+  it('has its content erased on both devices when one device deletes the note while the second edits the note', async () => {
     const first = await testStore({ seed: 'one' })
     const note = await first.call('notes.create', { text: 'secret' })
     const second = await testStore({ replicaOf: first, seed: 'two' })
@@ -181,7 +181,7 @@ describe('a note of many edits', () => {
 })
 
 describe('a note’s revision id', () => {
-  it('can be outdated in an update, which is then merged without restoring text that was deleted since', async () => {
+  it('lets an update based on an old revision merge without restoring text that was deleted since', async () => {
     const store = await testStore()
     const one = await store.call('notes.create', { text: 'abc' })
     const two = await store.call('notes.update', { note: one.id, text: 'aXc', revision: one.revision })

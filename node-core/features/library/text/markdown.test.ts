@@ -11,7 +11,7 @@ function split(text: string): [string, string][] {
 const kinds = (text: string) => split(text).map(([kind]) => kind)
 
 describe('splitting Markdown into blocks', () => {
-  it('separates paragraphs and attaches blank lines to the preceding one', () => {
+  it('returns one block per paragraph, with blank lines attached to the preceding paragraph', () => {
     expect(split('\n\none\nmore\n\n\ntwo\n')).toEqual([
       ['prose', '\n\none\nmore\n\n\n'],
       ['prose', 'two\n'],
@@ -85,7 +85,7 @@ describe('splitting Markdown into blocks', () => {
       expect(kinds('``x``\n``')).toEqual(['prose'])
       expect(kinds('```\na\n    ```\n``` x\nb\n```\nc')).toEqual(['code', 'prose'])
     })
-    it('ends a numbered list when it is not indented, and stays part of the list item when it is indented', () => {
+    it('ends a numbered list if the fence is not indented, and stays part of the list item if the fence is indented', () => {
       expect(kinds('1. one\n```js\nx\n```\n2. two')).toEqual(['list', 'code', 'list'])
       expect(kinds('1. one\n   ```js\n   x\n\n   - y\n   ```\n2. two\n\nafter')).toEqual(['list', 'prose'])
     })
@@ -105,7 +105,7 @@ describe('splitting Markdown into blocks', () => {
       expect(kinds('So:\n* a')).toEqual(['prose', 'list'])
       expect(kinds('a\n*b*')).toEqual(['prose'])
     })
-    it('are split into one block per item when they are long', () => {
+    it('are split into one block per item when the list is long', () => {
       const item = (n: number) => `${n}. ${'word '.repeat(100)}\n   - nested\n\n`
       const text = [1, 2, 3, 4, 5, 6].map(item).join('')
       expect(split(text)).toEqual([1, 2, 3, 4, 5, 6].map((n) => ['list', item(n)]))
@@ -127,7 +127,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('\\[1\\] says\n\n\\[1\\]')).toEqual(['prose', 'math'])
   })
 
-  it('treats a paragraph as an image only when it contains nothing else', () => {
+  it('classifies a paragraph as an image block only when the paragraph contains one image and nothing else', () => {
     expect(kinds('![a](b) and text')).toEqual(['prose'])
     expect(kinds('![a](b) ![c](d)')).toEqual(['prose'])
     expect(kinds('![a (x)](b_(1).png)\n')).toEqual(['image'])
@@ -142,7 +142,7 @@ describe('splitting Markdown into blocks', () => {
     expect(kinds('<script>\n\na\n</SCRIPT>\n\nb')).toEqual(['html', 'prose'])
   })
 
-  it('keeps a block quote together with its lazy continuation lines and its code', () => {
+  it('returns one block for a quote, including its code fences and continuation lines without “>”', () => {
     expect(kinds('> a\nlazy\n> ```\n> x\n> ```\n\n> b\n# c')).toEqual(['quote', 'quote', 'heading'])
   })
 

@@ -19,7 +19,7 @@ const every: Part[] = [
 ]
 
 describe('splitting a message into content blocks (unitsOf)', () => {
-  it('splits a text part into Markdown blocks, and makes one block of every other part', () => {
+  it('returns one block per Markdown block of a text part, and one block for each non-text part', () => {
     const units = unitsOf(message(...every))
     expect(units.map((unit) => [unit.index, unit.part, unit.kind, unit.text])).toEqual([
       [0, 0, 'prose', 'Look:\n\n'],

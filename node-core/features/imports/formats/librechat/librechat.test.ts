@@ -79,7 +79,7 @@ describe('importing a LibreChat export', () => {
     expect((await readOne({ 'c.json': nested })).conversation).toEqual(conversation)
   })
 
-  it('reads a message’s reasoning, text, tool calls, attached image and error flag', async () => {
+  it('converts a message’s reasoning, text, tool calls and attached image to message parts', async () => {
     const { conversation, attached } = await readOne({
       'files/photo.png': 'png',
       'c.json': {
@@ -139,7 +139,7 @@ describe('importing a LibreChat export', () => {
     ])
   })
 
-  it('lists a chat with a parent cycle and a truncated file as unreadable, and still imports the third chat', async () => {
+  it('lists a truncated file and a chat whose parent links form a cycle as unreadable, and still imports a valid chat', async () => {
     const { conversations, unreadable } = await readAll(
       librechat,
       sourceOf({

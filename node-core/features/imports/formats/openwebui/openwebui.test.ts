@@ -76,7 +76,7 @@ describe('importing an Open WebUI export', () => {
     expect(countConversation(conversation).branches).toBe(2)
   })
 
-  it('imports a chat with missing parent links, inferring a parent from “childrenIds” or making the message a root', async () => {
+  it('takes a message’s missing parent from “childrenIds”, and makes the message a root if no parent is found', async () => {
     const { conversation } = await readOne(
       chat(
         [
@@ -98,7 +98,7 @@ describe('importing an Open WebUI export', () => {
     expect(activePath(conversation).map(({ id }) => id)).toEqual(['u1', 'a1'])
   })
 
-  it('lists a chat with a parent cycle or without messages as unreadable, and imports the next one', async () => {
+  it('lists a chat as unreadable when it has no messages or cyclic parent links, and still imports a valid chat', async () => {
     const { conversation, unreadable } = await readOne(
       chat([node('x', 'y', 'user', '1'), node('y', 'x', 'assistant', '2')]),
       { id: 'none', title: 'Empty', chat: { title: 'Empty' } },
@@ -108,7 +108,7 @@ describe('importing an Open WebUI export', () => {
     expect(unreadable.map(({ ref }) => ref)).toEqual(['chats.json #1 “T”', 'chats.json #2 “Empty”'])
   })
 
-  it('builds an answer from its “output” field and not from “content” when it has both', async () => {
+  it('builds an answer from the “output” field when a message has both “output” and “content”', async () => {
     const { conversation } = await readOne(
       chat([
         node('u', null, 'user', 'Hi'),
@@ -133,7 +133,7 @@ describe('importing an Open WebUI export', () => {
     ])
   })
 
-  it('stores embedded images, and keeps references to external ones', async () => {
+  it('stores an image embedded as a data URL, but only a reference for a file that is linked by URL', async () => {
     const { conversation, attached } = await readOne(
       chat([
         node('u', null, 'user', 'See', {
@@ -163,7 +163,7 @@ describe('importing an Open WebUI export', () => {
     expect(conversation.messages[0]?.parts[2]).not.toHaveProperty('blob')
   })
 
-  it('reads an export of a single chat, and old chats whose messages are a list', async () => {
+  it('imports a file that holds a single chat in the old format, where messages are a list instead of a tree', async () => {
     const one = sourceOf({
       x: {
         title: 'Old',

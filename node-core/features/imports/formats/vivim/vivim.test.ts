@@ -35,7 +35,7 @@ async function foundIn(files: Record<string, unknown>): Promise<ImportItem[]> {
 }
 
 describe('importing a VIVIM export', () => {
-  it('detects the format by its manifest, even in a subfolder or when a conversation resembles another format', async () => {
+  it('detects the format from vivim-export.json, even in a subfolder next to a file that resembles another format', async () => {
     expect(
       await detectFormat(
         sourceOf({ 'x/vivim-export.json': manifest(), 'x/conversations/a.json': { ...conversation, chat: { history: {} } } }),
@@ -45,7 +45,7 @@ describe('importing a VIVIM export', () => {
     expect(await vivim.detect(sourceOf({ 'conversations/a.json': conversation }))).toBe(0)
   })
 
-  it('reads a conversation with its original provider and attachment first, and the user’s edits, tags and notes after it', async () => {
+  it('yields a conversation with its attachment first, followed by the user’s edits, tags and notes', async () => {
     const found = await foundIn({
       'e/vivim-export.json': manifest(),
       'e/conversations/a.json': conversation,
@@ -86,7 +86,7 @@ describe('importing a VIVIM export', () => {
     ])
   })
 
-  it('lists invalid conversation and annotation files as unreadable, reads the valid one, and omits a truncated attachment', async () => {
+  it('lists each invalid conversation or notes file as unreadable with a reason, and still yields the valid conversation', async () => {
     const found = await foundIn({
       'vivim-export.json': manifest({ incomplete: [{ path: `blobs/${blob}.txt`, what: 'the file is damaged' }] }),
       'conversations/a.json': '{"source":',

@@ -82,7 +82,7 @@ describe('openZip', () => {
     expect(files.map(({ path }) => path)).toEqual(['dir/a.json'])
   })
 
-  it('reads names as UTF-8 when the archive declares no encoding', async () => {
+  it('decodes entry names as UTF-8 when the archive declares no encoding', async () => {
     const files = await open(
       craftZip([
         { name: 'Meine Aktivitäten.json', flags: 0 },
@@ -129,7 +129,7 @@ describe('openZip', () => {
     })
   })
 
-  it('refuses two entries with the same name', async () => {
+  it('rejects an archive that has two entries with the same name', async () => {
     const bytes = craftZip([
       { name: 'a.json', data: '1' },
       { name: './a.json', data: '2' },
@@ -137,19 +137,22 @@ describe('openZip', () => {
     await expect(open(bytes)).rejects.toMatchObject({ code: 'import-unsafe-name', detail: expect.stringContaining('twice') })
   })
 
-  it.each([[0x801], [0x841], [0x2800]])('refuses encrypted entries (flags %i)', async (flags) => {
-    await expect(open(craftZip([{ name: 'a.json', data: 'x', flags, method: 8 }]))).rejects.toMatchObject({
-      code: 'import-encrypted',
-    })
-  })
+  it.each([[0x801], [0x841], [0x2800]])(
+    'throws import-encrypted when an entry’s header flags mark it as encrypted (flags %i)',
+    async (flags) => {
+      await expect(open(craftZip([{ name: 'a.json', data: 'x', flags, method: 8 }]))).rejects.toMatchObject({
+        code: 'import-encrypted',
+      })
+    },
+  )
 
-  it('names an unsupported compression method in its error', async () => {
+  it('throws import-unknown-format when an entry uses an unsupported compression method', async () => {
     await expect(open(craftZip([{ name: 'a.json', data: 'x', method: 9 }]))).rejects.toMatchObject({
       code: 'import-unknown-format',
     })
   })
 
-  it('refuses an archive that is cut off anywhere', async () => {
+  it('throws import-damaged for an archive that is truncated at any byte', async () => {
     const bytes = craftZip([
       { name: 'a.json', data: 'x'.repeat(100) },
       { name: 'b.json', data: '{}', deflate: true },
@@ -182,7 +185,7 @@ describe('openZip', () => {
     )
   })
 
-  it('rejects overlapping entries', async () => {
+  it('throws import-damaged when the byte ranges of two entries overlap', async () => {
     const bytes = craftZip([
       { name: 'a', data: 'x'.repeat(50) },
       { name: 'b', data: 'y'.repeat(50), header: 0 },
@@ -213,7 +216,7 @@ describe('openZip', () => {
     expect(await open(many, { entries: 50 })).toHaveLength(50)
   })
 
-  it('throws import-bomb, having returned no more than the declared size, when an entry unpacks to more than it declares', async () => {
+  it('stops reading with a ZIP bomb error when an entry unpacks to more than its declared size', async () => {
     const [file] = await open(craftZip([{ name: 'a.json', data: Buffer.alloc(50_000_000), deflate: true, unpacked: 1000 }]))
     let read = 0
     const reading = (async () => {
