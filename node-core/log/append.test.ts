@@ -130,7 +130,7 @@ describe('appending to the event log', () => {
     expect(used?.used).toBe(used?.stored)
   })
 
-  it('rejects a malformed or oversized event, and any event for an account that is not open', async () => {
+  it('rejects a malformed or oversized event, and any event for an account whose keys are not loaded', async () => {
     const { log, events } = await bareLog()
     await expect(
       log.append(1, [{ type: 'library.tagged', parts: [{ target: { conversation: new Uint8Array(3) }, tag: 'x', on: true }] }]),

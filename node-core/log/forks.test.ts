@@ -98,7 +98,7 @@ describe('a forked event chain (two events with one sequence number)', () => {
     expect(await problems(store)).toEqual([])
   })
 
-  it('is not recorded when the conflicting event is signed with the wrong key', async () => {
+  it('does not mark the device as forked when the conflicting event has an invalid signature', async () => {
     const other = await otherDevice(store, 1)
     await give(store, [other.grant, behind(other, other.grant, 'one')])
     const { envelope, id } = other.grant.signed

@@ -104,7 +104,7 @@ describe('a sequence of events covered by one signature', () => {
     expect(await signed(other)).toEqual([true, true, true])
   })
 
-  it('passes log verification after being copied to a second node, even with 700 events', async () => {
+  it('passes log verification on a second node when the sequence is 700 events long', async () => {
     const other = await otherDevice(store, 1)
     const [run, rest] = [several(other, 700), several(other, 10)]
     const last = run.pop() as MadeEvent

@@ -95,7 +95,7 @@ describe('the desktop app’s node', () => {
     await node.ended
   })
 
-  it('answers the main process’s “busy” query with false while the app’s windows are locked', async () => {
+  it('still tells the main process that no work is running after the app’s windows are locked', async () => {
     const node = app({ port: 0 })
     await node.next('session')
     node.say({ type: 'lock' })

@@ -34,7 +34,7 @@ afterAll(async () => {
   await empty?.[Symbol.asyncDispose]()
 })
 
-describe('an empty machine', () => {
+describe('a fresh installation', () => {
   it('creates no store, and “account recover” exits with 1, when the recovery phrase is invalid', async () => {
     const wrong = join(empty.folder, 'wrong')
     await writeFile(wrong, phrase.split(' ').reverse().join(' '))
@@ -130,7 +130,7 @@ describe('an empty machine', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('keeps conversations and notes written after account recovery when pairing with a node that has a newer root key', async () => {
+  it('keeps data added after account recovery when it pairs with a node that has since replaced the account’s root key', async () => {
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

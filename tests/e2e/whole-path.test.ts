@@ -157,7 +157,7 @@ describe('the end-to-end flow from import to export', () => {
     same(await contentOf(there), before)
   })
 
-  it('exits with code 0 when the node is stopped, leaving the stored conversation and message counts unchanged', async () => {
+  it('stops the node with exit code 0, and counts the same conversations and messages before and after the stop', async () => {
     const before = await http.json('status.get')
     expect(await node.stop()).toBe(0)
     const after = (await machine.done(['status', '--json'])).json()

@@ -70,7 +70,7 @@ it('treats a remote request forwarded between cluster processes as remote, even 
   expect(seen).toEqual(['remote /outer', 'upgrade', 'task'])
 })
 
-it('does not forward a request with 300 headers to another cluster process, since some headers may be lost in parsing', async () => {
+it('does not forward a request to another cluster process when it has so many headers that parsing may drop some', async () => {
   const padding = Array.from({ length: 300 }, (_, n) => `x${n}: 1`)
   await send('GET', padding)
   await send('GET', [...padding, ...upgrade])

@@ -86,7 +86,7 @@ it('yields to the event loop while redacting a text with 3,000 phone numbers', a
   await expect(redactFields([{ text }], { region: 'ZZ' })).rejects.toMatchObject({ code: 'bad-request' })
 })
 
-it('does not count a field marked as a copy of other text towards the size limit for redaction', async () => {
+it('rejects two large texts as “too-large” to scan, but accepts them when one is marked as a copy of the other', async () => {
   const text = 'let a\n'.repeat(200_000)
   expect((await redactFields([{ text }, { text, isCopy: true }], {})).texts).toHaveLength(2)
   await expect(redactFields([{ text }, { text }], {})).rejects.toMatchObject({ code: 'too-large' })
