@@ -78,6 +78,8 @@ const button = (name: string | RegExp): Locator => page.getByRole('button', { na
 const withText = (words: string | RegExp): Locator => page.getByRole('article').filter({ hasText: words })
 const open = async (key: string, rest = ''): Promise<void> => {
   await page.goto(`${node.origin}/c/${ids[key]}${rest}`)
+  // The loading placeholder shows the title too, but has no menu and takes no keys.
+  await button('Conversation options').waitFor()
   await page.getByRole('heading', { level: 1, name: `About ${key}` }).waitFor()
 }
 /** The id of the unit that holds words. */
@@ -497,17 +499,21 @@ describe('annotating and printing in the reader', () => {
     await page.getByText('Only the visible content').waitFor({ state: 'detached' })
   })
 
-  it('prints the whole of a long conversation, including messages not yet on screen, when the user presses Ctrl+P', async () => {
-    await open('long')
+  it('prints the whole of a long conversation when the user presses Ctrl+P before its messages have loaded', async () => {
+    const messages = Promise.withResolvers<void>()
+    await page.route(/\/units(\?|$)/, (route) => messages.promise.then(() => route.continue()))
+    await page.goto(`${node.origin}/c/${ids['long']}`)
+    await button('Conversation options').waitFor()
     await page.evaluate(() => {
       const words = ['Question 0', 'let five = 833', 'Question 833']
       window.print = () => {
         const paper = document.querySelector('[data-print]')?.textContent ?? ''
-        document.body.dataset['printed'] = words.filter((some) => paper.includes(some)).join()
+        document.body.dataset['printed'] ??= words.filter((some) => paper.includes(some)).join()
       }
     })
     await page.keyboard.press('Control+p')
-    await page.locator('body[data-printed="Question 0,let five = 833,Question 833"]').waitFor()
+    messages.resolve()
+    expect(await page.locator('body[data-printed]').getAttribute('data-printed')).toBe('Question 0,let five = 833,Question 833')
     await page.evaluate(() => dispatchEvent(new Event('afterprint')))
     await page.locator('[data-print]').waitFor({ state: 'detached' })
 

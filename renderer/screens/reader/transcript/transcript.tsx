@@ -223,7 +223,7 @@ export function Transcript(props: {
           />
         )}
         <BrowserPrint conversation={conversation} units={units} annotations={annotations} showHidden={showHidden} />
-        {printing && (
+        {printing && ready && (
           <PrintView
             conversation={conversation}
             path={path}
