@@ -25,8 +25,8 @@ beforeAll(async () => {
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
-/** The report's numbers in the truth's words. */
-// biome-ignore lint/suspicious/noExplicitAny: a report as it came.
+/** The report's counts, under the field names of the generator's expected counts. */
+// biome-ignore lint/suspicious/noExplicitAny: the report is untyped JSON.
 const reported = ({ conversations, messages, attachments }: any) => ({
   conversations: conversations.imported + conversations.updated + conversations.unchanged,
   messages: messages.total,
@@ -54,7 +54,7 @@ describe('the end-to-end flow from import to export', () => {
     async (format, way) => {
       const { path, truth } = writeExport(machine.folder, format, { seed: 101 + formats.indexOf(format), conversations })
       const phrase = await phraseIn(path)
-      // biome-ignore lint/suspicious/noExplicitAny: a report as it came.
+      // biome-ignore lint/suspicious/noExplicitAny: the report is untyped JSON.
       let report: any
       if (way === 'vivim') {
         const ran = await machine.vivim(['import', '--json', path])

@@ -126,7 +126,7 @@ describe('a new data directory', () => {
       expect(first.said()).not.toContain((await readFile(path, 'utf8')).trim())
       // A generated passphrase cannot be guessed, so its key derivation can be cheap.
       expect(JSON.parse(await readFile(join(directory, 'keychain.json'), 'utf8')).kdf).toMatchObject(randomCost)
-      // From now on it is found, whoever starts.
+      // A later start finds the generated passphrase without being given it.
       expect(await (await use(start())).get('account:a')).toEqual(secret)
     },
   )

@@ -17,7 +17,7 @@ describe('the API method definitions', () => {
       expect(path).toMatch(/^\/api\/v1(\/[a-z0-9-]+|\/\{[a-z]+\})+$/)
       for (const field of pathFields) expect(Object.keys(method.input.shape)).toContain(field)
       for (const code of method.errors) expect(Object.keys(catalogue)).toContain(code)
-      // Deny by default: whoever may call without a capability is named here.
+      // Deny by default: every method that a session may call needs a capability, except signing out.
       if (!method.capability) expect(method.callers !== 'session' || name === 'auth.end').toBe(true)
       if (method.callers === 'open')
         expect(name).toMatch(/^auth\.|^pairings\.(claim|progress)$|^hosting\.(info|sign-up|recover)$|^extension\.info$/)
