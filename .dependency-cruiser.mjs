@@ -4,7 +4,7 @@ const test = '\\.test\\.tsx?$'
 
 /** Node-core's folders and what each may import beside itself; packages and Node's own modules are free. */
 const layers = {
-  'text': ['contract'],
+  'text': [],
   'contract': ['text'],
   'view': ['contract', 'text'],
   'render': ['contract', 'text', 'view', 'util'],
@@ -22,11 +22,17 @@ const layers = {
     'crypto',
     'util',
   ],
+  'dispatch': ['contract'],
   'http': ['contract', 'dispatch', 'ports', 'util'],
+  'config': ['contract', 'util', 'http/proxies', 'adapters/durable-file'],
 }
 
-/** The features that delivery and its transports build on. */
-const belowNetwork = 'records|cache|identity|devices'
+/** The folders of features, lowest first. Each may import those before it. */
+const featureLayers = ['base', 'account', 'library', 'network', 'social', 'operations']
+const belowFeatures = ['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']
+// File helpers without a port, used for backups and account records.
+const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|lock))'
+const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 
 /** @param {string[]} folders */
 const within = (folders) => folders.map((folder) => `^node-core/${folder}(/|\\.ts$)`)
@@ -92,57 +98,50 @@ export default {
       from: { path: `^node-core/${folder}/`, pathNot: test },
       to: { path: '^node-core/', pathNot: within([folder, ...allowed]) },
     })),
-    {
-      name: 'feature-imports',
-      severity: 'error',
-      comment: 'A feature imports the lower layers, and other features only through their index.ts.',
-      from: { path: '^node-core/((?:features|network)/[^/]+)/', pathNot: test },
+    ...featureLayers.map((folder, index) => ({
+      name: `${folder}-imports`,
+      severity: /** @type {const} */ ('error'),
+      from: { path: `^node-core/${folder}/`, pathNot: test },
       to: {
         path: '^node-core/',
-        pathNot: [
-          '^node-core/$1/',
-          '^node-core/(features|network)/[^/]+/index\\.ts$',
-          '^node-core/features/[^/]+\\.ts$',
-          ...within(['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']),
-          // File helpers without a port, used for backups and account records.
-          ...within([
-            'adapters/(durable-file|optional-file|rename)',
-            'adapters/random-access-file',
-            'adapters/storage-sqlite/(free-disk|lock)',
-          ]),
-        ],
+        pathNot: within([
+          ...featureLayers.slice(0, index + 1),
+          ...belowFeatures,
+          fileHelpers,
+          ...(folder === 'base' ? ['config', 'http/problems'] : []),
+        ]),
       },
+    })),
+    {
+      name: 'features-through-index',
+      severity: 'error',
+      comment: 'A feature imports other features only through their index.ts.',
+      from: { path: `^node-core/(${anyFeatureLayer}/[^/]+)/`, pathNot: test },
+      to: { path: `^node-core/${anyFeatureLayer}/[^/]+/`, pathNot: ['^node-core/$1/', '^node-core/[^/]+/[^/]+/index\\.ts$'] },
     },
     {
-      name: 'network-below-features',
+      name: 'federation-above-social',
       severity: 'error',
-      comment: 'Delivery and its transports are below the social features. Only federation is above them.',
-      from: { path: '^node-core/network/(?!federation/)', pathNot: test },
-      to: { path: '^node-core/features/[^/]+/', pathNot: `^node-core/features/(${belowNetwork})/` },
+      from: { path: '^node-core/social/(?!federation/)', pathNot: test },
+      to: { path: '^node-core/social/federation/' },
     },
     {
-      name: 'storage-below-network',
+      name: 'app-below-bin',
       severity: 'error',
-      from: { path: `^node-core/features/(${belowNetwork})/`, pathNot: test },
-      to: { path: '^node-core/network/' },
-    },
-    {
-      name: 'federation-above-features',
-      severity: 'error',
-      from: { path: '^node-core/(features/|network/(?!federation/))', pathNot: test },
-      to: { path: '^node-core/network/federation/' },
+      from: { path: '^node-core/app/', pathNot: test },
+      to: { path: '^node-core/bin/' },
     },
     {
       name: 'rules-are-pure',
       severity: 'error',
       comment: 'A feature’s rules.ts imports the contract and the feature’s own pure files, nothing that reads or writes.',
-      from: { path: '^node-core/features/([^/]+)/rules\\.ts$' },
+      from: { path: `^node-core/(${anyFeatureLayer}/[^/]+)/rules\\.ts$` },
       to: {
         path: '^node-core/',
         pathNot: [
           '^node-core/contract/',
-          '^node-core/features/$1/(?!projection|handlers|store|read|prepare)[^/]+\\.ts$',
-          '^node-core/features/library/store/tree-block\\.ts$',
+          '^node-core/$1/(?!projection|handlers|store|read|prepare)[^/]+\\.ts$',
+          '^node-core/library/conversations/store/tree-block\\.ts$',
         ],
       },
     },

@@ -1,7 +1,8 @@
 /** Lets the HTTP server accept API tokens wherever it accepts session tokens. */
+
+import { TOKEN_PREFIX, type Tokens } from '../account/tokens/tokens.ts'
 import { VivimError } from '../contract/errors.ts'
 import { API_TOKEN_SESSION, type SessionId } from '../contract/method.ts'
-import { TOKEN_PREFIX, type Tokens } from '../features/tokens/tokens.ts'
 import type { TokenCheck, VerifiedSession } from '../http/callers.ts'
 
 export function bearerTokens(sessions: TokenCheck, tokens: Tokens): TokenCheck {

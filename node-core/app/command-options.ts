@@ -1,5 +1,5 @@
 /** Builds the options that point a suggested `vivim` command at one node and account. */
-import { type Config, dataDirectoryOf } from '../config.ts'
+import { type Config, dataDirectoryOf } from '../config/config.ts'
 import type { Did } from '../contract/ids.ts'
 
 /** Returns shell-quoted options with a leading space, or an empty string if the defaults apply. */

@@ -1,8 +1,8 @@
 /** Builds the context that every feature receives. */
 import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
-import type { FeatureContext } from '../features/feature.ts'
-import { meteredBlobs } from '../features/hosting/metered-blobs.ts'
-import { createRecords, type Records } from '../features/records/records.ts'
+import type { FeatureContext } from '../base/feature.ts'
+import { createRecords, type Records } from '../base/records/records.ts'
+import { meteredBlobs } from '../operations/hosting/metered-blobs.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { SharedState } from './shared-state.ts'
 import type { OpenedStore } from './storage/store.ts'

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { expect, it } from 'vitest'
+import type { FeatureContext, FeatureHooks } from '../base/feature.ts'
 import { api } from '../contract/api/index.ts'
-import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
 import { createCleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
 import { hostedAccess } from './features.ts'

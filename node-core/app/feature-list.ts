@@ -1,5 +1,5 @@
 /** Declares features, and creates them in order. A feature can use only those before it, so there are no cycles. */
-import type { FeatureContext, FeatureHooks } from '../features/feature.ts'
+import type { FeatureContext, FeatureHooks } from '../base/feature.ts'
 import type { CleanupStack } from './cleanup.ts'
 
 export interface Declaration<Services = never, Created = FeatureHooks> {

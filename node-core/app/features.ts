@@ -1,14 +1,15 @@
 /** Every feature of the node, each after the ones it uses. CONTRIBUTING.md explains how to add one. */
+
+import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { Proxies } from '../adapters/web/proxies.ts'
+import type { FeatureHooks } from '../base/feature.ts'
+import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Did } from '../contract/ids.ts'
-import type { Dispatch } from '../dispatch.ts'
-import type { FeatureHooks } from '../features/feature.ts'
-import { smallBlobsMigration } from '../features/files/tables.ts'
-import { reconcileMigration } from '../features/reconcile/tables.ts'
-import type { NodeKey } from '../features/sessions/tokens.ts'
-import { socialSearchMigration } from '../features/social-search/tables.ts'
+import type { Dispatch } from '../dispatch/dispatch.ts'
 import { streamsMigration } from '../network/delivery/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import { reconcileMigration } from '../social/reconcile/tables.ts'
+import { socialSearchMigration } from '../social/search/tables.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
 import type { Outbound } from './network/outbound.ts'
@@ -71,7 +72,7 @@ export const features = featureList<Core>()
   .add('backups', {
     hosted: ['backups.get'],
     async create({ blobs, failed }, { store }) {
-      const { createBackups } = await import('../features/backup/handlers.ts')
+      const { createBackups } = await import('../account/backup/handlers.ts')
       const clustered = store.cluster !== undefined
       const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
       return { handlers, stop: close }
@@ -86,7 +87,7 @@ export const features = featureList<Core>()
   .add('hosting', {
     hosted: ['hosting.role', 'hosting.leave'],
     create: async (context, { delivery, devices }) =>
-      (await import('../features/hosting/hosting.ts')).createHosting(context, { delivery, sessions: devices.sessions }),
+      (await import('../operations/hosting/hosting.ts')).createHosting(context, { delivery, sessions: devices.sessions }),
   })
   .add('p2p', {
     hosted: ['network.status', 'network.peers'],
@@ -98,22 +99,22 @@ export const features = featureList<Core>()
       (await import('./network/tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
   })
   .add('fediverse', {
-    create: async (context, { delivery }) => (await import('../network/federation/index.ts')).createFediverse(context, delivery),
+    create: async (context, { delivery }) => (await import('../social/federation/index.ts')).createFediverse(context, delivery),
   })
   .add('profiles', {
     create: async (context, { delivery, fediverse }) =>
-      (await import('../features/people/profiles.ts')).createProfiles(context, { delivery, fediverse }),
+      (await import('../social/people/profiles.ts')).createProfiles(context, { delivery, fediverse }),
   })
   .add('notifications', {
     hosted: ['notifications'],
     create: async (context, { profiles }) =>
-      (await import('../features/notifications/notifications.ts')).createNotifications(context, profiles),
+      (await import('../social/notifications/notifications.ts')).createNotifications(context, profiles),
   })
   .add('reconcile', {
     hosted: ['reconcile'],
     tables: { 18: reconcileMigration },
     async create(context, { delivery, profiles, notifications }) {
-      const { createReconcile } = await import('../features/reconcile/reconcile.ts')
+      const { createReconcile } = await import('../social/reconcile/reconcile.ts')
       const refresh = (account: Did): void => notifications.refresh(account, 'circles')
       return createReconcile(context, { delivery, person: profiles.directory.person, refresh })
     },
@@ -121,13 +122,13 @@ export const features = featureList<Core>()
   .add('people', {
     hosted: ['profile', 'people', 'requests', 'reports'],
     create: async (context, { delivery, reconcile, notifications, profiles }) =>
-      (await import('../features/people/people.ts')).createPeople(context, { delivery, reconcile, notifications, profiles }),
+      (await import('../social/people/people.ts')).createPeople(context, { delivery, reconcile, notifications, profiles }),
   })
   .add('circles', {
     hosted: ['circles', 'anonymous-posts'],
     async create(context, { delivery, reconcile, people, notifications, peer: { host }, tunnel }) {
       const forwarder = (await import('../network/relay/forward.ts')).createForwarder(context, host, tunnel.torRoute)
-      const { createCircles } = await import('../features/circles/circles.ts')
+      const { createCircles } = await import('../social/circles/circles.ts')
       return createCircles(context, { delivery, reconcile, people, notifications, forwarder, host })
     },
   })
@@ -149,7 +150,7 @@ export const features = featureList<Core>()
   })
   .add('timeline', {
     create: async (context, { people }) => ({
-      posts: (await import('../features/feed/timeline.ts')).createTimeline(context, people.keep),
+      posts: (await import('../social/feed/timeline.ts')).createTimeline(context, people.keep),
     }),
   })
   .add('sharing', {
@@ -170,7 +171,7 @@ export const features = featureList<Core>()
         timeline: { posts },
       },
     ) {
-      const { createSharing } = await import('../features/sharing/sharing.ts')
+      const { createSharing } = await import('../social/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
       return createSharing(context, {
         delivery,
@@ -189,7 +190,7 @@ export const features = featureList<Core>()
   .add('messages', {
     hosted: ['chats', 'safety-numbers'],
     async create(context, { delivery, reconcile, people, notifications, sharing }) {
-      const { createMessages } = await import('../features/messages/messages.ts')
+      const { createMessages } = await import('../social/messages/messages.ts')
       return createMessages(context, { delivery, reconcile, people, notifications, preview: sharing.handlers['shares.preview'] })
     },
   })
@@ -199,7 +200,7 @@ export const features = featureList<Core>()
       context,
       { delivery, reconcile, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library },
     ) {
-      const { createFeed } = await import('../features/feed/feed.ts')
+      const { createFeed } = await import('../social/feed/feed.ts')
       return createFeed(context, {
         delivery,
         reconcile,
@@ -215,8 +216,8 @@ export const features = featureList<Core>()
   .add('socialSearch', {
     tables: { 18: socialSearchMigration },
     async create(context, { library, people, messages, feed }) {
-      const { createSocialSearch } = await import('../features/social-search/social-search.ts')
-      const { contactSearchSource } = await import('../features/people/search.ts')
+      const { createSocialSearch } = await import('../social/search/social-search.ts')
+      const { contactSearchSource } = await import('../social/people/search.ts')
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
       return createSocialSearch(context, { sources, searchLibrary: library.handlers['search.find'] })
     },
@@ -224,12 +225,12 @@ export const features = featureList<Core>()
   .add('presence', {
     hosted: ['presence'],
     create: async (context, { delivery, people, circles }) =>
-      (await import('../features/presence/presence.ts')).createPresence(context, { delivery, people, circles }),
+      (await import('../social/presence/presence.ts')).createPresence(context, { delivery, people, circles }),
   })
   .add('calls', {
     hosted: ['calls'],
     async create(context, { delivery, people, circles, notifications, presence, messages: { hasChatWith, logCall }, peer }) {
-      const { createCalls } = await import('../features/calls/calls.ts')
+      const { createCalls } = await import('../social/calls/calls.ts')
       const { findIceServers } = await import('../network/turn/index.ts')
       const iceServers = (account: Did) => findIceServers(context, peer.host, account)
       return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers })
@@ -238,7 +239,7 @@ export const features = featureList<Core>()
   .add('push', {
     hosted: ['push'],
     async create(context, { outbound, notifications, people, devices: { sessions } }) {
-      const { createPush } = await import('../features/push/push.ts')
+      const { createPush } = await import('../social/push/push.ts')
       const isSignedIn = (account: Did, owner: string) =>
         sessions.list(account).some(({ id, device }) => (device?.did ?? id) === owner)
       return createPush(context, { http: outbound.createClient(() => {}), notifications, people, isSignedIn })
@@ -247,35 +248,35 @@ export const features = featureList<Core>()
   .add('activities', {
     hosted: ['activities'],
     create: async (context, { feed, people }) =>
-      (await import('../features/activities/activities.ts')).createActivities(context, { feed, people }),
+      (await import('../social/activities/activities.ts')).createActivities(context, { feed, people }),
   })
   .add('federation', {
     async create(context, { delivery, hosting, fediverse, people, circles, sharing, feed }) {
-      const { createFederation } = await import('../network/federation/index.ts')
+      const { createFederation } = await import('../social/federation/index.ts')
       return createFederation(context, { delivery, hosting, fediverse, people, circles, sharing, feed })
     },
   })
   .add('tokens', {
     hosted: ['tokens'],
     create: async (context, { hosting, devices }) =>
-      (await import('../features/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
+      (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
     async create(context, { tokens, dispatch }) {
-      const { createAssistant } = await import('../features/assistant/assistant.ts')
+      const { createAssistant } = await import('../library/assistant/assistant.ts')
       const { internalApi } = await import('./internal-api.ts')
       return createAssistant(context, { tokens, apiOf: (account) => internalApi(dispatch(), account) })
     },
   })
   .add('drafts', {
     hosted: ['drafts'],
-    create: async (context) => (await import('../features/drafts/drafts.ts')).createDrafts(context),
+    create: async (context) => (await import('../social/drafts/drafts.ts')).createDrafts(context),
   })
   .add('live', {
     hosted: ['live'],
     create: async (context, { library, notifications, dispatch }) =>
-      (await import('../features/live/live.ts')).createLive(context, {
+      (await import('../base/live/live.ts')).createLive(context, {
         changes: library.handlers['events.stream'],
         hints: notifications.handlers['notifications.stream'],
         quietMs: notifications.quietMs,
@@ -289,7 +290,7 @@ export const features = featureList<Core>()
   .add('capture', {
     hosted: ['captures', 'extension'],
     async create(context, { imports: { jobs }, outbound, dispatch }) {
-      const { createCapture } = await import('../features/capture/capture.ts')
+      const { createCapture } = await import('../library/capture/capture.ts')
       const { internalApi } = await import('./internal-api.ts')
       return createCapture(context, {
         jobs,
@@ -303,14 +304,14 @@ export const features = featureList<Core>()
     hosted: ['continuations'],
     async create(context, { dispatch }) {
       const { internalApi } = await import('./internal-api.ts')
-      return (await import('../features/agents/agents.ts')).createAgents(context, (account) => internalApi(dispatch(), account))
+      return (await import('../library/agents/agents.ts')).createAgents(context, (account) => internalApi(dispatch(), account))
     },
   })
   .add('export', {
     hosted: ['export'],
     async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {
-      const { exportHandlers } = await import('../features/export/export.ts')
-      const { socialExport } = await import('../features/export/social.ts')
+      const { exportHandlers } = await import('../library/export/export.ts')
+      const { socialExport } = await import('../social/export/export.ts')
       const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed)
       const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
       return { handlers: exportHandlers({ library, accountOf, blobs, clock, exporters }) }
@@ -323,7 +324,7 @@ export const features = featureList<Core>()
   })
   .add('firstRun', {
     async create(context, { store: { keychain }, devices: { sessions }, status, backups }) {
-      const { createFirstRun } = await import('../features/first-run/first-run.ts')
+      const { createFirstRun } = await import('../account/first-run/first-run.ts')
       return createFirstRun(context, {
         keychain,
         provenAt: sessions.provenAt,

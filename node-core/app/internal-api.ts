@@ -1,8 +1,8 @@
 /** Lets a feature call API methods in process. The feature must do its own authorization. */
 import type { Did } from '../contract/ids.ts'
 import { Encoded } from '../contract/method.ts'
-import type { Dispatch } from '../dispatch.ts'
-import type { ApiCall } from '../features/assistant/tools.ts'
+import type { Dispatch } from '../dispatch/dispatch.ts'
+import type { ApiCall } from '../library/assistant/tools.ts'
 
 export const internalApi =
   (dispatch: Dispatch, account: Did): ApiCall =>

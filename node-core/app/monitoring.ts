@@ -1,10 +1,10 @@
 /** Metrics for storage, sync, imports and backups. Values are totals over all accounts. */
 import { Gauge, type Registry } from 'prom-client'
+import { readPlan } from '../account/backup/plan.ts'
 import { isDiskFull } from '../adapters/storage-sqlite/reserve.ts'
 import { VivimError } from '../contract/errors.ts'
-import type { Dispatch } from '../dispatch.ts'
-import type { Operation, Operations } from '../features/admin/operations.ts'
-import { readPlan } from '../features/backup/plan.ts'
+import type { Dispatch } from '../dispatch/dispatch.ts'
+import type { Operation, Operations } from '../operations/admin/operations.ts'
 import type { Imports } from './imports.ts'
 import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'

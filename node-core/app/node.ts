@@ -3,20 +3,20 @@
  * in `app/` and `bin/`.
  */
 
+import { openNodeKey } from '../account/sessions/node-key.ts'
 import { createProxies } from '../adapters/web/proxies.ts'
-import type { Config } from '../config.ts'
+import { withProtectiveMethods } from '../base/allowance.ts'
+import type { FeatureContext, FeatureHooks, Listeners } from '../base/feature.ts'
+import type { Config } from '../config/config.ts'
 import { api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
 import { signFor } from '../crypto/signing.ts'
-import { createDispatch, type Dispatch } from '../dispatch.ts'
-import { withProtectiveMethods } from '../features/allowance.ts'
-import type { FeatureContext, FeatureHooks, Listeners } from '../features/feature.ts'
-import { sweepStaged } from '../features/imports/staged.ts'
-import { openNodeKey } from '../features/sessions/node-key.ts'
+import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { createHttp } from '../http/server.ts'
+import { sweepStaged } from '../library/imports/staged.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
@@ -115,7 +115,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       dispatch: () => dispatch,
     }
     const { services, ...created } = await features.create(context, core)
-    const handlers = withProtectiveMethods(created.handlers)
+    const handlers = withProtectiveMethods(api, created.handlers)
     const { devices, delivery, hosting, tokens } = services
     const { sessions, tls } = devices
     const cluster = services.cluster.member

@@ -1,8 +1,8 @@
 /** Wires up notes and their live editing. */
-import { noteHandlers } from '../features/notes/handlers.ts'
-import { noteChannel } from '../features/notes/live-channel.ts'
-import { createLiveNotes } from '../features/notes/live-notes.ts'
-import { replicatedNotes } from '../features/notes/replicated-notes.ts'
+import { noteHandlers } from '../library/notes/handlers.ts'
+import { noteChannel } from '../library/notes/live-channel.ts'
+import { createLiveNotes } from '../library/notes/live-notes.ts'
+import { replicatedNotes } from '../library/notes/replicated-notes.ts'
 import type { Devices } from './devices.ts'
 import type { LibraryFeature } from './library.ts'
 import type { StoreWith } from './storage/store.ts'

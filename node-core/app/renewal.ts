@@ -3,15 +3,15 @@
  * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
  */
 
+import { rootHandlers } from '../account/devices/root-handlers.ts'
+import { type AccountDeps, rootKeyOf } from '../account/identity/accounts.ts'
+import { type RenewedDevice, renewByGrant, renewDevice } from '../account/identity/renew-device.ts'
+import type { NodeDeps } from '../account/sync/nodes/handlers.ts'
+import type { OpenAccount } from '../base/accounts.ts'
+import type { Feature } from '../base/feature.ts'
 import type { nodes as nodeMethods } from '../contract/api/nodes.ts'
 import type { roots } from '../contract/api/roots.ts'
 import type { Did } from '../contract/ids.ts'
-import { rootHandlers } from '../features/devices/root-handlers.ts'
-import type { Feature } from '../features/feature.ts'
-import { type AccountDeps, rootKeyOf } from '../features/identity/accounts.ts'
-import type { OpenAccount } from '../features/identity/keyring.ts'
-import { type RenewedDevice, renewByGrant, renewDevice } from '../features/identity/renew-device.ts'
-import type { NodeDeps } from '../features/sync/nodes/handlers.ts'
 import { isForked } from '../log/forks.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'

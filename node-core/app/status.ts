@@ -1,8 +1,9 @@
 /** Wires up the node's status, disk usage and metrics. */
-import { statusHandlers } from '../features/admin/status.ts'
-import type { ContextWith } from '../features/feature.ts'
-import { stagedBytes } from '../features/imports/staged.ts'
+
+import type { ContextWith } from '../base/feature.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
+import { stagedBytes } from '../library/imports/staged.ts'
+import { statusHandlers } from '../operations/admin/status.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { commandOptions } from './command-options.ts'
 import type { Imports } from './imports.ts'

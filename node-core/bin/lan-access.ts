@@ -1,8 +1,9 @@
 /** Enables or disables LAN access over TLS with a local CA. Changes take effect at the node's next start. */
-import type { Config, Settings } from '../config.ts'
+
+import { changeSettings } from '../config/change-settings.ts'
+import type { Config, Settings } from '../config/config.ts'
 import { VivimError } from '../contract/errors.ts'
 import { isEveryAddress } from '../http/hosts.ts'
-import { changeSettings } from './change-settings.ts'
 
 /** Throws `bad-request` if a custom certificate is configured. */
 export function refuseCustomCertificate({ tlsCert }: Pick<Config, 'tlsCert'>): void {

@@ -44,6 +44,8 @@ export interface Method {
   readonly capability?: Capability
   /** Whether an add-only token may call it. Such a token can call nothing else. */
   readonly addOnly?: true
+  /** It takes something back, keeps someone out or replaces privacy settings, so it may write although the quota or disk is full. */
+  readonly protective?: true
   /** Also accepts DAG-CBOR bodies, which may be large, and responds in the same encoding. */
   readonly cbor?: boolean
   /** Whether the call concerns one account (the default) or the node. Open methods are node-scoped. */

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { decode, encode } from '@ipld/dag-cbor'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
-import type { Answer } from '../dispatch.ts'
+import type { Answer } from '../dispatch/dispatch.ts'
 import { bounded } from './bodies.ts'
 import { commonHeaders } from './headers.ts'
 

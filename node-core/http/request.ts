@@ -1,6 +1,6 @@
 /** Per-request state added to Fastify's request. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Caller } from '../dispatch.ts'
+import type { Caller } from '../dispatch/dispatch.ts'
 import type { Meter } from './metrics.ts'
 
 declare module 'fastify' {

@@ -3,7 +3,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
 import { addressOf, type Download, Encoded, type FilesBody, type Method, type UploadBody } from '../contract/method.ts'
-import { type Answer, authorize, type Dispatch } from '../dispatch.ts'
+import { type Answer, authorize, type Dispatch } from '../dispatch/dispatch.ts'
 import { filesOf, sendDownload, uploadOf } from './bodies.ts'
 import { cborBodies, isCbor, largeBody, sendCbor, toJson } from './cbor.ts'
 import { type After, sendEvents } from './events.ts'

@@ -1,6 +1,6 @@
 /**
  * Limits background work on battery, on metered networks, before sleep or while paused. User requests are never delayed.
- * Implementation: `features/admin/work-policy.ts`.
+ * Implementation: `operations/admin/work-policy.ts`.
  */
 
 /** `saving`: events sync, but file transfers and maintenance wait. `paused`: no work starts. */

@@ -10,7 +10,7 @@ import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychai
 import { createNode } from '../../node-core/app/node.ts'
 import { findVersion } from '../../node-core/bin/cli/installed.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
-import { readConfig } from '../../node-core/config.ts'
+import { readConfig } from '../../node-core/config/config.ts'
 import { seedDemo, WEEK_HOURS } from './seed.ts'
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`)

@@ -3,7 +3,7 @@
  * default limits), beside a configured VIVIM relay. Also idle memory with everything on. Needs root, kubo and coturn.
  */
 import { setTimeout } from 'node:timers/promises'
-import { changeSettings } from '../../node-core/bin/change-settings.ts'
+import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { overInternet } from '../../node-core/contract/api/network.ts'
 import { newInternet } from '../kit/network/internet.ts'
 import { relayOn } from '../kit/network/peers.ts'

@@ -1,10 +1,10 @@
 /** An initial sync over a libp2p stream, beside the same sync over HTTP. */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { syncOnce, unknownPeer } from '../../node-core/account/sync/outbound.ts'
+import { syncPeer } from '../../node-core/account/sync/peer.ts'
 import { createProxies } from '../../node-core/adapters/web/proxies.ts'
 import { syncPeers } from '../../node-core/app/network/peer-sync.ts'
-import { syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
-import { syncPeer } from '../../node-core/features/sync/peer.ts'
 import { barePeer } from '../kit/network/bare-peer.ts'
 import { compareRates } from './kit/compare.ts'
 import { runFolder } from './kit/exports.ts'

@@ -2,7 +2,7 @@
  * CPU time of public posts from 16 callers, in an account with ten times the posts, the circles or the followers. Every
  * follower gets an envelope, so that figure is per delivery. `--size` is the smaller number of posts.
  */
-import { followers } from '../../node-core/features/people/collections.ts'
+import { followers } from '../../node-core/social/people/collections.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { stranger } from '../kit/social/strangers.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'

@@ -1,8 +1,8 @@
 /** Fetching 10 missing circle posts from a long history, against a history a hundredth as long. Also the cost of an idle pair. */
 import type { Socket } from 'node:net'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
-import { createLedger } from '../../node-core/features/reconcile/ledger.ts'
-import { postGroup } from '../../node-core/features/sharing/messages.ts'
+import { createLedger } from '../../node-core/social/reconcile/ledger.ts'
+import { postGroup } from '../../node-core/social/sharing/messages.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds } from '../kit/social/feed.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
@@ -24,7 +24,7 @@ async function pairWith(history: number) {
   }
   const author = await socialNode({ handle: 'author', outbound })
   const reader = await socialNode({ handle: 'reader', outbound })
-  reader.onStart(({ delivery }) => delivery.addFilter(({ type }) => type !== postGroup.type))
+  reader.onStart(({ delivery }) => delivery.extend({ filter: ({ type }) => type !== postGroup.type }))
   const circle = await circleOf(author, 'Friends', [reader], true)
   // The shared history is written to both ledgers only. Reconciliation never reads a post that both sides have.
   for (const node of [author, reader]) {

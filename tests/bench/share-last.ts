@@ -1,10 +1,10 @@
 /** `vivim share --last --preview` with many sessions on disk, beside ten. The folder's session is the oldest: the worst case. */
 import { utimes } from 'node:fs/promises'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
-import { readConfig } from '../../node-core/config.ts'
+import { readConfig } from '../../node-core/config/config.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
-import { continuationOf } from '../../node-core/features/agents/history.ts'
-import { writeSession } from '../../node-core/features/agents/new-session.ts'
+import { continuationOf } from '../../node-core/library/agents/history.ts'
+import { writeSession } from '../../node-core/library/agents/new-session.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'

@@ -5,7 +5,7 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type OutboundDeps, syncOnce, unknownPeer } from '../../node-core/features/sync/outbound.ts'
+import { type OutboundDeps, syncOnce, unknownPeer } from '../../node-core/account/sync/outbound.ts'
 import type { IncomingEvent } from '../../node-core/log/accept/check.ts'
 import { plainSync } from './kit/baselines/plain-sync.ts'
 import { runFolder } from './kit/exports.ts'

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it, vi } from 'vitest'
-import { createCache } from '../../node-core/features/cache/index.ts'
+import { createCache } from '../../node-core/base/cache/index.ts'
 import { makeExport } from '../kit/exports/exports.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'

@@ -1,7 +1,7 @@
 /** Time and randomness under a test's control. */
 
 import { createHash } from 'node:crypto'
-import { createScheduler } from '../../node-core/features/scheduler.ts'
+import { createScheduler } from '../../node-core/base/scheduler.ts'
 import type { Clock, RandomBytes } from '../../node-core/ports/clock.ts'
 
 export interface FakeClock extends Clock {

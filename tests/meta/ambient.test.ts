@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest'
 const root = join(import.meta.dirname, '../..')
 const owners = [
   /^node-core\/(adapters|bin)\//,
-  /^node-core\/config\.ts$/,
+  /^node-core\/config\/config\.ts$/,
   /^renderer\/(main\.tsx|worker\/service-worker\.ts)$/,
   /^renderer\/extension\//,
   /^main\/main\.ts$/,

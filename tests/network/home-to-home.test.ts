@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { changeSettings } from '../../node-core/bin/change-settings.ts'
+import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'

@@ -1,12 +1,12 @@
 /** Calls every method as every kind of caller and compares the result with one table. A new method must be listed here. */
 import { generateKeyPairSync } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { tokenLifetime } from '../../node-core/account/sessions/tokens.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import { livePath } from '../../node-core/contract/http/live.ts'
 import { openRoutes } from '../../node-core/contract/http/open-routes.ts'
 import { toRequest } from '../../node-core/contract/http/request.ts'
 import { addressOf, type Capability, capabilities, type Method } from '../../node-core/contract/method.ts'
-import { tokenLifetime } from '../../node-core/features/sessions/tokens.ts'
 import type { LiveChannel } from '../../node-core/ports/live.ts'
 import { type HttpServer, startHttpServer } from '../kit/nodes/http-server.ts'
 import { openLive } from '../kit/nodes/live.ts'

@@ -4,11 +4,11 @@
  */
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { keychainEntryName } from '../../node-core/account/identity/bundle.ts'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../node-core/adapters/keychain-file/keychain.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { passphraseBytes } from '../../node-core/crypto/passphrase.ts'
-import { keychainEntryName } from '../../node-core/features/identity/bundle.ts'
 import { plantedChatgpt } from '../kit/exports/planted.ts'
 import { contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'

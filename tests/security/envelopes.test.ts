@@ -153,7 +153,7 @@ it('accepts or refuses an incoming message, never with an internal error, when o
 
 it('rejects a message whose sender is blocked, is on a blocked domain, or falsely claims to be on an allowed domain', async () => {
   const refused = stranger()
-  node.delivery.addFilter(({ peer }) => peer !== refused.card.account)
+  node.delivery.extend({ filter: ({ peer }) => peer !== refused.card.account })
   expect(await post(await envelope(refused))).toBe('403 forbidden')
 
   const [member, impostor] = [stranger({ urls: ['https://good.example'] }), stranger({ urls: ['https://good.example'] })]

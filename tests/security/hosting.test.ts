@@ -10,7 +10,7 @@ import { hostedAccess } from '../../node-core/app/features.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import { capabilities, type Method, type SessionId } from '../../node-core/contract/method.ts'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
-import { userMayCall } from '../../node-core/features/hosting/rules.ts'
+import { userMayCall } from '../../node-core/operations/hosting/rules.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 

@@ -2,8 +2,8 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { encode as dagCbor } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { sessionHandlers } from '../../node-core/account/sessions/index.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
-import { sessionHandlers } from '../../node-core/features/sessions/index.ts'
 import { type HttpServer, newDid, startHttpServer } from '../kit/nodes/http-server.ts'
 
 let server: HttpServer

@@ -8,7 +8,7 @@ import { api } from '../../node-core/contract/api/index.ts'
 import { type Capture, chatSites as siteNames } from '../../node-core/contract/capture.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { addressOf, type Method } from '../../node-core/contract/method.ts'
-import { chatgptShareIn } from '../../node-core/features/imports/formats/capture/turbo-stream.ts'
+import { chatgptShareIn } from '../../node-core/library/imports/formats/capture/turbo-stream.ts'
 import { chatgptSharePage, chatSites, geminiReply, repliesOf, siteReplies } from '../kit/browser/chat-sites.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 

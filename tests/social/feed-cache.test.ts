@@ -10,11 +10,11 @@ import {
   replyMessage,
   reshareMessage,
   threadMessage,
-} from '../../node-core/features/feed/messages.ts'
-import { refOf } from '../../node-core/features/feed/rules.ts'
-import { blocked, following, muted } from '../../node-core/features/people/collections.ts'
-import { profileMessage } from '../../node-core/features/people/index.ts'
-import { postDelete, postPublish } from '../../node-core/features/sharing/index.ts'
+} from '../../node-core/social/feed/messages.ts'
+import { refOf } from '../../node-core/social/feed/rules.ts'
+import { blocked, following, muted } from '../../node-core/social/people/collections.ts'
+import { profileMessage } from '../../node-core/social/people/index.ts'
+import { postDelete, postPublish } from '../../node-core/social/sharing/index.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { sized, testSeed } from '../kit/soak.ts'
 import { circleOf, feedIds, follow, publicPost, publish, receive, replyTexts, send } from '../kit/social/feed.ts'

@@ -6,8 +6,8 @@ import {
   replyStatement,
   threadMessage,
   threadRequest,
-} from '../../node-core/features/feed/messages.ts'
-import { postDelete, postIdOf, postPublish } from '../../node-core/features/sharing/index.ts'
+} from '../../node-core/social/feed/messages.ts'
+import { postDelete, postIdOf, postPublish } from '../../node-core/social/sharing/index.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import {
   circleOf,

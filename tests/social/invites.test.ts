@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it, vi } from 'vitest'
 import { findInvite } from '../../node-core/contract/social/invite-text.ts'
 import { readShortInvite, shortLink } from '../../node-core/network/delivery/index.ts'
@@ -81,8 +84,10 @@ it('fails to look up an invite link when its server returns the contact card of 
   await using bo = await socialNode({ handle: 'bo' })
   const { shortLink: link } = await ada.call('delivery.invite', {})
   const card = await bo.delivery.card(bo.did)
-  bo.delivery.addDirectory(async () => card.bytes)
-  const who = shortLink({ ...parse(link), urls: [bo.url] })
+  const answer = JSON.stringify({ card: Buffer.from(card.bytes).toString('base64url') })
+  await using server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(answer))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const who = shortLink({ ...parse(link), urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] })
   await using cy = await socialNode({ handle: 'cy' })
   await expect(cy.call('people.lookup', { who })).rejects.toMatchObject({ code: 'peer-unreachable' })
   expect(await cy.call('people.follow', { who: link })).toMatchObject({ id: ada.did })

@@ -1,8 +1,8 @@
 /** The effect of index rebuilds and sweeps on messages and received shares. */
 import { Readable } from 'node:stream'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
-import { profileRequest } from '../../node-core/features/people/messages.ts'
-import { keptPackages } from '../../node-core/features/sharing/store.ts'
+import { profileRequest } from '../../node-core/social/people/messages.ts'
+import { keptPackages } from '../../node-core/social/sharing/store.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { feedIds, follow, publish } from '../kit/social/feed.ts'

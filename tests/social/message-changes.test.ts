@@ -1,6 +1,6 @@
 /** Replies, reactions, edits and deletions between two nodes. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { messageRecords } from '../../node-core/features/messages/collections.ts'
+import { messageRecords } from '../../node-core/social/messages/collections.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, type ChatNode, soon, withChats } from '../kit/social/chats.ts'
 

@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { PRESENCE_EXPIRY_MS } from '../../node-core/contract/api/social/presence.ts'
-import { announce } from '../../node-core/features/presence/messages.ts'
+import { announce } from '../../node-core/social/presence/messages.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, logLength } from '../kit/social/feed.ts'
 import { liveOf, tokenOf } from '../kit/social/realtime.ts'

@@ -1,9 +1,9 @@
 /** The audience of shares and circles after their author's restore. */
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { pairScope } from '../../node-core/features/reconcile/index.ts'
-import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/features/reconcile/messages.ts'
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
+import { pairScope } from '../../node-core/social/reconcile/index.ts'
+import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/social/reconcile/messages.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
 it('does not add a non-recipient to a share’s audience when they return a copy to an author restored from a backup', async () => {

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { DomUtils, parseDocument } from 'htmlparser2'
 import { afterAll, expect, it } from 'vitest'
-import { readShareFile } from '../../node-core/features/sharing/file/plain.ts'
+import { readShareFile } from '../../node-core/library/share-file/index.ts'
 import { agentSession, exportOf, image, richAnswer } from '../kit/exports/share-samples.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 

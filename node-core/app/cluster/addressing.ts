@@ -1,10 +1,10 @@
 /** Finds the account that a request addresses, so that it can run where that account is held. Grants nothing. */
 import { hash } from 'node:crypto'
+import type { NodeKey } from '../../account/sessions/index.ts'
+import { createTokens } from '../../account/sessions/tokens.ts'
+import { TOKEN_PREFIX } from '../../account/tokens/tokens.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { asDid, type Did, fromBase32 } from '../../contract/ids.ts'
-import type { NodeKey } from '../../features/sessions/index.ts'
-import { createTokens } from '../../features/sessions/tokens.ts'
-import { TOKEN_PREFIX } from '../../features/tokens/tokens.ts'
 import type { AnonymousRequest } from '../../http/cluster/router.ts'
 import { parseObject } from '../../network/delivery/wire/encoding.ts'
 import type { StoreWith } from '../storage/store.ts'

@@ -4,9 +4,9 @@
  */
 import { hash } from 'node:crypto'
 import { z } from 'zod'
+import type { Writer } from '../../base/writer.ts'
 import { eventTypes } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Writer } from '../../features/writer.ts'
 import type { Projection } from '../../log/projection.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Reader } from '../../ports/storage.ts'

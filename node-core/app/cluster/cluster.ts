@@ -4,10 +4,10 @@ import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { addressOf, Encoded, type Handlers, type Method } from '../../contract/method.ts'
-import { authorize, createDispatch, type Dispatch } from '../../dispatch.ts'
-import { sweep } from '../../features/imports/staging.ts'
+import { authorize, createDispatch, type Dispatch } from '../../dispatch/dispatch.ts'
 import { createLink } from '../../http/cluster/link.ts'
 import { createRouter } from '../../http/cluster/router.ts'
+import { sweep } from '../../library/imports/staging.ts'
 import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import { CONTACTS_PATH } from '../../network/delivery/discovery.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
@@ -174,13 +174,15 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
         }
       },
     }),
-    async listen(delivery: Pick<Delivery, 'addResolver'>): Promise<void> {
+    async listen(delivery: Pick<Delivery, 'extend'>): Promise<void> {
       // Accounts that met while one process held both never exchanged their cards.
-      delivery.addResolver(async (who, signal) => {
-        if (config.publicUrl === undefined) return undefined
-        const url = new URL(`${CONTACTS_PATH}/${who}`, config.publicUrl)
-        const { card } = parseObject((await link.requestSelf(url, { limit: MAX_CARD_RESPONSE_BYTES, signal })).body) ?? {}
-        return typeof card === 'string' ? fromText(card) : undefined
+      delivery.extend({
+        resolve: async (who, signal) => {
+          if (config.publicUrl === undefined) return undefined
+          const url = new URL(`${CONTACTS_PATH}/${who}`, config.publicUrl)
+          const { card } = parseObject((await link.requestSelf(url, { limit: MAX_CARD_RESPONSE_BYTES, signal })).body) ?? {}
+          return typeof card === 'string' ? fromText(card) : undefined
+        },
       })
       await cluster.membership.advertise(await link.listen(config.clusterListen))
       residency.start()

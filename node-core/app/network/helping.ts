@@ -1,13 +1,14 @@
 /** Wires up help between friends: this node as their relay and mailbox, and their offers to it. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { helpOffers } from '../../contract/api/social/invites.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith, Feature } from '../../features/feature.ts'
-import type { People } from '../../features/people/index.ts'
 import type { Contact, Delivery } from '../../network/delivery/index.ts'
 import { isHelping, type PeerHost, type PeerSettings } from '../../network/p2p/index.ts'
 import { createOffers } from '../../network/relay/offers.ts'
 import { serveRelay } from '../../network/relay/server.ts'
 import type { RelayStore } from '../../network/relay/store.ts'
+import type { People } from '../../social/people/index.ts'
 import { createCleanupStack } from '../cleanup.ts'
 import { openRelayStore } from './relay.ts'
 
@@ -15,7 +16,7 @@ const relayQuota = { members: 64, bytes: 256 << 20, milliseconds: 3_600_000 }
 const MAX_MAILBOX_TOTAL_BYTES = 1 << 30
 
 interface HelpingDeps {
-  delivery: Pick<Delivery, 'addAddresses' | 'contacts'>
+  delivery: Pick<Delivery, 'extend' | 'contacts'>
   people: Pick<People, 'isTrusted' | 'person'>
   host: PeerHost
   applySettings(changes: Partial<PeerSettings>): Promise<void>
@@ -55,10 +56,12 @@ export function createHelping(
     store ??= await openRelayStore(serving, closing)
     await serveRelay(peer, store, serving, isMember)
   })
-  delivery.addAddresses(async () => {
-    const peer = isHelping(host.settings()) ? await host.settled() : undefined
-    const addresses = peer?.publicAddresses().filter((address) => peer.isPublic(address) && /\/tcp\/\d+\/p2p\//.test(address))
-    return { relays: addresses?.sort().slice(0, 1) ?? [] }
+  delivery.extend({
+    addresses: async () => {
+      const peer = isHelping(host.settings()) ? await host.settled() : undefined
+      const addresses = peer?.publicAddresses().filter((address) => peer.isPublic(address) && /\/tcp\/\d+\/p2p\//.test(address))
+      return { relays: addresses?.sort().slice(0, 1) ?? [] }
+    },
   })
 
   const offers = createOffers({ host, owner, friends, applySettings, person: (id) => people.person(owner, id) })

@@ -1,11 +1,12 @@
 /** Wires up invites and their public page. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { circles as circleMethods } from '../../contract/api/social/circles.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { ContextWith, Feature } from '../../features/feature.ts'
-import type { Hosting } from '../../features/hosting/hosting.ts'
-import type { InvitesDeps } from '../../features/invites/deps.ts'
-import { createInvites } from '../../features/invites/invites.ts'
-import { invitePageRoute } from '../../network/federation/pages/invite.ts'
+import type { Hosting } from '../../operations/hosting/hosting.ts'
+import { invitePageRoute } from '../../social/federation/pages/invite.ts'
+import type { InvitesDeps } from '../../social/invites/deps.ts'
+import { createInvites } from '../../social/invites/invites.ts'
 
 interface Deps extends Omit<InvitesDeps, 'acceptCircle'> {
   circles: InvitesDeps['circles'] & Feature<Pick<typeof circleMethods, 'circles.accept'>>

@@ -2,7 +2,7 @@
 import { systemResolver, txtLookup } from '../../adapters/web/dns.ts'
 import { createGuardedWeb, type GuardedDeps } from '../../adapters/web/guarded.ts'
 import type { Proxies } from '../../adapters/web/proxies.ts'
-import type { Config } from '../../config.ts'
+import type { Config } from '../../config/config.ts'
 import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import type { TxtLookup } from '../../ports/web.ts'
 

@@ -1,8 +1,9 @@
 /** Wires the libp2p peer into a node. */
-import { changeSettings } from '../../bin/change-settings.ts'
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { changeSettings } from '../../config/change-settings.ts'
 import type { network } from '../../contract/api/network.ts'
 import { browserProtocol } from '../../contract/http/framed-http.ts'
-import type { ContextWith, Feature } from '../../features/feature.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../../network/p2p/delivery-link.ts'
@@ -23,8 +24,6 @@ export interface P2p extends Feature<typeof network> {
 interface P2pDeps {
   delivery: Pick<
     Delivery,
-    | 'addAddresses'
-    | 'addResolver'
     | 'addTransport'
     | 'addressesChanged'
     | 'card'

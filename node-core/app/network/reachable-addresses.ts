@@ -1,7 +1,7 @@
 /** Works out the URLs at which other machines can probably reach this node. */
 import { isIP, isIPv4 } from 'node:net'
-import type { Config } from '../../config.ts'
-import type { ReachableAddresses } from '../../features/devices/pairing-handlers.ts'
+import type { ReachableAddresses } from '../../account/devices/pairing-handlers.ts'
+import type { Config } from '../../config/config.ts'
 import { isEveryAddress, isLoopbackAddress } from '../../http/hosts.ts'
 import type { Tls } from '../../ports/tls.ts'
 

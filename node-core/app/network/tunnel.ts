@@ -1,11 +1,11 @@
 /** Wires the tunnel into a node. Providers are loaded when a tunnel first starts. */
 import { join } from 'node:path'
 import type { OrderCertificate } from '../../adapters/tunnel/certificates.ts'
-import { changeSettings } from '../../bin/change-settings.ts'
+import type { ContextWith, Listeners } from '../../base/feature.ts'
+import { changeSettings } from '../../config/change-settings.ts'
 import type { TunnelStatus } from '../../contract/api/tunnel.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { type TunnelProviderName, type TunnelSettings, traitsOf } from '../../contract/tunnel.ts'
-import type { ContextWith, Listeners } from '../../features/feature.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import type { TorRoute } from '../../network/tunnel/index.ts'

@@ -1,11 +1,11 @@
 /** Stages a restored store beside the current one. {@link settleArrival} swaps it in at the next start. */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { restoreNoticeFile, restoreStages } from '../../account/backup/staged-restore.ts'
 import { diskError, makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { restoreNoticeFile, restoreStages } from '../../features/backup/staged-restore.ts'
 import { recoverStore } from './recover.ts'
 import { type RestoreDeps, restoreBackup } from './restore.ts'
 

@@ -1,7 +1,8 @@
 /** The files of all accounts: blobs and staged uploads. */
+
+import type { OpenAccount } from '../../base/accounts.ts'
+import { withSmallBlobs } from '../../base/files/small-blobs.ts'
 import type { Did } from '../../contract/ids.ts'
-import { withSmallBlobs } from '../../features/files/small-blobs.ts'
-import type { OpenAccount } from '../../features/identity/keyring.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import { openBlobs, openStaging } from './files.ts'
 import type { StoreWith } from './store.ts'

@@ -4,13 +4,12 @@
  * opening would trust.
  */
 
+import { type AccountRow, createAccount, findAccount, openAccount } from '../../account/identity/accounts.ts'
+import { keychainEntryName } from '../../account/identity/bundle.ts'
+import type { AccountHost, OpenAccount } from '../../base/accounts.ts'
+import type { FeatureHooks } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { FeatureHooks } from '../../features/feature.ts'
-import { type AccountRow, createAccount, findAccount, openAccount } from '../../features/identity/accounts.ts'
-import { keychainEntryName } from '../../features/identity/bundle.ts'
-import type { AccountHost } from '../../features/identity/host.ts'
-import type { OpenAccount } from '../../features/identity/keyring.ts'
 import { chunksOfAccount } from '../../log/chunk-place.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Migration, Query } from '../../ports/storage.ts'

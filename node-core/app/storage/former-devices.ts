@@ -1,7 +1,7 @@
 /** Watches a recovered store for late revocations of its former devices. */
 
+import { hasFormerDevices, keepFormerChanges } from '../../account/identity/former-devices.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import { hasFormerDevices, keepFormerChanges } from '../../features/identity/former-devices.ts'
 import { createLock } from '../../util/lock.ts'
 import type { CleanupStack } from '../cleanup.ts'
 import type { StoreWith } from './store.ts'

@@ -1,6 +1,6 @@
 /** Storage access for the main thread: reads directly and writes through the writer thread. */
 
-import type { Writer } from '../../features/writer.ts'
+import type { Writer } from '../../base/writer.ts'
 import type { Query, Reader, Transaction, Transactor } from '../../ports/storage.ts'
 
 /**

@@ -1,8 +1,8 @@
 /** The writer's policy on a full disk: refuse new content, and spend the reserve on deletions, protective actions and bookkeeping. */
 
 import { fillReserve, isDiskFull, releaseReserve } from '../../adapters/storage-sqlite/reserve.ts'
+import type { Writer } from '../../base/writer.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import type { Writer } from '../../features/writer.ts'
 import { allowanceOf } from '../../log/append.ts'
 import { createLock } from '../../util/lock.ts'
 

@@ -4,7 +4,7 @@ import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { openStore } from '../../../tests/kit/store/sqlite.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { search } from '../../contract/api/library/search.ts'
-import { facetLookup } from '../../features/library/facets/facet-index.ts'
+import { facetLookup } from '../../library/conversations/facets/facet-index.ts'
 import { createSearcher, type Searcher } from './searcher.ts'
 
 const folder = fileFolder()

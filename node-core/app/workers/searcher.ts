@@ -1,8 +1,8 @@
 /** Runs library searches on a thread that starts with the first search and ends when idle, which frees all its memory. */
 import { Worker } from 'node:worker_threads'
+import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { OpenAccount } from '../../features/identity/keyring.ts'
-import type { FindInput, FindOutput } from '../../features/search/find.ts'
+import type { FindInput, FindOutput } from '../../library/search/find.ts'
 import { threadEntry } from './entry.ts'
 import { connect, expose } from './rpc.ts'
 import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'

@@ -1,10 +1,10 @@
 /** Starts the worker threads. */
 import { MessageChannel, Worker } from 'node:worker_threads'
+import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
-import type { OpenAccount } from '../../features/identity/keyring.ts'
-import type { RunningImport, StartImport } from '../../features/imports/job.ts'
-import type { Recognised } from '../../features/imports/watching/auto-import.ts'
+import type { RunningImport, StartImport } from '../../library/imports/job.ts'
+import type { Recognised } from '../../library/imports/watching/auto-import.ts'
 import { threadEntry } from './entry.ts'
 import type { ImporterData, ImporterNotification, ImporterThread } from './importer.ts'
 import type { RecogniserData, RecogniserThread } from './recogniser.ts'

@@ -1,7 +1,7 @@
 /** The context passed to every command. */
 
 import type { VivimNode } from '../../app/node.ts'
-import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config.ts'
+import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config/config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -123,7 +123,7 @@ export function createContext(needs: {
       const { createNode } = await import('../../app/node.ts')
       const { openLog } = await import('./log.ts')
       const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
-      const { applyStagedRestore } = await import('../../features/backup/staged-restore.ts')
+      const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
       const { dataDirectory, configDirectory } = config
       const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))

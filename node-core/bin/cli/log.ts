@@ -1,6 +1,6 @@
 /** The node's logger: JSON lines on stderr, with no user content. */
 import { type Logger, pino } from 'pino'
-import type { Settings } from '../../config.ts'
+import type { Settings } from '../../config/config.ts'
 import type { Logger as NodeLogger } from '../../http/problems.ts'
 
 export function openLog({ logRequests }: Pick<Settings, 'logRequests'>): NodeLogger {

@@ -3,7 +3,7 @@ import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Download, Encoded, type Method, type UploadBody } from '../../contract/method.ts'
-import type { Caller, Dispatch } from '../../dispatch.ts'
+import type { Caller, Dispatch } from '../../dispatch/dispatch.ts'
 import { type NodeClient, parseOutput } from './client.ts'
 
 /** The part of a node that the client uses. */

@@ -10,7 +10,7 @@ export async function checkBackup(
   const phrase = new TextDecoder().decode(typed)
   typed.fill(0)
   try {
-    const { verifyBackup } = await import('../../features/backup/chain.ts')
+    const { verifyBackup } = await import('../../account/backup/chain.ts')
     const { created } = (await verifyBackup(path, phrase, undefined, signal)).manifest
     return { type: 'backup-checked', request, answer: { created } }
   } catch (error) {

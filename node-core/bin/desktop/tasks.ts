@@ -1,10 +1,11 @@
 /** Key operations requested from the desktop UI. Secrets are zeroed after use. */
+
+import { phraseMatchesAccount } from '../../account/identity/roots.ts'
 import type { KeysAnswer, KeysTask } from '../../contract/desktop/desktop-keys.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { parsePhrase } from '../../crypto/phrase.ts'
-import { phraseMatchesAccount } from '../../features/identity/roots.ts'
 import type { MovableKeychain } from '../../ports/keychain.ts'
 
 export interface KeysTaskDeps {

@@ -1,6 +1,6 @@
 /** The `presence` and `signal` messages that a client sends. Each maps to API methods. */
 import { z } from 'zod'
-import { type Dispatch, parseInput } from '../../dispatch.ts'
+import { type Dispatch, parseInput } from '../../dispatch/dispatch.ts'
 import type { LiveChannel, LiveLink } from '../../ports/live.ts'
 
 const description = z.object({ sdp: z.string() })

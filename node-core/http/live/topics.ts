@@ -4,7 +4,7 @@
  */
 import { VivimError } from '../../contract/errors.ts'
 import { liveSubscriptions, liveTopics } from '../../contract/http/live.ts'
-import type { Dispatch } from '../../dispatch.ts'
+import type { Dispatch } from '../../dispatch/dispatch.ts'
 import type { LiveCaller } from '../../ports/live.ts'
 
 export interface TopicEvent {

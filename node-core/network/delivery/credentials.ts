@@ -1,8 +1,9 @@
 /** Collects from the log what others need in order to trust this node's device key. */
+
+import { eventProof, grantChain, listDevices, rootsProof } from '../../account/devices/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
 import { revocationSchema } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
-import { eventProof, grantChain, listDevices, rootsProof } from '../../features/devices/index.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import { isEventValid } from '../../log/authority.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import { type CardFields, cardLimits } from './wire/card.ts'

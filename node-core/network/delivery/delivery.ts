@@ -1,9 +1,10 @@
 /** Assembles delivery, and holds the node's network settings and extension points. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { assertAllIndexed } from '../../base/records/index.ts'
 import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { ContextWith, Feature } from '../../features/feature.ts'
-import { assertAllIndexed } from '../../features/records/index.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { createContacts } from './contacts.ts'
 import { createCryptography } from './cryptography.ts'
@@ -25,7 +26,7 @@ import { answerMessage, createStoredAnswers } from './outbound/stored-answers.ts
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
-import type { Addresses, Bridge, Delivery, Filter, NetworkMode, Resolver } from './types.ts'
+import type { Addresses, Bridge, Delivery, Extension, Filter, NetworkMode, Resolver } from './types.ts'
 import { cardLimits, verifyCard } from './wire/card.ts'
 import { isDid } from './wire/message.ts'
 
@@ -64,9 +65,8 @@ export async function createDelivery(
   const { config, clock } = context
   const filters: Filter[] = []
   const resolvers: Resolver[] = []
-  const directories: Resolver[] = []
-  const providers: Parameters<Delivery['addAddresses']>[0][] = [() => ({ urls: [publicUrl() ?? []].flat() })]
-  const prekeyProviders: Parameters<Delivery['addPrekeys']>[0][] = []
+  const providers: NonNullable<Extension['addresses']>[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
+  const prekeyProviders: NonNullable<Extension['prekey']>[] = []
   const bridges: Bridge[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
@@ -93,10 +93,12 @@ export async function createDelivery(
   const allowsHost = (host: string): boolean => domains.allows(host) || host === URL.parse(publicUrl() ?? '')?.host
   const localCard = async (who: Did): Promise<Uint8Array | undefined> =>
     enabled() && (await identities.canSign(who)) ? (await identities.signer(who)).card.bytes : undefined
-  async function cardOf(who: Did): Promise<Uint8Array | undefined> {
-    let card = await localCard(who)
-    for (const directory of directories) card ??= await directory(who, stopping)
-    return card
+  function extend(extension: Extension): void {
+    if (extension.addresses) providers.push(extension.addresses)
+    if (extension.resolve) resolvers.push(extension.resolve)
+    if (extension.filter) filters.push(extension.filter)
+    if (extension.prekey) prekeyProviders.push(extension.prekey)
+    if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
   async function heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void> {
@@ -210,13 +212,11 @@ export async function createDelivery(
     contacts: contacts.saved,
     learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
     longInvite: identities.invite,
-    addFilter: (filter) => void filters.push(filter),
-    addTransport: (transport) => void transports.push(transport),
-    addResolver: (resolver) => void resolvers.push(resolver),
-    addDirectory: (directory) => void directories.push(directory),
-    addAddresses: (provider) => void providers.push(provider),
-    addPrekeys: (provider) => void prekeyProviders.push(provider),
-    addBridge: (bridge) => void bridges.push(bridge),
+    extend,
+    addTransport(transport) {
+      transports.push(transport)
+      extend(transport)
+    },
     mode: () => mode,
     setMode(given) {
       mode = given
@@ -236,7 +236,7 @@ export async function createDelivery(
       handshake,
       enabled,
       bridges,
-      cardOf,
+      cardOf: localCard,
       assertIndexed: () => assertAllIndexed(context.reader, context.accounts()),
     }),
     handlers: {

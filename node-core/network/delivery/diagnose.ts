@@ -1,8 +1,9 @@
 /** Explains why federation with a host fails. Sends nothing that changes state there. */
+
+import type { ContextWith } from '../../base/feature.ts'
 import type { delivery } from '../../contract/api/social/delivery.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
 import { parseAddress, webFinger, webFingerUrl } from './discovery.ts'
 import type { Handshake } from './handshake.ts'

@@ -1,9 +1,10 @@
 /** The node's domain block and allow lists. */
+
+import type { ContextWith } from '../../base/feature.ts'
 import type { delivery } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import { csvOptions, headerCandidates } from '../../util/csv.ts'
 import { fromText, toText } from './wire/encoding.ts'
 

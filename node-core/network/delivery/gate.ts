@@ -1,7 +1,7 @@
 /** Decides whether a message may pass: the opt-in, domain rules, per-host rates and the features' filters. */
 
+import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Discovery } from './discovery.ts'

@@ -1,11 +1,11 @@
 /** Each local account's home node, encryption keys and own contact card. */
 import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
 import { did, time } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
-import type { ContextWith } from '../../features/feature.ts'
-import { defineCollection, type RecordBatch } from '../../features/records/index.ts'
 import { createCredentials } from './credentials.ts'
 import type { Addresses, Prekey } from './types.ts'
 import { type CardFields, inviteLink, parseCard, signCard } from './wire/card.ts'

@@ -2,11 +2,11 @@
 
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
+import { withAllowance } from '../../base/allowance.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allowanceForMessage, withAllowance } from '../../features/allowance.ts'
-import type { ContextWith } from '../../features/feature.ts'
-import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
@@ -105,7 +105,7 @@ export function createInbox(
       if (!listeners) throw unknownType()
       const time = message.time > clock.now() + CLOCK_SKEW_MS ? clock.now() : message.time
       try {
-        for (const listener of listeners) await withAllowance(allowanceForMessage(type), () => listener({ ...message, time }))
+        for (const listener of listeners) await listener({ ...message, time })
       } catch (cause) {
         if (cause instanceof Parked) throw cause
         // A refusal would hold up the sender's later messages, which may take something back.
@@ -243,7 +243,9 @@ export function createInbox(
         return handle(type, message, options?.again)
       }),
     on(kind, handler) {
-      handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), (message) => handler(validated(kind, message))])
+      const listener = (message: Incoming<unknown>): Promise<void> =>
+        withAllowance(kind.allowance ?? 'incoming', () => handler(validated(kind, message)))
+      handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), listener])
     },
     answer(kind, handler) {
       responders.set(kind.type, async (request) =>

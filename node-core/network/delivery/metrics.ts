@@ -1,6 +1,6 @@
 /** Prometheus metrics. Labels are transport names and error codes, never hosts or accounts. */
 import { Counter, Gauge } from 'prom-client'
-import type { ContextWith } from '../../features/feature.ts'
+import type { ContextWith } from '../../base/feature.ts'
 
 export interface DeliveryMetrics {
   readonly sent: Counter<'transport' | 'result'>

@@ -1,9 +1,10 @@
 /** Keeps messages that cannot be opened yet, such as a post whose circle key has not arrived, so that they delay nothing. */
+
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { createCache } from '../../features/cache/index.ts'
-import type { ContextWith } from '../../features/feature.ts'
-import type { Scheduler } from '../../features/scheduler.ts'
 import { createLocks } from '../../util/lock.ts'
 import { isFinal } from './outbound/failures.ts'
 import { DAY } from './wire/encoding.ts'

@@ -3,10 +3,10 @@
  * A lost receipt costs only time: the sender tries again, and is told that the message was already received.
  */
 import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import type { ContextWith } from '../../features/feature.ts'
-import type { Scheduler } from '../../features/scheduler.ts'
 import type { Sender } from './outbound/sender.ts'
 import { toCbor } from './wire/encoding.ts'
 import { defineMessage } from './wire/message.ts'
@@ -17,7 +17,9 @@ const MAX_WAITING_SENDERS = 5000
 
 const result = z.object({ id: z.string().max(64), error: z.string().max(64).optional() })
 type Result = z.infer<typeof result>
-export const receiptMessage = defineMessage('delivery.receipt', z.object({ results: z.array(result).max(RESULTS_PER_RECEIPT) }))
+export const receiptMessage = defineMessage('delivery.receipt', z.object({ results: z.array(result).max(RESULTS_PER_RECEIPT) }), {
+  allowance: 'protective',
+})
 
 export function createReceipts(
   { clock, random }: ContextWith<'clock' | 'random'>,

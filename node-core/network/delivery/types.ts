@@ -1,7 +1,7 @@
 /** The interface of delivery: for features, for transports, and for the ActivityPub bridge. */
 import type { IncomingHttpHeaders } from 'node:http'
+import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { RecordBatch } from '../../features/records/index.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { ActorId, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
@@ -33,7 +33,8 @@ export interface Contact extends Addresses {
   readonly bytes: Uint8Array
 }
 
-export interface Transport {
+/** One way to reach other VIVIM nodes. It passes the envelopes that arrive to `Delivery.receive`. */
+export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   readonly name: string
   /** Stores envelopes for later. It is tried last, and never for requests. */
   readonly mailbox?: boolean
@@ -82,6 +83,18 @@ export interface Bridge {
   deliver(message: Outgoing, to: ActorId, signal: AbortSignal): Promise<void>
   /** Handles a POST to `/inbox` or `/actor/{did}/inbox` that is not a VIVIM envelope. Returning means 202. */
   receive(request: InboxRequest): Promise<void>
+}
+
+/** What a later feature can add to delivery, apart from a transport. */
+export interface Extension {
+  /** Addresses for this node's cards. Call `addressesChanged` when the result changes. */
+  readonly addresses?: () => Partial<Addresses> | Promise<Partial<Addresses>>
+  readonly resolve?: Resolver
+  readonly filter?: Filter
+  /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
+  readonly prekey?: (account: Did) => Promise<Prekey | undefined>
+  /** The first bridge also receives the inbox requests that are not envelopes. */
+  readonly bridge?: Bridge
 }
 
 export interface Resolved {
@@ -134,7 +147,6 @@ export interface Messaging {
     signal?: AbortSignal,
   ): Promise<Reply>
   answer<Body, Reply>(kind: RequestKind<Body, Reply>, handler: (request: Incoming<Body>) => Reply | Promise<Reply>): void
-  addFilter(filter: Filter): void
   /**
    * Resolves `handle@host[:port]`, a DID, an invite link or an actor URL, and remembers the contact card. Never call it
    * inside `records.update`. Errors: `bad-request`, `not-found`, `peer-unreachable`, `network-off`, `domain-blocked`.
@@ -188,14 +200,8 @@ export interface Network {
   /** Whether the domain lists permit `host[:port]`. */
   allowsHost(host: string): boolean
   addTransport(transport: Transport): void
-  addResolver(resolver: Resolver): void
-  /** Serves more cards at `/.well-known/vivim/contacts/{did}`, which makes this node a directory. */
-  addDirectory(directory: Resolver): void
-  /** Adds addresses to this node's cards. Call `addressesChanged` when the result changes. */
-  addAddresses(provider: () => Partial<Addresses> | Promise<Partial<Addresses>>): void
+  extend(extension: Extension): void
   addressesChanged(): void
-  /** Adds a prekey to the cards of a home node. `provider` is called for every signature, also inside batches. */
-  addPrekeys(provider: (account: Did) => Promise<Prekey | undefined>): void
   /** Calls `listener` with each new card of an account whose home is this node, starting when the node starts. */
   onCard(listener: (card: Contact) => void): void
   /** The cards of the people that the account has sent messages to. */
@@ -208,8 +214,6 @@ export interface Network {
   noteTime(source: string, time: number): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. */
   onContact(listener: (account: Did, who: Did) => void): void
-  /** The first bridge also receives the inbox requests that are not envelopes. */
-  addBridge(bridge: Bridge): void
   /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }

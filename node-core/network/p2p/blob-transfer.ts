@@ -1,9 +1,9 @@
 /** Lets features move a large blob between accounts over one stream. The feature decides who gets a ticket. */
 import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
+import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type BlobId, type Did, toBase32 } from '../../contract/ids.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import { atMost } from '../../util/lru-limit.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { fetchBlob, serveBlobs } from './blob-stream.ts'

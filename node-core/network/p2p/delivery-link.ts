@@ -1,11 +1,11 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
 import { LRUCache } from 'lru-cache'
+import type { ContextWith } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { PeerTarget, RecordRules } from '../../ports/p2p.ts'
 import { type Contact, compareCards, type Delivery, verifyCard } from '../delivery/index.ts'
@@ -71,16 +71,7 @@ export function linkDelivery(
   host: PeerHost,
   delivery: Pick<
     Delivery,
-    | 'addAddresses'
-    | 'addResolver'
-    | 'addTransport'
-    | 'addressesChanged'
-    | 'card'
-    | 'contacts'
-    | 'isHome'
-    | 'onCard'
-    | 'receive'
-    | 'retryNow'
+    'addTransport' | 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'onCard' | 'receive' | 'retryNow'
   >,
 ): void {
   const cards = new Map<Did, Contact>()
@@ -90,12 +81,12 @@ export function linkDelivery(
     cards.set(card.account, card)
     onCard()
   })
-  delivery.addAddresses(async () => {
-    await host.settled()
-    return { peers: shortAddresses(host), relays: activeRelays(host.settings()) }
-  })
   delivery.addTransport({
     name: 'libp2p',
+    async addresses() {
+      await host.settled()
+      return { peers: shortAddresses(host), relays: activeRelays(host.settings()) }
+    },
     reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
     async send(to, envelope, signal) {
       const peer = await host.peer()
@@ -108,13 +99,13 @@ export function linkDelivery(
         throw error
       }
     },
-  })
-  delivery.addResolver(async (account, signal, home) => {
-    const peer = await host.settled()
-    if (!peer) return undefined
-    const fromHome =
-      home && (await callRpc(peer, targetOfContact({ ...home, relays: [] }), getCard, account, signal).catch(() => null))
-    return fromHome ?? (await peer.dht.get(account, within(peer, DHT_TIMEOUT_MS, signal)))
+    async resolve(account, signal, home) {
+      const peer = await host.settled()
+      if (!peer) return undefined
+      const fromHome =
+        home && (await callRpc(peer, targetOfContact({ ...home, relays: [] }), getCard, account, signal).catch(() => null))
+      return fromHome ?? (await peer.dht.get(account, within(peer, DHT_TIMEOUT_MS, signal)))
+    },
   })
 
   host.use(async (peer) => {

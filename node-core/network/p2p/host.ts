@@ -1,10 +1,10 @@
 /** Owns the peer's lifetime. A change of settings replaces the peer, so protocols attach through `use`. */
 
+import type { ContextWith } from '../../base/feature.ts'
 import type { NetworkStatus } from '../../contract/api/network.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
 import { createLock } from '../../util/lock.ts'
 import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'

@@ -1,8 +1,9 @@
 /** Turns the node's settings into options for the peer. */
+
+import type { FeatureContext } from '../../base/feature.ts'
 import type { NetworkStatus } from '../../contract/api/network.ts'
 import type { Did } from '../../contract/ids.ts'
 import { publicKeyOf } from '../../crypto/ed25519.ts'
-import type { FeatureContext } from '../../features/feature.ts'
 import type { PeerOptions } from '../../ports/p2p.ts'
 
 export type PeerSettings = Pick<

@@ -1,12 +1,12 @@
 /** A node's use of relays: reservations, its own mailboxes, other people's mailboxes and directories. */
 
+import type { ContextWith } from '../../base/feature.ts'
 import type { RelayStatus } from '../../contract/api/network.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact, Delivery } from '../delivery/index.ts'
 import { activeRelays, callRpc, type PeerHost, serveRpc } from '../p2p/index.ts'
@@ -19,7 +19,7 @@ const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 export function createRelayClient(
   { instance, clock, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,
   host: PeerHost,
-  delivery: Pick<Delivery, 'addResolver' | 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
+  delivery: Pick<Delivery, 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()
@@ -107,14 +107,14 @@ export function createRelayClient(
     mailbox: true,
     reaches: (to) => host.state() !== 'off' && to.relays.length > 0,
     send: leaveMessage,
-  })
-  delivery.addResolver(async (account, signal) => {
-    const peer = await host.settled()
-    if (!peer) return undefined
-    const lookups = activeRelays(host.settings()).map((relay) =>
-      callRpc(peer, targetOf(relay), lookUp, account, signal).catch(() => null),
-    )
-    return (await Promise.all(lookups)).find((card) => card !== null)
+    async resolve(account, signal) {
+      const peer = await host.settled()
+      if (!peer) return undefined
+      const lookups = activeRelays(host.settings()).map((relay) =>
+        callRpc(peer, targetOf(relay), lookUp, account, signal).catch(() => null),
+      )
+      return (await Promise.all(lookups)).find((card) => card !== null)
+    },
   })
   delivery.onCard(({ account, bytes }) => {
     cards.set(account, bytes)

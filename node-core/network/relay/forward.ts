@@ -4,10 +4,10 @@
  * an error code.
  */
 import { z } from 'zod'
+import type { ContextWith, FeatureContext } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { peerId, targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith, FeatureContext } from '../../features/feature.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import type { Contact } from '../delivery/index.ts'
 import { activeRelays, bytes, callRpc, defineRpc, type PeerHost, serveRpc, within } from '../p2p/index.ts'

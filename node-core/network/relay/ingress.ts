@@ -1,9 +1,9 @@
 /** Gives members host names, and finds the member for a visitor's connection. */
 import { createHash } from 'node:crypto'
 import type { Duplex } from 'node:stream'
+import type { FeatureContext } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import type { FeatureContext } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { frame, serveRpc, within } from '../p2p/index.ts'
 import { claimIngress, INGRESS_PROTOCOL, MAX_INGRESS_STREAMS } from './protocol.ts'

@@ -1,7 +1,8 @@
 /** The services that a relay offers besides the circuit relay and the DHT. */
+
+import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { verifyCard } from '../delivery/index.ts'
 import { callRpc, serveRpc } from '../p2p/index.ts'

@@ -1,9 +1,9 @@
 /** A tunnel through a VIVIM relay. Visitors' TLS connections arrive on peer streams, still encrypted. */
 
 import { addAbortListener } from 'node:events'
+import type { Scheduler } from '../../base/scheduler.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
-import type { Scheduler } from '../../features/scheduler.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
 import { type TunnelAttempt, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
 import { activeRelays, callRpc, type PeerHost, readFrame, within } from '../p2p/index.ts'

@@ -1,9 +1,9 @@
 /** Handlers for `contract/api/tunnel.ts`. Stores the user's choice, and gives the tunnel's address to delivery. */
 
+import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
-import type { ContextWith, Feature } from '../../features/feature.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { activeRelays, type PeerHost } from '../p2p/index.ts'

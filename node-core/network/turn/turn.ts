@@ -1,10 +1,10 @@
 /** No third-party server is used unless the operator configures one. */
 import { createHmac, hash } from 'node:crypto'
 import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
-import type { ContextWith } from '../../features/feature.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { activeRelays, callRpc, defineRpc, type PeerHost, serveRpc, stunServersOf, within } from '../p2p/index.ts'
 

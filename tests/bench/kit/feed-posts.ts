@@ -1,7 +1,7 @@
 /** Fills a feed with posts from followed people. */
-import { createTimeline } from '../../../node-core/features/feed/timeline.ts'
-import { following } from '../../../node-core/features/people/collections.ts'
-import { profileMessage } from '../../../node-core/features/people/index.ts'
+import { createTimeline } from '../../../node-core/social/feed/timeline.ts'
+import { following } from '../../../node-core/social/people/collections.ts'
+import { profileMessage } from '../../../node-core/social/people/index.ts'
 import type { SocialNode } from '../../kit/nodes/social-node.ts'
 import { publicPost, publish, receive } from '../../kit/social/feed.ts'
 

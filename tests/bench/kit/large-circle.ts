@@ -1,6 +1,6 @@
-import { mergeMembers } from '../../../node-core/features/circles/rules.ts'
-import { circles, rosterHash } from '../../../node-core/features/circles/store.ts'
 import type { Contact } from '../../../node-core/network/delivery/index.ts'
+import { mergeMembers } from '../../../node-core/social/circles/rules.ts'
+import { circles, rosterHash } from '../../../node-core/social/circles/store.ts'
 import type { SocialNode } from '../../kit/nodes/social-node.ts'
 
 /** Creates a circle whose members are written straight into its record, so that nobody has to accept an invitation. */

@@ -1,7 +1,7 @@
 /** A typical log for sync: tags, notes and messages, one event each. */
 import type { Did } from '../../../node-core/contract/ids.ts'
-import { conversationIdFor } from '../../../node-core/features/library/ids.ts'
-import { rewrite } from '../../../node-core/features/library/store/notes.ts'
+import { conversationIdFor } from '../../../node-core/library/conversations/ids.ts'
+import { rewrite } from '../../../node-core/library/conversations/store/notes.ts'
 import type { Change } from '../../../node-core/log/append.ts'
 import { seededChoices, zipfOf } from './chance.ts'
 

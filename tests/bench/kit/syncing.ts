@@ -1,12 +1,13 @@
 /** A node of a source's account, with its own store, writer and authorized device. */
+
+import { beginJoin, freshKeys } from '../../../node-core/account/identity/join-account.ts'
+import { createKeyring } from '../../../node-core/account/identity/keyring.ts'
+import { timesOf } from '../../../node-core/account/sync/clocks.ts'
+import type { OutboundDeps } from '../../../node-core/account/sync/outbound.ts'
+import { syncPeer } from '../../../node-core/account/sync/peer.ts'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { httpPeerTransport } from '../../../node-core/adapters/peer-http/transport.ts'
 import type { WriterNotification } from '../../../node-core/app/workers/writer.ts'
-import { beginJoin, freshKeys } from '../../../node-core/features/identity/join-account.ts'
-import { createKeyring } from '../../../node-core/features/identity/keyring.ts'
-import { timesOf } from '../../../node-core/features/sync/clocks.ts'
-import type { OutboundDeps } from '../../../node-core/features/sync/outbound.ts'
-import { syncPeer } from '../../../node-core/features/sync/peer.ts'
 import type { SyncSource } from './sync-source.ts'
 import { openWriting } from './writing.ts'
 

@@ -1,12 +1,13 @@
 /** The built writer's thread over a fresh store with one account, as the node's main thread has it. */
+
+import { type AccountDeps, createAccount } from '../../../node-core/account/identity/accounts.ts'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
 import { openSqliteReader } from '../../../node-core/adapters/storage-sqlite/reader.ts'
 import { migrations } from '../../../node-core/app/migrations.ts'
 import { startWriter } from '../../../node-core/app/workers/spawn.ts'
 import type { WriterNotification, WriterThread } from '../../../node-core/app/workers/writer.ts'
-import { type AccountDeps, createAccount } from '../../../node-core/features/identity/accounts.ts'
-import type { OpenAccount } from '../../../node-core/features/identity/keyring.ts'
+import type { OpenAccount } from '../../../node-core/base/accounts.ts'
 import type { Reader } from '../../../node-core/ports/storage.ts'
 
 const built = new URL('../../../out/node/writer.js', import.meta.url)

@@ -1,9 +1,10 @@
 /** An authorized phone of a test account, and the function through which its page syncs with the node. */
+
+import { rootKeyOf } from '../../../node-core/account/identity/accounts.ts'
 import { sync } from '../../../node-core/contract/api/sync.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
-import { createDispatch } from '../../../node-core/dispatch.ts'
-import { rootKeyOf } from '../../../node-core/features/identity/accounts.ts'
+import { createDispatch } from '../../../node-core/dispatch/dispatch.ts'
 import { makeDeviceKeys } from '../../../renderer/device/key.ts'
 import { encoded } from '../../../renderer/offline/chain.ts'
 import type { TestStore } from '../store/store.ts'

@@ -1,7 +1,7 @@
 /** Builds ChatGPT messages and conversations, and parses them with the import format. */
 
 import type { Message } from '../../../node-core/contract/content.ts'
-import { chatgpt } from '../../../node-core/features/imports/formats/chatgpt/chatgpt.ts'
+import { chatgpt } from '../../../node-core/library/imports/formats/chatgpt/chatgpt.ts'
 import { readAll, sourceOf } from './exports.ts'
 
 export type Raw = Record<string, unknown>

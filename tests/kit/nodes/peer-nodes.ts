@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startRelay } from '../../../node-core/app/network/relay.ts'
-import { readConfig, type Settings } from '../../../node-core/config.ts'
+import { readConfig, type Settings } from '../../../node-core/config/config.ts'
 import { targetOf } from '../../../node-core/contract/multiaddr.ts'
 import { LOOPBACK } from '../network/bare-peer.ts'
 

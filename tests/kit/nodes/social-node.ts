@@ -9,7 +9,7 @@ import type { OutboundAdapters } from '../../../node-core/app/network/outbound.t
 import { createNode, type NodeAdapters, type VivimNode } from '../../../node-core/app/node.ts'
 import type { NodeClient } from '../../../node-core/bin/client/client.ts'
 import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
-import { readConfig, type Settings } from '../../../node-core/config.ts'
+import { readConfig, type Settings } from '../../../node-core/config/config.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Clock } from '../../../node-core/ports/clock.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'

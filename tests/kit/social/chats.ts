@@ -1,8 +1,8 @@
 /** Chat helpers for a running node, which also record the MLS traffic that it receives. */
 import { expect } from 'vitest'
 import type { Did } from '../../../node-core/contract/ids.ts'
-import { type Data, dataMessage, type Update, updateMessage } from '../../../node-core/features/messages/wire.ts'
 import type { MessageKind } from '../../../node-core/network/delivery/index.ts'
+import { type Data, dataMessage, type Update, updateMessage } from '../../../node-core/social/messages/wire.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
 
 export const soon = { timeout: 60_000, interval: 40 }

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto'
 import type { InputOf } from '../../../node-core/bin/client/client.ts'
 import { defaultPermissions } from '../../../node-core/contract/social/policy.ts'
 import type { StoredPost } from '../../../node-core/contract/social/post.ts'
-import { postIdOf } from '../../../node-core/features/sharing/index.ts'
 import type { MessageKind } from '../../../node-core/network/delivery/index.ts'
+import { postIdOf } from '../../../node-core/social/sharing/index.ts'
 import { type SocialNode, settled } from '../nodes/social-node.ts'
 
 export async function follow(follower: SocialNode, author: SocialNode): Promise<void> {

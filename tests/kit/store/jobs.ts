@@ -2,13 +2,13 @@
 
 import { openStaging } from '../../../node-core/app/storage/files.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
-import type { ExportSource } from '../../../node-core/features/imports/formats/format.ts'
-import { createIntake } from '../../../node-core/features/imports/intake/intake.ts'
-import { countItems, isImportUndone } from '../../../node-core/features/imports/intake/reads.ts'
-import type { StartImport } from '../../../node-core/features/imports/job.ts'
-import { createImportJobs, type ImportJobs } from '../../../node-core/features/imports/jobs.ts'
-import { openSource } from '../../../node-core/features/imports/reading/source.ts'
-import { runImport } from '../../../node-core/features/imports/run.ts'
+import type { ExportSource } from '../../../node-core/library/imports/formats/format.ts'
+import { createIntake } from '../../../node-core/library/imports/intake/intake.ts'
+import { countItems, isImportUndone } from '../../../node-core/library/imports/intake/reads.ts'
+import type { StartImport } from '../../../node-core/library/imports/job.ts'
+import { createImportJobs, type ImportJobs } from '../../../node-core/library/imports/jobs.ts'
+import { openSource } from '../../../node-core/library/imports/reading/source.ts'
+import { runImport } from '../../../node-core/library/imports/run.ts'
 import type { TestStore } from './store.ts'
 
 export interface TestJobsOptions {

@@ -4,10 +4,10 @@
  */
 import type { ConversationId, Cursor } from '../../../node-core/contract/ids.ts'
 import { toBase32 } from '../../../node-core/contract/ids.ts'
-import { openNames } from '../../../node-core/features/library/facets/facets.ts'
-import { blobsOfConversation } from '../../../node-core/features/library/files/blob-uses.ts'
-import { openHead, openTree } from '../../../node-core/features/library/store/rows.ts'
-import { states } from '../../../node-core/features/library/store/tables.ts'
+import { openNames } from '../../../node-core/library/conversations/facets/facets.ts'
+import { blobsOfConversation } from '../../../node-core/library/conversations/files/blob-uses.ts'
+import { openHead, openTree } from '../../../node-core/library/conversations/store/rows.ts'
+import { states } from '../../../node-core/library/conversations/store/tables.ts'
 import type { TestStore } from './store.ts'
 
 const hex = (bytes: Uint8Array | null | undefined): string | null => (bytes ? Buffer.from(bytes).toString('hex') : null)

@@ -7,12 +7,12 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { zstdDecompressSync } from 'node:zlib'
 import Database from 'better-sqlite3'
+import { decodeBundle, keychainEntryName } from '../../../node-core/account/identity/bundle.ts'
+import { type DataKeyRow, openDataKeys } from '../../../node-core/account/identity/data-keys.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import { openFileKeychain } from '../../../node-core/adapters/keychain-file/keychain.ts'
 import { did as didType } from '../../../node-core/contract/api/fields.ts'
 import { passphraseBytes } from '../../../node-core/crypto/passphrase.ts'
-import { decodeBundle, keychainEntryName } from '../../../node-core/features/identity/bundle.ts'
-import { type DataKeyRow, openDataKeys } from '../../../node-core/features/identity/data-keys.ts'
 
 export interface OpenedCell {
   readonly table: string

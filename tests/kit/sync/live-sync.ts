@@ -1,7 +1,8 @@
 /** A store behind an HTTP server on a real socket, with its live channel. */
+
+import { syncChannel } from '../../../node-core/account/sync/live.ts'
+import { streamHandlers } from '../../../node-core/account/sync/stream.ts'
 import type { Capability } from '../../../node-core/contract/method.ts'
-import { syncChannel } from '../../../node-core/features/sync/live.ts'
-import { streamHandlers } from '../../../node-core/features/sync/stream.ts'
 import { createWakeups } from '../../../node-core/log/tail.ts'
 import type { LiveChannel } from '../../../node-core/ports/live.ts'
 import { startHttpServer } from '../nodes/http-server.ts'

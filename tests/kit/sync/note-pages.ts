@@ -2,8 +2,8 @@
 import * as Y from 'yjs'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
-import type { LiveNotes } from '../../../node-core/features/notes/live-notes.ts'
-import type { RoomMessage } from '../../../node-core/features/notes/live-updates.ts'
+import type { LiveNotes } from '../../../node-core/library/notes/live-notes.ts'
+import type { RoomMessage } from '../../../node-core/library/notes/live-updates.ts'
 import type { TestStore } from '../store/store.ts'
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'base64url')

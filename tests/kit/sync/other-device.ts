@@ -1,10 +1,10 @@
 /** A simulated device of a store's account. It signs any event, valid or not. */
 import type { KeyObject } from 'node:crypto'
+import { phraseOf } from '../../../node-core/account/identity/accounts.ts'
 import type { Capability } from '../../../node-core/contract/events.ts'
 import { didOf, privateKeyOf } from '../../../node-core/crypto/ed25519.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
 import { deriveSeed, seedOf } from '../../../node-core/crypto/phrase.ts'
-import { phraseOf } from '../../../node-core/features/identity/accounts.ts'
 import type { IncomingEvent } from '../../../node-core/log/accept/check.ts'
 import { chunkOf, encodeValue } from '../../../node-core/log/encoding/chunk.ts'
 import { digestOf } from '../../../node-core/log/encoding/cid.ts'

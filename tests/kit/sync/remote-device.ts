@@ -1,12 +1,12 @@
 /** A simulated device of a running node's account. It signs its own events and pushes them over HTTP. */
 import type { KeyObject } from 'node:crypto'
+import { deviceProofBytes } from '../../../node-core/account/sessions/device-proofs.ts'
 import { systemRandom } from '../../../node-core/adapters/clock.ts'
 import type { Capability, Grant } from '../../../node-core/contract/events.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { didOf, privateKeyOf } from '../../../node-core/crypto/ed25519.ts'
 import { signGrant } from '../../../node-core/crypto/grants.ts'
 import { signFor } from '../../../node-core/crypto/signing.ts'
-import { deviceProofBytes } from '../../../node-core/features/sessions/device-proofs.ts'
 import { chunkOf, encodeValue } from '../../../node-core/log/encoding/chunk.ts'
 import { digestOf } from '../../../node-core/log/encoding/cid.ts'
 import { decode } from '../../../node-core/log/encoding/dag-cbor-read.ts'

@@ -50,7 +50,7 @@ export async function startWorld(images: readonly Image[] = [], size = NAMES.len
         find(account)?.mailbox.push(envelope)
       },
     })
-    delivery.addResolver(async (did) => (await find(did)?.node?.delivery.card(did))?.bytes)
+    delivery.extend({ resolve: async (did) => (await find(did)?.node?.delivery.card(did))?.bytes })
   }
   const surroundings = { folder, now: () => now, after: time.after, connect }
   const machines: Machine[] = NAMES.slice(0, size).map((name, index) => new Machine(name, surroundings, images[index]))

@@ -8,8 +8,8 @@ const MAX_PASTED_BYTES = 1 << 20
 /** Text that no importer knows. Unknown JSON and binary data stay errors. */
 async function isPlainText(bytes: Buffer): Promise<boolean> {
   if (!isUtf8(bytes) || bytes.includes(0) || !/^\s*[^\s{[]/.test(bytes.toString())) return false
-  const { detectFormat } = await import('../../../features/imports/formats/index.ts')
-  const { memoryFile } = await import('../../../features/imports/reading/export-file.ts')
+  const { detectFormat } = await import('../../../library/imports/formats/index.ts')
+  const { memoryFile } = await import('../../../library/imports/reading/export-file.ts')
   return await detectFormat({ name: 'export', files: [memoryFile('export', bytes)] }).then(
     () => false,
     (error: unknown) => isVivimError(error, 'import-unknown-format'),

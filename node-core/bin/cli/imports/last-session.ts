@@ -5,8 +5,8 @@ import { Readable } from 'node:stream'
 import type { AgentClient } from '../../../contract/api/library/agents.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
-import type { AgentHost } from '../../../features/agents/host.ts'
-import { sessionFinders } from '../../../features/agents/last-session.ts'
+import type { AgentHost } from '../../../library/agents/host.ts'
+import { sessionFinders } from '../../../library/agents/last-session.ts'
 import type { NodeClient, OutputOf } from '../../client/client.ts'
 
 interface Candidate {

@@ -1,6 +1,6 @@
 /** Validators for option values, each with a description for error messages. */
 import type { z } from 'zod'
-import { settingExpectations, settings } from '../../../config.ts'
+import { settingExpectations, settings } from '../../../config/config.ts'
 import { conversationId, cursor, did, label, messageId, role, source } from '../../../contract/api/fields.ts'
 import { authorityFingerprint, revokedChanges } from '../../../contract/api/nodes.ts'
 import { roles, sources } from '../../../contract/content.ts'

@@ -28,7 +28,7 @@ async function move(
   if (!local) throw new VivimError('unavailable', 'Start this node first, with the desktop app or “vivim serve”.')
   const phrase = await readRecoveryPhrase(terminal, phraseFile, signal)
   const { did } = await local.call('account.get', {}, signal)
-  const { phraseKeys } = await import('../../../features/identity/roots.ts')
+  const { phraseKeys } = await import('../../../account/identity/roots.ts')
   const secondRoot = phraseKeys(phrase, did).root(1).did
   // A host creates its device under the first root key, which a rotation has invalidated.
   if (target.code && (await local.call('sync.heads', { device: secondRoot }, signal)).heads.length > 0)

@@ -26,7 +26,7 @@ const setup = command({
   async run({ words, values, context: { terminal, signal, config, account } }) {
     const target = setupTargets.find((one) => one === words[0])
     if (!target) throw new VivimError('bad-request', `PROGRAM must be one of ${setupTargets.join(', ')}.`)
-    const { applySetup, describeSetup } = await import('../../../features/agents/setup.ts')
+    const { applySetup, describeSetup } = await import('../../../library/agents/setup.ts')
     const planned = await describeSetup(config(), target, account)
     if (planned.problem && !values.undo) throw new VivimError('bad-request', planned.problem)
     if (!terminal.json)
@@ -78,7 +78,7 @@ const continueCommand = command({
     const budget = Number(values.budget ?? continuationBudgets[program ? 'session' : 'prompt'])
     await using node = await connect()
     const history = await node.call('continuations.prepare', { id, budget }, signal)
-    const { writeSession } = await import('../../../features/agents/new-session.ts')
+    const { writeSession } = await import('../../../library/agents/new-session.ts')
     const session =
       program &&
       (await writeSession(program, history, { host: config(), folder: process.cwd(), now: Date.now(), random: systemRandom }))

@@ -1,6 +1,6 @@
 /** `vivim list`: lists conversations that match the filters. */
 import { api } from '../../../contract/api/index.ts'
-import { parseInput } from '../../../dispatch.ts'
+import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf } from '../../cli/filters.ts'
 import { day, oneLine, pluralize, truncate } from '../../cli/format.ts'

@@ -3,7 +3,7 @@
 import { finished } from 'node:stream/promises'
 import { agentClients } from '../../../contract/api/library/agents.ts'
 import type { Access } from '../../../contract/api/tokens.ts'
-import type { ToolName, ToolResult } from '../../../features/assistant/tool-definitions.ts'
+import type { ToolName, ToolResult } from '../../../library/assistant/tool-definitions.ts'
 import { createLock } from '../../../util/lock.ts'
 import { command } from '../../cli/arguments.ts'
 import { hasSessions, importLastSession } from '../../cli/imports/last-session.ts'
@@ -27,7 +27,7 @@ export const mcpCommand = command({
   examples: [['mcp --tag work', 'read-only, and only conversations tagged “work”']],
   async run({ values, context: { signal, connect, config } }) {
     const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
-      import('../../../features/assistant/mcp-server.ts'),
+      import('../../../library/assistant/mcp-server.ts'),
       import('@modelcontextprotocol/sdk/server/stdio.js'),
     ])
     const scopes: Access['scopes'] = values.write ? ['read', 'write'] : ['read']

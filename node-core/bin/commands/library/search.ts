@@ -1,7 +1,7 @@
 /** `vivim search`: finds messages, titles and notes. */
 import { api } from '../../../contract/api/index.ts'
 import { searchScopes } from '../../../contract/api/library/search.ts'
-import { parseInput } from '../../../dispatch.ts'
+import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'

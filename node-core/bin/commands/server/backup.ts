@@ -48,7 +48,7 @@ const backup = command({
 /** Needs no node, because the recovery phrase alone decrypts a backup. */
 async function verify(path: string, phraseFile: string | undefined, { terminal, signal }: Context): Promise<ExitCode> {
   const phrase = await readRecoveryPhrase(terminal, phraseFile, signal)
-  const { verifyBackup } = await import('../../../features/backup/chain.ts')
+  const { verifyBackup } = await import('../../../account/backup/chain.ts')
   const progress = terminal.progress()
   try {
     const show = (done: number, total: number) => progress.show({ stage: 'Checking', done, total, detail: bytes(done) })

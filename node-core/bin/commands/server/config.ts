@@ -1,4 +1,6 @@
 /** `vivim config`: the settings in the data directory's config.json. */
+
+import { changeSettings } from '../../../config/change-settings.ts'
 import {
   type Settings,
   secretSettings,
@@ -6,9 +8,8 @@ import {
   settingFromText,
   settings,
   withoutPassword,
-} from '../../../config.ts'
+} from '../../../config/config.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import { changeSettings } from '../../change-settings.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine } from '../../cli/format.ts'
 

@@ -1,10 +1,10 @@
 /** `vivim doctor`: diagnoses problems and suggests fixes. */
 import { stat } from 'node:fs/promises'
+import { probePublicUrl } from '../../../account/identity/public-address.ts'
 import { systemResolver } from '../../../adapters/web/dns.ts'
 import { createGuardedWeb } from '../../../adapters/web/guarded.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { probePublicUrl } from '../../../features/identity/public-address.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'

@@ -1,6 +1,6 @@
 /** `vivim serve --role edge`, alone or beside a relay. */
 import { once } from 'node:events'
-import type { Config } from '../../../config.ts'
+import type { Config } from '../../../config/config.ts'
 import type { Context } from '../../cli/context.ts'
 
 export async function serveEdge({ terminal, signal }: Context, config: Config): Promise<0> {

@@ -1,6 +1,6 @@
 /** The peer-to-peer options of `vivim serve`, and the relay without an account. */
 import { once } from 'node:events'
-import { type Config, type Settings, settingExpectations, settings } from '../../../config.ts'
+import { type Config, type Settings, settingExpectations, settings } from '../../../config/config.ts'
 import type { Context, SettingOverrides } from '../../cli/context.ts'
 import type { Options, Values } from '../../cli/options.ts'
 

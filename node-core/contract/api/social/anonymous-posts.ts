@@ -53,6 +53,7 @@ export const anonymousPosts = defineMethods({
   },
   'anonymous-posts.delete': {
     http: 'DELETE /api/v1/circles/{circle}/anonymous/posts/{post}',
+    protective: true,
     summary: 'Deletes an anonymous post from a circle that you own.',
     kind: 'json',
     callers: 'session',

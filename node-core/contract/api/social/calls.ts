@@ -135,6 +135,7 @@ export const calls = defineMethods({
   'calls.configure': {
     ...base,
     http: 'PATCH /api/v1/p2p/settings',
+    protective: true,
     summary: 'Changes your call settings on all devices.',
     input: z.strictObject(callSettings.partial().shape),
     output: callSettings,

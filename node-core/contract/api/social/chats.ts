@@ -155,6 +155,7 @@ export const chats = defineMethods({
   'chats.remove': {
     ...write,
     http: 'DELETE /api/v1/chats/{chat}/members',
+    protective: true,
     summary: 'Removes a member from a group that you own, and replaces its keys.',
     input: one.extend({ who }),
     output: chat,
@@ -171,6 +172,7 @@ export const chats = defineMethods({
   'chats.leave': {
     ...write,
     http: 'POST /api/v1/chats/{chat}/leave',
+    protective: true,
     summary: 'Leaves a group and keeps its history. The longest-standing member succeeds an owner.',
     input: one,
     output: chat,
@@ -179,6 +181,7 @@ export const chats = defineMethods({
   'chats.delete': {
     ...write,
     http: 'DELETE /api/v1/chats/{chat}',
+    protective: true,
     summary: 'Deletes your copy of a chat, or declines a request. Leaves a group first.',
     input: one,
     output: nothing,
@@ -235,6 +238,7 @@ export const chats = defineMethods({
   'chats.delete-message': {
     ...write,
     http: 'DELETE /api/v1/chats/{chat}/messages/{message}',
+    protective: true,
     summary: 'Deletes a message from your devices.',
     input: oneMessage.extend({ everyone: z.boolean().optional().describe('Also asks the members to delete your own message.') }),
     output: nothing,

@@ -73,6 +73,7 @@ export const circles = defineMethods({
   },
   'circles.edit': {
     http: 'PATCH /api/v1/circles/{circle}',
+    protective: true,
     summary: 'Changes the settings of a circle that you own.',
     kind: 'json',
     callers: 'session',
@@ -83,6 +84,7 @@ export const circles = defineMethods({
   },
   'circles.delete': {
     http: 'DELETE /api/v1/circles/{circle}',
+    protective: true,
     summary: 'Deletes a circle that you own.',
     kind: 'json',
     callers: 'session',
@@ -113,6 +115,7 @@ export const circles = defineMethods({
   },
   'circles.leave': {
     http: 'POST /api/v1/circles/{circle}/leave',
+    protective: true,
     summary: 'Leaves a circle or declines an invitation.',
     kind: 'json',
     callers: 'session',
@@ -123,6 +126,7 @@ export const circles = defineMethods({
   },
   'circles.remove': {
     http: 'POST /api/v1/circles/{circle}/remove',
+    protective: true,
     summary: 'Removes a member and replaces the key, or cancels an invitation.',
     kind: 'json',
     callers: 'session',
@@ -133,6 +137,7 @@ export const circles = defineMethods({
   },
   'circles.set-role': {
     http: 'POST /api/v1/circles/{circle}/role',
+    protective: true,
     summary: 'Changes a member’s role.',
     kind: 'json',
     callers: 'session',
@@ -143,6 +148,7 @@ export const circles = defineMethods({
   },
   'circles.rotate': {
     http: 'POST /api/v1/circles/{circle}/rotate',
+    protective: true,
     summary: 'Replaces the key of a circle that you own.',
     kind: 'json',
     callers: 'session',

@@ -92,14 +92,15 @@ export const feed = defineMethods({
   'feed.delete-reply': {
     ...write,
     http: 'DELETE /api/v1/replies/{id}',
+    protective: true,
     summary: 'Deletes your reply, or any reply to your post.',
     input: one,
     output: nothing,
   },
   'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post.' },
-  'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', summary: 'Takes back a like.' },
+  'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', protective: true, summary: 'Takes back a like.' },
   'feed.reshare': { ...toggle, http: 'POST /api/v1/feed/{id}/reshare', summary: 'Shows a post to your followers.' },
-  'feed.unreshare': { ...toggle, http: 'DELETE /api/v1/feed/{id}/reshare', summary: 'Takes back a reshare.' },
+  'feed.unreshare': { ...toggle, http: 'DELETE /api/v1/feed/{id}/reshare', protective: true, summary: 'Takes back a reshare.' },
   'feed.save': {
     ...read,
     capability: 'write',

@@ -56,6 +56,7 @@ export const invites = defineMethods({
   'invites.revoke': {
     ...shares,
     http: 'POST /api/v1/invites/revoke',
+    protective: true,
     summary: 'Cancels an invite that has not been used.',
     input: z.strictObject({ id }),
     output: invite,

@@ -69,6 +69,7 @@ export const people = defineMethods({
   'profile.set': {
     ...write,
     http: 'POST /api/v1/profile',
+    protective: true,
     summary: 'Creates or changes your profile. A new profile needs a handle.',
     input: z.strictObject({
       handle: handle.optional(),
@@ -93,6 +94,7 @@ export const people = defineMethods({
   'profile.remove-avatar': {
     ...write,
     http: 'DELETE /api/v1/profile/avatar',
+    protective: true,
     summary: 'Removes your picture.',
     input: z.strictObject({}),
     output: profile,
@@ -125,11 +127,31 @@ export const people = defineMethods({
   },
   'people.lookup': { ...change, http: 'POST /api/v1/people/lookup', summary: 'Finds a person on the network.' },
   'people.follow': { ...change, http: 'POST /api/v1/people/follow', summary: 'Asks to follow a person.' },
-  'people.unfollow': { ...change, http: 'POST /api/v1/people/unfollow', summary: 'Ends a follow, or withdraws the request.' },
-  'people.remove-follower': { ...change, http: 'POST /api/v1/people/remove-follower', summary: 'Removes a follower.' },
-  'people.mute': { ...change, http: 'POST /api/v1/people/mute', summary: 'Hides a person’s posts and notifications.' },
+  'people.unfollow': {
+    ...change,
+    http: 'POST /api/v1/people/unfollow',
+    protective: true,
+    summary: 'Ends a follow, or withdraws the request.',
+  },
+  'people.remove-follower': {
+    ...change,
+    http: 'POST /api/v1/people/remove-follower',
+    protective: true,
+    summary: 'Removes a follower.',
+  },
+  'people.mute': {
+    ...change,
+    http: 'POST /api/v1/people/mute',
+    protective: true,
+    summary: 'Hides a person’s posts and notifications.',
+  },
   'people.unmute': { ...change, http: 'POST /api/v1/people/unmute', summary: 'Unmutes a person.' },
-  'people.block': { ...change, http: 'POST /api/v1/people/block', summary: 'Ends follows both ways and refuses new content.' },
+  'people.block': {
+    ...change,
+    http: 'POST /api/v1/people/block',
+    protective: true,
+    summary: 'Ends follows both ways and refuses new content.',
+  },
   'people.unblock': { ...change, http: 'POST /api/v1/people/unblock', summary: 'Unblocks a person. Follows are not restored.' },
   'requests.list': {
     ...read,
@@ -140,7 +162,7 @@ export const people = defineMethods({
     errors: [],
   },
   'requests.accept': { ...settle, http: 'POST /api/v1/requests/{id}/accept', summary: 'Accepts a request.' },
-  'requests.decline': { ...settle, http: 'POST /api/v1/requests/{id}/decline', summary: 'Declines a request.' },
+  'requests.decline': { ...settle, http: 'POST /api/v1/requests/{id}/decline', protective: true, summary: 'Declines a request.' },
   'reports.create': {
     ...write,
     http: 'POST /api/v1/reports',

@@ -51,6 +51,7 @@ export const presence = defineMethods({
     ...read,
     capability: 'share',
     http: 'POST /api/v1/presence',
+    protective: true,
     summary: 'Marks this session as online for 90 seconds, or as offline. Other fields keep their values if omitted.',
     input: z.strictObject({
       online: z.boolean().default(true),

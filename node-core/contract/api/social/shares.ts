@@ -255,6 +255,7 @@ export const shares = defineMethods({
   },
   'shares.set-words': {
     http: 'PATCH /api/v1/redacted-words',
+    protective: true,
     summary: 'Replaces the words that are redacted from every new share.',
     kind: 'json',
     callers: 'session',
@@ -300,6 +301,7 @@ export const shares = defineMethods({
   },
   'shares.revoke': {
     http: 'DELETE /api/v1/shares/{share}',
+    protective: true,
     summary: 'Stops all access to a share and asks recipients’ nodes to delete it. Discards a draft.',
     kind: 'json',
     callers: 'session',
@@ -350,6 +352,7 @@ export const shares = defineMethods({
   },
   'consents.answer': {
     http: 'POST /api/v1/consents/{share}',
+    protective: true,
     summary: 'Grants consent, objects, or withdraws consent.',
     kind: 'json',
     callers: 'session',

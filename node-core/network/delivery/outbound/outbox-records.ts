@@ -1,7 +1,7 @@
 /** The outbox's records, and what they say about each recipient of a message. */
 import { z } from 'zod'
+import { defineCollection, type RecordReader } from '../../../base/records/index.ts'
 import { time } from '../../../contract/api/fields.ts'
-import { defineCollection, type RecordReader } from '../../../features/records/index.ts'
 import type { Outstanding } from '../types.ts'
 import { anyBytes } from '../wire/encoding.ts'
 import type { ActorId } from '../wire/message.ts'

@@ -3,12 +3,12 @@
  * node expands it into queue rows and strikes finished recipients from it, so any other node can carry on from the log.
  */
 import { LRUCache } from 'lru-cache'
+import { withAllowance } from '../../../base/allowance.ts'
+import type { ContextWith } from '../../../base/feature.ts'
+import type { RecordBatch } from '../../../base/records/index.ts'
+import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
-import { withAllowance } from '../../../features/allowance.ts'
-import type { ContextWith } from '../../../features/feature.ts'
-import type { RecordBatch } from '../../../features/records/index.ts'
-import type { Scheduler } from '../../../features/scheduler.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Identities } from '../identities.ts'
 import type { Delivery } from '../types.ts'

@@ -5,10 +5,10 @@
  */
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
+import type { ContextWith } from '../../../base/feature.ts'
+import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, toProblem } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import type { ContextWith } from '../../../features/feature.ts'
-import type { Scheduler } from '../../../features/scheduler.ts'
 import type { Statement, Value } from '../../../ports/storage.ts'
 import { atMost } from '../../../util/lru-limit.ts'
 import { GIVE_UP_MS } from '../tables.ts'

@@ -1,8 +1,8 @@
 /** One attempt to reach one recipient, over whichever transport works. */
 import { z } from 'zod'
+import type { ContextWith } from '../../../base/feature.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
-import type { ContextWith } from '../../../features/feature.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Discovery } from '../discovery.ts'
 import type { Gate } from '../gate.ts'

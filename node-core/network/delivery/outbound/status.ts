@@ -1,8 +1,9 @@
 /** Reports an account's pending and failed deliveries. */
+
+import type { ContextWith } from '../../../base/feature.ts'
 import type { delivery } from '../../../contract/api/social/delivery.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import type { ContextWith } from '../../../features/feature.ts'
 import { outboxMessages } from './outbox-records.ts'
 import type { Queue, QueueRow } from './queue.ts'
 

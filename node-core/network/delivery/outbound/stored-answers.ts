@@ -1,9 +1,9 @@
 /** Replies that go to a mailbox ahead of their requests, so that a file can be opened while its sender is offline. */
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
+import { createCache } from '../../../base/cache/index.ts'
+import type { ContextWith } from '../../../base/feature.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { createCache } from '../../../features/cache/index.ts'
-import type { ContextWith } from '../../../features/feature.ts'
 import { atMost } from '../../../util/lru-limit.ts'
 import { anyBytes, DAY, sha256, toCbor, toText } from '../wire/encoding.ts'
 import { defineMessage, type Incoming } from '../wire/message.ts'

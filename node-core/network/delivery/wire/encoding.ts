@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
+import { encodable } from '../../../base/records/index.ts'
 import { attempt } from '../../../contract/attempt.ts'
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
-import { encodable } from '../../../features/records/index.ts'
 import { isObject } from '../../../util/is-object.ts'
 
 export const MINUTE = 60_000

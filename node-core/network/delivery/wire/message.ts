@@ -14,6 +14,11 @@ export interface MessageOptions<Body> {
   stream?(body: Body, account: Did): string
   /** Revocations, removals and keys. They overtake all content, so their handlers must not depend on arriving after it. */
   readonly urgent?: boolean
+  /**
+   * Lets the handler fill more of the recipient's quota: see `allowances`. A `protective` message must only take things away,
+   * and write nothing when it is repeated.
+   */
+  readonly allowance?: 'protective' | 'control'
   /** Older nodes may not know the type, so a rejection is not reported. */
   readonly optional?: boolean
   /** `outstanding` reports the message's failures and whether it is on its way. */

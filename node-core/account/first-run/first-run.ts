@@ -1,0 +1,102 @@
+/**
+ * Gives the owner's browser the recovery phrase and a folder chooser.
+ * Invariant: every call needs a direct loopback connection, a session from a sign-in link, and a fresh proof.
+ */
+import { mkdir, rmdir } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { firstRun } from '../../contract/api/first-run.ts'
+import type { Api } from '../../contract/api/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { API_TOKEN_SESSION, type Call, Encoded, type Handlers, type SessionId } from '../../contract/method.ts'
+import { passphraseBytes } from '../../crypto/passphrase.ts'
+import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { absolute, listFolders } from './folders.ts'
+
+type FirstRunCall = Call<(typeof firstRun)['first-run.state']>
+
+interface FirstRunDeps {
+  keychain: Keychain & Partial<Pick<MovableKeychain, 'checkPassphrase' | 'place'>>
+  /** When the session was opened with a link from the owner's own command line. */
+  provenAt(session: SessionId): number | undefined
+  handlers: Handlers<Pick<Api, 'account.phrase' | 'account.confirm-phrase' | 'backups.schedule' | 'backups.set-schedule'>>
+}
+
+const PROOF_MS = 30 * 60_000
+const ATTEMPTS_PER_HOUR = 10
+const BACKUP_FOLDER = 'VIVIM Backups'
+
+export function createFirstRun(
+  { clock, config }: ContextWith<'clock' | 'config'>,
+  { keychain, provenAt, handlers }: FirstRunDeps,
+): Feature<typeof firstRun> {
+  const mayTry = createRateLimiter(clock, ATTEMPTS_PER_HOUR)
+  /** When each session last gave the passphrase. */
+  const passphraseAt = new Map<SessionId, number>()
+  const isFresh = (time: number | undefined): boolean => time !== undefined && Math.abs(clock.now() - time) < PROOF_MS
+
+  const ownSession = ({ session, device, direct }: FirstRunCall): SessionId | undefined =>
+    direct && !device && !config.databaseUrl && !session?.startsWith(API_TOKEN_SESSION) ? session : undefined
+  const elsewhere = (): VivimError => new VivimError('forbidden', 'This works only in a browser on the computer that runs VIVIM.')
+
+  function stateOf(call: FirstRunCall) {
+    const session = ownSession(call)
+    if (!session) return 'elsewhere'
+    if (isFresh(provenAt(session)) || isFresh(passphraseAt.get(session))) return 'proven'
+    return keychain.checkPassphrase && keychain.place !== 'os' ? 'needs-passphrase' : 'needs-link'
+  }
+  function requireProof(call: FirstRunCall): void {
+    const state = stateOf(call)
+    if (state === 'elsewhere') throw elsewhere()
+    if (state !== 'proven') throw new VivimError('forbidden', 'Enter the passphrase, or sign in with a new link.')
+  }
+
+  return {
+    handlers: {
+      'first-run.state': async (_, call) => ({ state: stateOf(call) }),
+      async 'first-run.prove'({ passphrase }, call) {
+        const session = ownSession(call)
+        if (!session) throw elsewhere()
+        if (!keychain.checkPassphrase) throw new VivimError('keychain-unavailable', 'This node has no passphrase.')
+        if (!mayTry(call.account)) throw new VivimError('too-many-requests')
+        await keychain.checkPassphrase(passphraseBytes(passphrase))
+        for (const [other, time] of passphraseAt) if (!isFresh(time)) passphraseAt.delete(other)
+        passphraseAt.set(session, clock.now())
+        return {}
+      },
+      async 'first-run.phrase'(_, call) {
+        requireProof(call)
+        return await handlers['account.phrase']({}, call)
+      },
+      async 'first-run.confirm'(input, call) {
+        requireProof(call)
+        return await handlers['account.confirm-phrase'](input, call)
+      },
+      async 'first-run.folders'({ path }, call) {
+        requireProof(call)
+        return await listFolders(path)
+      },
+      async 'first-run.back-up'({ path }, call) {
+        requireProof(call)
+        const current = await handlers['backups.schedule']({}, call)
+        if (current instanceof Encoded) throw new TypeError('expected a plain schedule')
+        const folder = basename(path) === BACKUP_FOLDER ? absolute(path) : join(absolute(path), BACKUP_FOLDER)
+        const created = await mkdir(folder, { mode: 0o700 }).then(
+          () => true,
+          (cause: NodeJS.ErrnoException) => {
+            if (cause.code === 'EEXIST') return false
+            throw new VivimError('not-writable', undefined, { cause })
+          },
+        )
+        try {
+          await handlers['backups.set-schedule']({ folder, every: current.every, keep: current.keep }, call)
+        } catch (error) {
+          if (created) await rmdir(folder)
+          throw error
+        }
+        return { folder }
+      },
+    },
+  }
+}

@@ -1,0 +1,69 @@
+/** Recovers an account's keys from its recovery phrase. */
+import { createSecretKey } from 'node:crypto'
+import type { OpenAccount } from '../../base/accounts.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
+import { deriveSeed, parsePhrase, seedOf } from '../../crypto/phrase.ts'
+import { AesSealer } from '../../crypto/seal.ts'
+import { x25519Of } from '../../crypto/x25519.ts'
+import { rootsOf } from '../../log/authority.ts'
+import { authorityFrom, readAuthorityEvents } from '../../log/stored-authority.ts'
+import { type AccountDeps, dataKeysOf, findAccount, scrubFormerDeviceEntries, startAccount } from './accounts.ts'
+import { encodeBundle, type KeyBundle, keychainEntryName } from './bundle.ts'
+import { recoverDataKeys } from './data-keys.ts'
+import { rememberDeviceQuery } from './former-devices.ts'
+import { countRevoked, reSignVoidEvents } from './re-sign.ts'
+import { commitmentTo, currentRootKey, phraseKeys } from './roots.ts'
+
+/**
+ * Recovers the data keys after the keychain entry is lost, and replaces this node's device with a new one. If the old device
+ * was revoked, `vouch` decides whether to keep its later changes. They are kept by default, since the phrase proves
+ * ownership. `keepUnsynced` decides the same for a revocation that this store has not received yet.
+ * Errors: `phrase-invalid`, `phrase-mismatch`, `seal-broken`.
+ */
+export async function recoverAccount(
+  parts: AccountDeps,
+  text: string,
+  vouch: (changes: number) => Promise<boolean> = async () => true,
+  keepUnsynced = true,
+): Promise<OpenAccount> {
+  const { reader, writer, keychain, random } = parts
+  const seed = seedOf(parsePhrase(text))
+  const did = didOf(privateKeyOf(deriveSeed(seed, 'root')))
+  const row = await findAccount(reader, did)
+  if (!row) throw new VivimError('phrase-mismatch', 'The recovery phrase matches no account in this data directory.')
+  const phrase = phraseKeys(text, did)
+  const kek = random(32)
+  const recovery = x25519Of(deriveSeed(seed, 'recovery'))
+  const { keys, rewrap } = await recoverDataKeys(
+    { account: row.id, did, kek: createSecretKey(kek) },
+    await dataKeysOf(reader, row.id),
+    recovery.privateKey,
+    random,
+  )
+  const sealer = AesSealer.from(keys.store, random)
+  const authorityEvents = await readAuthorityEvents(reader, row.id, sealer)
+  const bundle: KeyBundle = {
+    v: 1,
+    kek,
+    // Use the current root, since the original may have been rotated.
+    root: currentRootKey(phrase, rootsOf(authorityFrom(did, authorityEvents))).seed,
+    device: random(32),
+    encryption: random(32),
+    successor: commitmentTo(phrase.successor(0)),
+  }
+  const revoked = await countRevoked(reader, row, sealer)
+  const vouches = revoked > 0 && (await vouch(revoked))
+  const device = didOf(privateKeyOf(bundle.device))
+  await keychain.set(keychainEntryName(device), encodeBundle(bundle))
+  const account = await startAccount(parts, { ...row, device }, bundle, keys)
+  await reSignVoidEvents(parts, row, sealer, { did: device, key: account.deviceKey }, vouches)
+  // Switch devices last, so an interrupted recovery re-signs the events on the next attempt.
+  await writer.write([
+    ...rewrap,
+    ...(keepUnsynced ? [rememberDeviceQuery(row.id)] : []),
+    { sql: 'UPDATE account SET device = ?, phrase_confirmed = 1 WHERE id = ?', parameters: [device, row.id] },
+  ])
+  await scrubFormerDeviceEntries(parts, account)
+  return account
+}

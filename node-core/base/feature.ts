@@ -1,0 +1,108 @@
+/** The interface between a feature and the node. `app/features.ts` lists the features. */
+
+import type { KeyObject } from 'node:crypto'
+import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import type { FastifyPluginAsync } from 'fastify'
+import type { Registry } from 'prom-client'
+import type { Config } from '../config/config.ts'
+import type { Did } from '../contract/ids.ts'
+import type { Handlers, Method } from '../contract/method.ts'
+import type { Logger } from '../http/problems.ts'
+import type { ChangedRecord } from '../log/append.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import type { Clock, RandomBytes } from '../ports/clock.ts'
+import type { LiveChannel } from '../ports/live.ts'
+import type { PresenceStore } from '../ports/presence.ts'
+import type { PubSub } from '../ports/pubsub.ts'
+import type { KeysOf } from '../ports/sealer.ts'
+import type { Reader } from '../ports/storage.ts'
+import type { TunnelSource } from '../ports/tunnel.ts'
+import type { AccountHost, OpenAccount } from './accounts.ts'
+import type { Exporter } from './exporter.ts'
+import type { Records } from './records/index.ts'
+import type { Scheduler } from './scheduler.ts'
+import type { Writer } from './writer.ts'
+
+/**
+ * `contentOnly`: the commit only added library content, so records and devices are unchanged, and nothing was deleted.
+ * `records`: apart from adding library content, this node only changed these records. Undefined if anything may have changed.
+ */
+export type CommitListener = (account: number, contentOnly: boolean, records?: readonly ChangedRecord[]) => void
+
+export interface FeatureContext {
+  readonly config: Config
+  readonly logger: Logger
+  readonly metrics: Registry
+  readonly clock: Clock
+  readonly random: RandomBytes
+  /** Runs `run` later, without keeping the process alive. Returns a function that cancels it. */
+  after(milliseconds: number, run: () => void): () => void
+  /** Runs background work. Take a `scope` of it. */
+  readonly scheduler: Scheduler
+  /** Returns a handler that logs an error of background work. */
+  failed(task: string): (error: unknown) => void
+  /** The node's own key. */
+  readonly instance: { readonly did: Did; readonly privateKey: KeyObject }
+  /** The accounts that are open on this node. */
+  accounts(): readonly OpenAccount[]
+  /** Error: `unavailable` if the account is not open. */
+  accountOf(did: Did): OpenAccount
+  /** Usable once all features are created. */
+  readonly host: AccountHost
+  readonly keysOf: KeysOf
+  records(account: Did): Records
+  readonly reader: Reader
+  readonly writer: Pick<Writer, 'append' | 'execute'>
+  /** A blob that no record or conversation refers to is swept a day after it was stored. */
+  readonly blobs: Blobs
+  readonly pubsub: PubSub
+  readonly presence: PresenceStore
+  /** Calls `listener` with the account's local number after each commit to its log, local or synced. */
+  onCommit(listener: CommitListener): void
+}
+
+type Expanded<Part> = Part extends 'storage' ? 'accountOf' | 'keysOf' | 'reader' | 'writer' : Part
+/** The parts of the context that a feature uses. `storage` stands for the four that read and write encrypted rows. */
+export type ContextWith<Part extends keyof FeatureContext | 'storage'> = Pick<FeatureContext, Expanded<Part>>
+
+/** Hands connections that did not arrive at the node's own port to its HTTP server. */
+export interface Listeners {
+  acceptPeer(socket: Duplex): void
+  acceptTunnel(socket: Socket, source: TunnelSource): void
+  acceptBrowser(stream: Duplex, peer: string): void
+}
+
+export interface FeatureHooks {
+  /** Routes outside the contract, in their own Fastify scope. They are rate limited, and get no authentication. */
+  readonly routes?: FastifyPluginAsync
+  /** WebSocket message types. */
+  readonly channels?: readonly LiveChannel[]
+  /** Adds files to an account's export. */
+  readonly exporter?: Exporter
+  /** Background tasks. The node calls their hooks as it does the feature's. */
+  readonly tasks?: readonly FeatureHooks[]
+  /** Loads the state of an account that opens while the node runs, before any feature's `openAccount`. */
+  prepareAccount?(account: OpenAccount): void | Promise<void>
+  /** Called for each account at startup, and for each account that is opened later. */
+  openAccount?(account: OpenAccount): void | Promise<void>
+  /** Writes pending edits to the log, before an account closes or the computer sleeps. */
+  flush?(): Promise<void>
+  /** Waits for work that runs outside the scheduler, apart from retries. */
+  idle?(): Promise<void>
+  /** Ends an account's sessions and streams, before any feature's `closeAccount`. */
+  disconnectAccount?(account: OpenAccount): void | Promise<void>
+  /**
+   * Called when an account closes while the node runs, with its keys still available. Drop everything that is kept in memory
+   * for it: another process may change the account before it opens here again. Writes may fail.
+   */
+  closeAccount?(account: OpenAccount): void | Promise<void>
+  /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
+  start?(listeners: Listeners): void | Promise<void>
+  /** Called at shutdown in reverse order, whether or not `start` was. */
+  stop?(): void | Promise<void>
+}
+
+export interface Feature<Methods extends Record<string, Method>> extends FeatureHooks {
+  readonly handlers: Handlers<Methods>
+}

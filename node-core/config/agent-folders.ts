@@ -1,0 +1,35 @@
+/** Where agent programs keep their files, and how they can start the `vivim` command. */
+import { homedir } from 'node:os'
+import { isAbsolute, join } from 'node:path'
+
+export type AgentFolders = ReturnType<typeof agentFolders>
+
+/** Resolves each folder the way its own program does. */
+export function agentFolders(env: Readonly<Record<string, string | undefined>>, platform: NodeJS.Platform) {
+  const given = (name: string): string | undefined => (isAbsolute(env[name] ?? '') ? env[name] : undefined)
+  const home = given(platform === 'win32' ? 'USERPROFILE' : 'HOME') ?? homedir()
+  const config = given('XDG_CONFIG_HOME') ?? join(home, '.config')
+  const roaming = given('APPDATA') ?? join(home, 'AppData', 'Roaming')
+  const local = given('LOCALAPPDATA') ?? join(home, 'AppData', 'Local')
+  const apps = platform === 'darwin' ? join(home, 'Library', 'Application Support') : platform === 'win32' ? roaming : config
+  return {
+    home,
+    codex: given('CODEX_HOME') ?? join(home, '.codex'),
+    claudeCode: given('CLAUDE_CONFIG_DIR') ?? join(home, '.claude'),
+    claudeCodeSettings: join(given('CLAUDE_CONFIG_DIR') ?? home, '.claude.json'),
+    gemini: join(given('GEMINI_CLI_HOME') ?? home, '.gemini'),
+    opencode: join(config, 'opencode'),
+    opencodeData: join(given('XDG_DATA_HOME') ?? join(home, '.local', 'share'), 'opencode'),
+    cursor: join(home, '.cursor'),
+    claudeDesktop: join(apps, 'Claude'),
+    /** A folder of the user's that is usually on the PATH. */
+    commands: platform === 'win32' ? join(local, 'Microsoft', 'WindowsApps') : join(home, '.local', 'bin'),
+  }
+}
+
+/** The words that start the CLI. The desktop app sets the variable, because its own executable serves as the CLI. */
+export const cliCommand = (env: Readonly<Record<string, string | undefined>>): string[] =>
+  env['VIVIM_APP_CLI']?.split('\n') ?? [
+    process.execPath,
+    join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../bin/vivim.ts' : 'vivim.js'),
+  ]

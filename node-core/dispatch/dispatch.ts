@@ -1,0 +1,176 @@
+/**
+ * Authorizes a call, validates its input and runs its handler. Every transport goes through here and has no access rules of
+ * its own.
+ */
+
+import type { z } from 'zod'
+import { VivimError } from '../contract/errors.ts'
+import type { Did } from '../contract/ids.ts'
+import {
+  API_TOKEN_SESSION,
+  type Capability,
+  type Download,
+  Encoded,
+  capabilities as everyCapability,
+  type FilesBody,
+  type Handlers,
+  type Method,
+  type SessionId,
+  type UploadBody,
+} from '../contract/method.ts'
+
+/** The caller, as authenticated by the transport. */
+export type Caller =
+  | { readonly kind: 'open' }
+  | {
+      readonly kind: 'session'
+      readonly account: Did
+      readonly session: SessionId
+      /** The authenticated device; absent for sessions created from a sign-in link. */
+      readonly device?: Did
+      /** The request came straight from this machine, through no proxy or tunnel. */
+      readonly direct?: boolean
+      readonly capabilities: readonly Capability[]
+    }
+  /** `account` is absent only on a node that hosts none. */
+  | { readonly kind: 'local'; readonly account?: Did }
+
+/** Per-request data besides the input. The signal is created lazily. */
+export interface RequestContext {
+  readonly signal: AbortSignal
+  readonly body?: UploadBody | FilesBody
+}
+
+/** A handler's result. The method's `kind` determines the variant. */
+export type Answer = Encoded | Download | AsyncIterable<unknown> | object
+
+export interface Dispatch {
+  readonly methods: Readonly<Record<string, Method>>
+  /** Runs a method. Throws `VivimError`. */
+  call(name: string, input: unknown, caller: Caller, requestContext: RequestContext): Promise<Answer>
+}
+
+/** Throws `unauthenticated` or `forbidden` unless `caller` may call `method`. */
+export function authorize(method: Method, caller: Caller): void {
+  if (method.callers === 'open' || caller.kind === 'local') return
+  if (caller.kind === 'open') throw new VivimError('unauthenticated')
+  if (method.callers !== 'session') throw new VivimError('forbidden')
+  // An API token without capabilities has only the “add” scope.
+  if (caller.session.startsWith(API_TOKEN_SESSION) && caller.capabilities.length === 0) {
+    if (method.addOnly) return
+    throw new VivimError('forbidden', 'This token can only add conversations.')
+  }
+  if (method.capability && !caller.capabilities.includes(method.capability))
+    throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
+  // The raw log holds encryption keys, which would outlive the token.
+  if (caller.session.startsWith(API_TOKEN_SESSION) && method.http.includes(' /api/v1/sync'))
+    throw new VivimError('forbidden', 'API tokens cannot use device sync.')
+}
+
+/** Validates input. Errors name the fields but never echo their values. */
+export function parseInput<T extends z.ZodType>(type: T, input: unknown): z.output<T> {
+  const result = type.safeParse(input)
+  if (result.success) return result.data
+  const faults = result.error.issues.slice(0, 5).map((issue) => {
+    // Unknown keys are caller-controlled text, so report only their count.
+    if (issue.code === 'unrecognized_keys') return `${issue.keys.length} unknown field(s).`
+    return `${issue.path.join('.') || 'input'}: ${faultOf(issue)}.`
+  })
+  throw new VivimError('bad-request', faults.join(' '))
+}
+
+function faultOf(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'invalid_type') return `must be ${issue.expected}`
+  if (issue.code === 'too_small') return `must be at least ${issue.minimum} ${unitOf(issue.origin)}`.trimEnd()
+  if (issue.code === 'too_big') return `must be at most ${issue.maximum} ${unitOf(issue.origin)}`.trimEnd()
+  if (issue.code === 'invalid_value') return `must be one of ${issue.values.map(String).join(', ')}`
+  return 'has an invalid format'
+}
+const unitOf = (origin: string): string => (origin === 'string' ? 'characters' : origin === 'array' ? 'entries' : '')
+
+type AnyHandler = (input: unknown, call: object) => Answer | Promise<Answer>
+
+/**
+ * Binds methods to handlers. With `checkOutputs` (tests, development), a response that violates its schema fails with
+ * `internal`.
+ */
+export function createDispatch<Methods extends Record<string, Method>>(
+  methods: Methods,
+  handlers: Handlers<Methods>,
+  options: { checkOutputs?: boolean } = {},
+): Dispatch {
+  const byName = new Map<string, { method: Method; handler: AnyHandler }>()
+  for (const [name, method] of Object.entries(methods)) {
+    // The cast is safe: `Handlers` already checked each handler against its method.
+    byName.set(name, { method, handler: handlers[name] as unknown as AnyHandler })
+  }
+  return {
+    methods,
+    async call(name, input, caller, requestContext) {
+      const entry = byName.get(name)
+      if (!entry) throw new VivimError('not-found')
+      const { method, handler } = entry
+      authorize(method, caller)
+      const call = callOf(method, caller, requestContext)
+      const answer = await handler(parseInput(method.input, input), call)
+      return options.checkOutputs ? checked(name, method, answer) : answer
+    },
+  }
+}
+
+function callOf(method: Method, caller: Caller, requestContext: RequestContext): object {
+  const account = caller.kind === 'open' ? undefined : caller.account
+  if (!account && method.callers !== 'open' && method.scope !== 'node') {
+    throw new VivimError('bad-request', 'There is no account on this node yet; make one first.')
+  }
+  return new HandlerCall(caller, account, requestContext)
+}
+
+/** A class, because a getter in an object literal lives in V8's old generation and would keep each request alive there. */
+class HandlerCall {
+  readonly caller: Caller['kind']
+  readonly account: Did | undefined
+  readonly session: SessionId | undefined
+  readonly device: Did | undefined
+  readonly direct: boolean
+  readonly capabilities: readonly Capability[]
+  readonly body: RequestContext['body']
+  readonly #context: RequestContext
+
+  constructor(caller: Caller, account: Did | undefined, context: RequestContext) {
+    this.caller = caller.kind
+    this.account = account
+    this.session = caller.kind === 'session' ? caller.session : undefined
+    this.device = caller.kind === 'session' ? caller.device : undefined
+    this.direct = caller.kind === 'session' && caller.direct === true
+    this.capabilities = caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : []
+    this.body = context.body
+    this.#context = context
+  }
+
+  get signal(): AbortSignal {
+    return this.#context.signal
+  }
+}
+
+function checked(name: string, method: Method, answer: Answer): Answer {
+  const check = (value: unknown) => {
+    const result = method.output.safeParse(value)
+    if (!result.success) {
+      throw new VivimError('internal', undefined, {
+        cause: new TypeError(`${name} returned an invalid response: ${result.error.message}`),
+      })
+    }
+  }
+  if (method.kind === 'download') return answer
+  if (method.kind === 'events') return checkedEvents(answer as AsyncIterable<unknown>, check)
+  check(answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer)
+  return answer
+}
+
+async function* checkedEvents(events: AsyncIterable<unknown>, check: (event: unknown) => void): AsyncIterable<unknown> {
+  for await (const event of events) {
+    check(event)
+    yield event
+  }
+}

@@ -1,0 +1,108 @@
+/** Handler for `export.get`: exports the whole library, or a filtered subset, as a ZIP archive. */
+
+import type { Exporter } from '../../base/exporter.ts'
+import type { store } from '../../contract/api/store.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers, Input } from '../../contract/method.ts'
+import type { Blobs } from '../../ports/blobs.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { AccountRef, Library, VisibleConversation } from '../conversations/index.ts'
+import { foldedTag, matchingIdsQuery, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../conversations/index.ts'
+import { archiveOf } from './archive.ts'
+import { exportFiles } from './files.ts'
+import { dateOf } from './names.ts'
+
+/** Adds a feature's files to a complete export. */
+export interface ExportHandlerDeps {
+  exporters?(): readonly Exporter[]
+  library: Library
+  accountOf(did: Did): AccountRef
+  blobs: Blobs
+  clock: Clock
+}
+
+type Choice = Input<(typeof store)['export.get']>
+type Filters = Omit<Choice, 'conversation'>
+
+export function exportHandlers({
+  library,
+  accountOf,
+  blobs,
+  clock,
+  exporters = () => [],
+}: ExportHandlerDeps): Pick<Handlers<typeof store>, 'export.get'> {
+  return {
+    async 'export.get'({ conversation, ...filters }, { account: did }) {
+      const account = accountOf(did)
+      const now = clock.now()
+      const filtered = Object.values(filters).some((value) => value !== undefined)
+      const chosen = conversation
+        ? await named(library, account, conversation, filtered ? filters : undefined)
+        : await all(library, account, filtered ? filters : undefined)
+      const withNotes = !conversation && !filtered
+      return {
+        mediaType: 'application/zip',
+        filename: `vivim-export-${dateOf(now) ?? now}.zip`,
+        open(_, signal) {
+          const others = withNotes ? exporters().map((exporter) => exporter(did, now, signal)) : []
+          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, now, others }), signal)
+        },
+      }
+    },
+  }
+}
+
+/** Local ids of the requested conversations that match the filters. Error: `not-found`. */
+async function named(
+  library: Library,
+  account: AccountRef,
+  ids: NonNullable<Choice['conversation']>,
+  filters: Filters | undefined,
+): Promise<number[]> {
+  const found = new Set<number>()
+  for (const id of ids) found.add((await library.find(account, id)).row.id)
+  if (!filters) return [...found]
+  const passing = new Set(await all(library, account, filters))
+  return [...found].filter((local) => passing.has(local))
+}
+
+/** Matching local ids: conversations, then documents, each oldest first. */
+async function all(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
+  const query = await matchingIdsQuery(library.facets, account.id, filters ?? {})
+  const rows = await library.reader.all<{ id: number }>(
+    `SELECT id FROM conversation WHERE account = ? AND id IN (${query.sql}) ORDER BY created, id`,
+    [account.id, ...query.parameters],
+  )
+  return [...rows.map(({ id }) => id), ...(await documents(library, account, filters))]
+}
+
+/** Documents are few, so they are filtered in memory. */
+async function documents(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
+  const rows = await library.reader.all<StoredRow>(
+    `SELECT ${rowColumns} FROM conversation WHERE account = ? AND state = ${states.shown} AND document = 1 ORDER BY created, id`,
+    [account.id],
+  )
+  const passing: number[] = []
+  for (const row of rows) {
+    const shown = filters && library.shownOf(account, row)
+    if (!filters || (shown && (await passes(library, shown, filters)))) passing.push(row.id)
+  }
+  return passing
+}
+
+/** Applies the same filter semantics as the conversation list. */
+async function passes(
+  library: Library,
+  shown: VisibleConversation,
+  { source, model, project, tag, from, to }: Filters,
+): Promise<boolean> {
+  const summary = summaryOf(shown, tag ? await tagsOf(library, shown.account, shown.row.id) : [])
+  return (
+    (!source || source.includes(summary.source)) &&
+    (!model || model.some((one) => summary.models.includes(one))) &&
+    (!project || (summary.project !== null && project.includes(summary.project))) &&
+    (!tag || tag.some((one) => summary.tags.some((own) => foldedTag(own) === foldedTag(one)))) &&
+    (from === undefined || shown.row.updated >= from) &&
+    (to === undefined || shown.row.created < to)
+  )
+}

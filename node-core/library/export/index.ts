@@ -1,0 +1,2 @@
+/** Exports an account's library as files. */
+export { ignoreCorrupt } from './read.ts'

@@ -1,0 +1,69 @@
+/**
+ * Notes, edits and tags name a unit by its index in the message. Release 0.1.0 stored injected text inside prompts, and removing
+ * it would move them to other text. Such a prompt keeps its stored parts. Sharing still leaves the injected text out.
+ */
+import type { Conversation, Message } from '../../../contract/content.ts'
+import { findInjected } from '../../../text/injected.ts'
+import { hexOf } from '../../../util/bytes.ts'
+import {
+  conversationHash,
+  conversationIdFor,
+  findRow,
+  messageKeyFor,
+  openNote,
+  taggingsIn,
+  visibleContributions,
+} from '../../conversations/index.ts'
+import type { AnnotationDeps } from './annotations.ts'
+
+const selectAnnotated = `SELECT conversation FROM note WHERE account = ? AND deleted = 0 AND conversation > 0
+  UNION SELECT conversation FROM tagging WHERE account = ? AND is_on = 1`
+
+/** The keys of the messages that have a note or tag on one of their units. */
+async function annotatedMessages({ account, reader, keys }: AnnotationDeps, local: number): Promise<Set<string>> {
+  const notes = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
+    'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 AND sealed IS NOT NULL',
+    [account.id, local],
+  )
+  const annotations = [
+    ...notes.map(({ name, sealed }) => openNote(account.id, keys, name, sealed)),
+    ...(await taggingsIn({ reader, keysOf: () => keys }, account, local)),
+  ]
+  return new Set(annotations.flatMap(({ target }) => (target?.message && target.unit !== undefined ? hexOf(target.message) : [])))
+}
+
+/** Whether `stored` holds injected text that `fresh` has set apart. */
+const wasSeparated = (stored: Message, fresh: Message): boolean =>
+  fresh.parent === `${fresh.id}-injected` ||
+  (!!fresh.extra?.['injected'] && !stored.extra?.['injected']) ||
+  stored.parts.some((part) => part.type === 'unknown' || (part.type === 'text' && findInjected(part.text).length > 0))
+
+/** Returns a function that restores the stored parts of a conversation's annotated prompts, in place. */
+export function createPromptKeeper(deps: AnnotationDeps): (conversation: Conversation) => Promise<void> {
+  const { account, reader, keys } = deps
+  let annotated: Set<number> | undefined
+  return async ({ source, key, messages }) => {
+    annotated ??= new Set(
+      (await reader.all<{ conversation: number }>(selectAnnotated, [account.id, account.id])).map((row) => row.conversation),
+    )
+    if (annotated.size === 0) return
+    const row = await findRow(reader, account.id, conversationHash(keys, conversationIdFor(account.did, source, key)))
+    if (!row || !annotated.has(row.id)) return
+    const marked = await annotatedMessages(deps, row.id)
+    if (marked.size === 0) return
+    const stored = new Map<string, Message>()
+    for (const { value } of await visibleContributions(reader, account.id, keys, row.id))
+      for (const message of value()?.messages ?? [])
+        if ('parts' in message && marked.has(messageKeyFor(message.id))) stored.set(message.id, message)
+    for (const [index, message] of messages.entries()) {
+      const old = stored.get(message.id)
+      if (old?.role === 'user' && wasSeparated(old, message)) messages[index] = withParts(message, old)
+    }
+  }
+}
+
+/** Leaves out `extra.injected`, so that the next import recognizes the prompt again. */
+function withParts(message: Message, { parts, extra }: Message): Message {
+  const { extra: _extra, ...rest } = message
+  return extra ? { ...rest, parts, extra } : { ...rest, parts }
+}

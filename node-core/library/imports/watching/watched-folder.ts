@@ -1,0 +1,197 @@
+/**
+ * Scans one folder, periodically and on change notifications, for files to import. Processed files are tracked across
+ * restarts by size, modification time and inode.
+ */
+
+import type { Scheduler } from '../../../base/scheduler.ts'
+import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
+import type { Clock } from '../../../ports/clock.ts'
+import type { Query, Reader } from '../../../ports/storage.ts'
+import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
+import { isSettled, isToolResult, type ScannedFile, SETTLE_MS } from './rules.ts'
+import { scanFolder } from './scan.ts'
+import {
+  type FileFailure,
+  filePathHash,
+  fileStateHash,
+  type Outcome,
+  type Owner,
+  type ProcessedFiles,
+  putFile,
+  readFiles,
+  type StoredFolder,
+} from './store.ts'
+
+export interface WatchedFolderDeps {
+  owner: Owner
+  folder: StoredFolder
+  reader: Reader
+  write(queries: readonly Query[]): Promise<void>
+  clock: Clock
+  scheduler: Scheduler
+  listen: ChangeWatcherFactory
+  /** Called when files are ready to import. */
+  onReady(): void
+  onError(error: unknown, what: string): void
+}
+/** A pending file with its path hash (`file`) and metadata hash (`known`). */
+export interface PendingFile extends ScannedFile {
+  readonly file: string
+  readonly known: string
+  /** Whether an earlier version was imported. */
+  readonly again: boolean
+}
+
+/** Polling intervals in milliseconds, with and without complete change notifications. */
+const SLOW_POLL_MS = 600_000
+const FAST_POLL_MS = 60_000
+/** Debounce delay between a change and a scan, in milliseconds. */
+const DEBOUNCE_MS = 2000
+/** Minimum pause as a multiple of scan duration. Limits scanning to 5% of the time. */
+const SCAN_PAUSE_FACTOR = 20
+const ROWS = 200
+
+export type WatchedFolder = ReturnType<typeof watchedFolder>
+
+export function watchedFolder(parts: WatchedFolderDeps) {
+  const { owner, folder, reader, clock } = parts
+  const tasks = parts.scheduler.scope('scanning a watched folder')
+  /** Each file's latest state and when it was first observed. */
+  const seen = new Map<string, { file: string; state: string; known: string; since: number }>()
+  let kept: ProcessedFiles | undefined
+  let files: readonly ScannedFile[] = []
+  let ready: readonly PendingFile[] = []
+  let unsettled = 0
+  let trouble: { code: ErrorCode; at: number } | null = null
+  let notBefore = 0
+  let looked = false
+  let forgotten = false
+
+  const changes: ChangeWatcher = parts.listen(() => plan(DEBOUNCE_MS))
+
+  /** Schedules a scan unless an earlier one is pending. */
+  function plan(milliseconds: number): void {
+    tasks.later('scan', Math.max(milliseconds, notBefore - clock.monotonic()), look)
+  }
+
+  async function look(): Promise<void> {
+    const from = clock.monotonic()
+    // A scan that became due during the previous one also waits for the pause.
+    if (from < notBefore) return plan(0)
+    let next = FAST_POLL_MS
+    try {
+      kept ??= await readFiles(reader, owner, folder.path)
+      const found = await scanFolder(folder.path, folder.kind, tasks.signal)
+      files = found.files
+      if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
+      if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
+      await sort()
+      if (unsettled > 0) next = SETTLE_MS
+    } catch (error) {
+      if (tasks.signal.aborted) return
+      // Keep the list of processed files in case the folder reappears.
+      changes.cover([])
+      ready = []
+      unsettled = 0
+      say(isVivimError(error) ? error.code : 'internal')
+      if (!isVivimError(error)) parts.onError(error, 'scanning a watched folder')
+    }
+    looked = true
+    const took = clock.monotonic() - from
+    notBefore = clock.monotonic() + took * SCAN_PAUSE_FACTOR
+    plan(next)
+    if (ready.length > 0) parts.onReady()
+  }
+
+  /** Finds changed files that are no longer being written. */
+  async function sort(): Promise<void> {
+    const now = clock.monotonic()
+    const present = new Set<string>()
+    const waiting: PendingFile[] = []
+    unsettled = 0
+    for (const [n, one] of files.entries()) {
+      // Yield to the event loop while hashing large folders.
+      if (n % 500 === 499) await new Promise<void>((resolve) => setImmediate(resolve))
+      let before = seen.get(one.path)
+      if (before?.state !== one.state) {
+        const file = before?.file ?? filePathHash(owner, folder.path, one.path)
+        before = { file, state: one.state, known: fileStateHash(owner, file, one.state), since: now }
+        seen.set(one.path, before)
+      }
+      present.add(one.path)
+      const row = kept?.get(before.file)
+      if (row?.state === before.known) continue
+      if (isSettled(one, now - before.since, clock.now()))
+        waiting.push({ ...one, file: before.file, known: before.known, again: row?.outcome === 'taken' })
+      else if (one.size > 0) unsettled++
+    }
+    for (const path of seen.keys()) if (!present.has(path)) seen.delete(path)
+    ready = waiting
+  }
+
+  const say = (code: ErrorCode): void => {
+    if (trouble?.code !== code) trouble = { code, at: clock.now() }
+  }
+
+  async function remember(some: readonly PendingFile[], outcome: Outcome, code?: ErrorCode): Promise<void> {
+    for (let at = 0; at < some.length; at += ROWS) {
+      const rows = some.slice(at, at + ROWS).map(({ path, file, known }) => {
+        const fault: FileFailure | undefined = code && { path, code }
+        kept?.set(file, { state: known, outcome, ...(fault && { fault }) })
+        return putFile(owner, folder.path, { file, state: known, outcome, fault })
+      })
+      // Do not recreate rows for a folder that is no longer watched.
+      if (!forgotten) await parts.write(rows)
+    }
+    const done = new Set(some.map(({ path }) => path))
+    ready = ready.filter(({ path }) => !done.has(path))
+  }
+
+  return {
+    ...folder,
+    owner,
+    begin: (): void => plan(0),
+    /** Schedules a scan. */
+    lookSoon: (milliseconds = DEBOUNCE_MS): void => plan(milliseconds),
+    /** Returns the files ready to import and all candidate paths. */
+    waiting: () => ({ ready, all: files.map(({ path }) => path) }),
+    remember,
+    /** Marks files that predate the watch as skipped. */
+    async pass(given: readonly ScannedFile[]): Promise<void> {
+      kept ??= new Map()
+      const some = given.map((one) => {
+        const file = filePathHash(owner, folder.path, one.path)
+        return { ...one, file, known: fileStateHash(owner, file, one.state), again: false }
+      })
+      await remember(some, 'passed')
+    },
+    /** Records the error that blocks imports. Null clears it. */
+    trouble(code: ErrorCode | null): void {
+      if (code === null) trouble = null
+      else say(code)
+    },
+    currentState: () => ({
+      looked,
+      pending: ready.length + unsettled,
+      unsettled,
+      trouble,
+      files:
+        folder.kind === 'sessions'
+          ? files.filter(({ path }) => !isToolResult(path) && !path.includes('/subagents/')).length
+          : [...(kept?.values() ?? [])].filter(({ outcome }) => outcome === 'taken').length,
+      // Omit failures of files that have since changed or been deleted.
+      failed: files.flatMap(({ path }) => {
+        const one = seen.get(path)
+        const row = one && kept?.get(one.file)
+        return row?.fault && row.state === one?.known ? [row.fault] : []
+      }),
+    }),
+    /** Stops watching. `forget` also prevents further database writes. */
+    async close(forget = false): Promise<void> {
+      forgotten = forget
+      const stopped = tasks.stop()
+      changes.close()
+      await stopped
+    },
+  }
+}

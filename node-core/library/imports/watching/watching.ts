@@ -1,0 +1,207 @@
+/**
+ * Schedules auto-imports from all accounts' watched folders. They run one at a time, only when no other import is active,
+ * and yield to manual imports. Each is a normal import marked `watched`.
+ */
+
+import type { Scheduler } from '../../../base/scheduler.ts'
+import { type ErrorCode, isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { ImportId } from '../../../contract/ids.ts'
+import { toBase32 } from '../../../contract/ids.ts'
+import type { Clock } from '../../../ports/clock.ts'
+import type { KeysOf } from '../../../ports/sealer.ts'
+import type { Query, Reader } from '../../../ports/storage.ts'
+import type { WorkPolicy } from '../../../ports/work-policy.ts'
+import type { ImportOwner } from '../records.ts'
+import { type AutoImportDeps, importNext } from './auto-import.ts'
+import type { ChangeWatcherFactory } from './changes.ts'
+import { scanFolder } from './scan.ts'
+import { dropFolder, type Owner, putFolder, readFolders, type StoredFolder } from './store.ts'
+import { type WatchedFolder, watchedFolder } from './watched-folder.ts'
+
+export interface WatchingDeps extends AutoImportDeps {
+  reader: Reader
+  keysOf: KeysOf
+  write(queries: readonly Query[]): Promise<void>
+  /** Whether any account has a running or queued import. */
+  importing(): boolean
+  clock: Clock
+  /** Auto-import pauses while the background-work policy disallows maintenance. */
+  workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
+  scheduler: Scheduler
+  listen: ChangeWatcherFactory
+  onError(error: unknown, what: string): void
+}
+export interface WatchedFolderStatus extends StoredFolder {
+  state: 'looking' | 'watching' | 'waiting' | 'importing' | 'held' | 'trouble'
+  files: number
+  pending: number
+  last: { import: ImportId; at: number } | null
+  trouble: { code: ErrorCode; at: number } | null
+  failed: { path: string; code: ErrorCode }[]
+}
+export interface Watching {
+  /** Loads an account's watched folders. */
+  start(account: ImportOwner): Promise<void>
+  /** Starts scanning. Folders can be added and removed before this. */
+  begin(): void
+  /** Stops watching for an account that is closing. Its folders stay saved. */
+  forget(account: ImportOwner): Promise<void>
+  /** Errors: `not-found`, `bad-request` (no folder), `already-there`. */
+  add(account: ImportOwner, folder: Omit<StoredFolder, 'added'>, given: boolean): Promise<WatchedFolderStatus>
+  /** Error: `not-found`. */
+  remove(account: ImportOwner, path: string): Promise<void>
+  list(account: ImportOwner): WatchedFolderStatus[]
+  /** Stops scheduling imports. */
+  stop(): void
+  /** Stops scans and waits for pending work. Stop any running import first. */
+  close(): Promise<void>
+}
+
+interface Watched {
+  account: ImportOwner
+  folder: WatchedFolder
+  last: WatchedFolderStatus['last']
+  /** Maximum sessions per import. Reduced after a failure. */
+  limit: number
+  /** Earliest time for any import (`notBefore`), and for one that only updates known sessions (`again`). */
+  notBefore: number
+  again: number
+}
+
+const MAX_LISTED_FAILURES = 20
+/** Retry delays in milliseconds: while another import runs, and after a failure unrelated to the files. */
+const BUSY_RETRY_MS = 2000
+const FAILURE_RETRY_MS = 600_000
+/** Minimum milliseconds between imports of active sessions, because each adds a history entry. */
+const SESSION_THROTTLE_MS = 60_000
+
+export function createWatching(parts: WatchingDeps): Watching {
+  const { reader, keysOf, write, clock, workPolicy, scheduler } = parts
+  const tasks = scheduler.scope('importing from a watched folder')
+  const all = new Map<string, Watched>()
+  let started = false
+  let resting = false
+  let importing: Watched | undefined
+
+  const keyOf = (account: ImportOwner, path: string): string => `${account.id}\0${path}`
+  const ownerOf = (account: ImportOwner): Owner => ({ id: account.id, keys: keysOf(account.id) })
+
+  function take(account: ImportOwner, kept: StoredFolder): Watched {
+    const folder = watchedFolder({
+      reader,
+      write,
+      clock,
+      scheduler,
+      folder: kept,
+      owner: ownerOf(account),
+      listen: parts.listen,
+      onReady: () => turnIn(0),
+      onError: parts.onError,
+    })
+    const watched: Watched = { account, folder, last: null, limit: Number.POSITIVE_INFINITY, notBefore: 0, again: 0 }
+    all.set(keyOf(account, kept.path), watched)
+    return watched
+  }
+
+  /** Schedules a check for pending files unless an earlier one is due. */
+  const turnIn = (milliseconds: number): void => tasks.later('import', milliseconds, turn)
+
+  /** Resumes once background work is allowed again. */
+  function rest(): void {
+    if (resting) return
+    resting = true
+    void workPolicy.when('maintenance', tasks.signal).then(() => {
+      resting = false
+      turnIn(0)
+    })
+  }
+
+  async function turn(): Promise<void> {
+    for (;;) {
+      const now = clock.monotonic()
+      const able = [...all.values()].filter(({ folder }) => folder.waiting().ready.length > 0)
+      const next = able.find((one) => dueAt(one) <= now)
+      if (tasks.signal.aborted || able.length === 0) return
+      if (!workPolicy.allows('maintenance')) return rest()
+      if (parts.importing()) return turnIn(BUSY_RETRY_MS)
+      if (!next) return turnIn(Math.min(...able.map(dueAt)) - now)
+      importing = next
+      try {
+        const { rest, limit, imported } = await importNext(next.folder, next.account, next.limit, parts)
+        next.limit = limit
+        if (imported) next.last = { import: toBase32(imported) as ImportId, at: clock.now() }
+        if (imported) next.again = clock.monotonic() + (rest === 'short' ? SESSION_THROTTLE_MS : 0)
+        if (rest === 'long') next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
+      } catch (error) {
+        if (tasks.signal.aborted) return
+        next.folder.trouble(isVivimError(error) ? error.code : 'internal')
+        next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
+        parts.onError(error, 'importing from a watched folder')
+      } finally {
+        importing = undefined
+      }
+    }
+  }
+
+  const dueAt = ({ folder, notBefore, again }: Watched): number =>
+    folder.waiting().ready.every((file) => file.again) ? Math.max(notBefore, again) : notBefore
+
+  const statusOf = (watched: Watched): WatchedFolderStatus => {
+    const { folder, last } = watched
+    const { looked, pending, trouble, files, failed } = folder.currentState()
+    const { path, kind, added } = folder
+    const state = trouble
+      ? 'trouble'
+      : importing === watched
+        ? 'importing'
+        : !looked
+          ? 'looking'
+          : !workPolicy.allows('maintenance')
+            ? 'held'
+            : pending > 0
+              ? 'waiting'
+              : 'watching'
+    return { path, kind, added, state, files, pending, last, trouble, failed: failed.slice(0, MAX_LISTED_FAILURES) }
+  }
+
+  return {
+    async start(account) {
+      for (const kept of await readFolders(reader, ownerOf(account))) {
+        const { folder } = take(account, kept)
+        if (started) folder.begin()
+      }
+    },
+    begin() {
+      started = true
+      for (const { folder } of all.values()) folder.begin()
+    },
+    async add(account, { path, kind }, given) {
+      if (all.has(keyOf(account, path))) throw new VivimError('already-there', 'The folder is already being watched.')
+      // Scan first, so that an unreadable folder is never saved.
+      const { files } = await scanFolder(path, kind)
+      const kept = { path, kind, added: clock.now() }
+      await write([putFolder(ownerOf(account), kept)])
+      const watched = take(account, kept)
+      if (kind === 'exports' && !given) await watched.folder.pass(files)
+      if (started) watched.folder.begin()
+      return statusOf(watched)
+    },
+    async remove(account, path) {
+      const watched = all.get(keyOf(account, path))
+      if (!watched) throw new VivimError('not-found', 'The folder is not watched.')
+      all.delete(keyOf(account, path))
+      await watched.folder.close(true)
+      await write(dropFolder(ownerOf(account), path))
+    },
+    async forget({ id }) {
+      const own = [...all].filter(([, one]) => one.account.id === id)
+      for (const [key] of own) all.delete(key)
+      await Promise.all(own.map(([, { folder }]) => folder.close()))
+    },
+    list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(statusOf),
+    stop: () => void tasks.stop(),
+    async close() {
+      await Promise.all([tasks.stop(), ...[...all.values()].map(({ folder }) => folder.close())])
+    },
+  }
+}

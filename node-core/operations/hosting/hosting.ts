@@ -1,0 +1,102 @@
+/** Hosts accounts for other people. The operator is the store's first account, and the local socket. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { HostedAccount, hosting } from '../../contract/api/hosting.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import { createInvites } from './invites.ts'
+import { accountOfPhrase, signUpHandlers } from './sign-up.ts'
+import { type AccountState, createStates } from './states.ts'
+
+export interface Hosting extends Feature<typeof hosting> {
+  readonly operator: Did
+  stateOf(account: Did): Promise<AccountState>
+  /** False while the account is suspended or being deleted. */
+  isActive(account: Did): Promise<boolean>
+  /** Calls `listener` when a suspension or deletion ends an account's access. */
+  onSignOut(listener: (account: Did) => void): void
+}
+interface HostingDeps {
+  delivery: Pick<Delivery, 'publicUrl' | 'extend'>
+  sessions: { endAccount(account: Did): Promise<unknown> }
+}
+
+type Row = Omit<HostedAccount, 'role'> & { id: number }
+const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quota, h.note, coalesce(h.state, 'active') AS state,
+    a.files + (SELECT coalesce(sum(d.used), 0) FROM device d WHERE d.account = a.id) AS used
+  FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
+
+export async function createHosting(
+  context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'scheduler' | 'writer'>,
+  { delivery, sessions }: HostingDeps,
+): Promise<Hosting> {
+  const { reader, writer } = context
+  const first = await reader.get<{ did: Did }>('SELECT did FROM account ORDER BY id LIMIT 1')
+  if (!first) throw new VivimError('internal')
+  const operator = first.did
+  const invites = createInvites(context, delivery.publicUrl)
+  const signOutListeners: ((account: Did) => void)[] = []
+  const states = createStates(context, {
+    clustered: context.config.databaseUrl !== undefined,
+    async signOut(account) {
+      for (const listener of signOutListeners) listener(account)
+      await sessions.endAccount(account)
+    },
+  })
+  delivery.extend({
+    filter: async ({ account }) => {
+      // A retryable error, so that messages in both directions wait for the end of a suspension.
+      if (account !== operator && (await states.get(account)).state === 'suspended') throw new VivimError('peer-failed')
+      return true
+    },
+  })
+
+  const roleOf = (did: Did): HostedAccount['role'] => (did === operator ? 'operator' : 'user')
+  const itemOf = ({ id: _id, ...row }: Row): HostedAccount => ({ ...row, role: roleOf(row.did) })
+  async function find(did: Did): Promise<HostedAccount> {
+    const row = await reader.get<Row>(`${selectAccounts} WHERE a.did = ?`, [did])
+    if (!row) throw new VivimError('not-found', 'This node hosts no such account.')
+    return itemOf(row)
+  }
+  async function change(did: Did, state: AccountState['state']): Promise<void> {
+    if ((await find(did)).role === 'operator')
+      throw new VivimError('conflict', 'The operator’s account cannot be suspended or deleted.')
+    await states.change(did, state)
+  }
+
+  return {
+    operator,
+    stateOf: states.get,
+    isActive: async (did) => did === operator || (await states.get(did)).state === 'active',
+    onSignOut: (listener) => void signOutListeners.push(listener),
+    start: states.start,
+    stop: states.stop,
+    handlers: {
+      ...invites.handlers,
+      ...signUpHandlers(context, invites, states),
+      'hosting.role': async (_, { account }) => ({ role: roleOf(account), invited: (await states.get(account)).invited }),
+      async 'hosting.leave'({ phrase }, { account }) {
+        if (accountOfPhrase(phrase) !== account) throw new VivimError('phrase-mismatch')
+        await change(account, 'deleting')
+        return {}
+      },
+      async 'hosting.accounts'({ cursor = '0', limit }) {
+        if (!/^\d{1,15}$/.test(cursor)) throw new VivimError('bad-request', 'cursor: has an invalid format.')
+        const rows = await reader.all<Row>(`${selectAccounts} WHERE a.id > ? ORDER BY a.id LIMIT ?`, [Number(cursor), limit + 1])
+        const last = rows.length > limit ? rows[limit - 1] : undefined
+        return { items: rows.slice(0, limit).map(itemOf), next: last ? (String(last.id) as Cursor) : null }
+      },
+      async 'hosting.edit'({ did, quota, suspended }) {
+        if (suspended !== undefined) await change(did, suspended ? 'suspended' : 'active')
+        if (quota !== undefined)
+          await writer.execute([{ sql: 'UPDATE account SET quota = ? WHERE did = ?', parameters: [quota ?? 0, did] }])
+        return await find(did)
+      },
+      async 'hosting.delete'({ did }) {
+        await change(did, 'deleting')
+        return { deleted: (await states.read(did)).state !== 'deleting' }
+      },
+    },
+  }
+}

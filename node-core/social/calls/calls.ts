@@ -1,0 +1,212 @@
+/** Relays signals between an account's devices and the other person's node, and decides who may ring. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { defineCollection } from '../../base/records/index.ts'
+import { callSettings, type calls, type EndReason, type IceServer, type SignalEvent } from '../../contract/api/social/calls.ts'
+import type { ChatMessage } from '../../contract/api/social/chats.ts'
+import type { PresenceEvent } from '../../contract/api/social/presence.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { queueEvents } from '../../util/async-queue.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Circles } from '../circles/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { PresenceService } from '../presence/index.ts'
+import { signFingerprints, verifyFingerprints } from './fingerprints.ts'
+import { answerRequest, endRequest, iceRequest, offerRequest } from './messages.ts'
+import { type Call, createCallStore } from './store.ts'
+
+const MAX_RINGING_PER_PERSON = 4
+const OFFERS_PER_HOUR = 120
+const ICE_SIGNALS_PER_CALL = 50
+const TIMEOUT_MS = 20_000
+
+const settings = defineCollection({
+  name: 'calls.settings',
+  schema: callSettings,
+  merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),
+})
+
+interface CallsDeps {
+  delivery: Pick<Delivery, 'answer' | 'isHome' | 'request' | 'sign' | 'verify'>
+  people: People
+  circles: Circles
+  notifications: Notifications
+  presence: PresenceService
+  /** True for a direct chat that the account started or accepted. */
+  hasChatWith(account: Did, peer: Did): Promise<boolean>
+  /** Adds the call to the chat's history, or updates it there. */
+  logCall(account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>): void
+  iceServers(account: Did): Promise<IceServer[]>
+}
+
+/** Blocks, strangers and disabled calls get the same answer. */
+const refused = (): VivimError => new VivimError('forbidden', 'This person does not accept calls or files from you.')
+const noticeOf = ({ id, peer }: Omit<Call, 'stage'>) => ({ kind: 'call' as const, from: peer, key: id })
+
+export function createCalls(
+  context: ContextWith<'clock' | 'config' | 'presence' | 'pubsub' | 'random' | 'records'>,
+  deps: CallsDeps,
+): Feature<typeof calls> {
+  const { clock, random, records } = context
+  const { delivery, people, circles, notifications } = deps
+  /** WebRTC would reveal the user's IP address. */
+  const allowed = !context.config.torOnly
+  const store = createCallStore(context)
+  const mayOffer = createRateLimiter(clock, OFFERS_PER_HOUR)
+  const maySendIce = createRateLimiter(clock, ICE_SIGNALS_PER_CALL)
+  const settingsOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? { enabled: true, relayOnly: false }
+  const timeout = (): AbortSignal => AbortSignal.timeout(TIMEOUT_MS)
+
+  function assertAllowed(): void {
+    if (!allowed) throw new VivimError('forbidden', 'Calls and direct transfers are off while the node uses only Tor.')
+  }
+  async function mayRing(account: Did, from: Did): Promise<boolean> {
+    if (!allowed || from === account || !(await settingsOf(account)).enabled) return false
+    if ((await people.isTrusted(account, from)) || (await deps.hasChatWith(account, from))) return true
+    return (await circles.rosters(account)).some(({ members }) => members.has(from))
+  }
+  /** With `from`, a call with someone else does not exist. */
+  async function requireCall(account: Did, id: string, from?: string): Promise<Call> {
+    const call = await store.get(account, id)
+    if (!call || (from !== undefined && call.peer !== from)) throw new VivimError('not-found', 'There is no such call.')
+    return call
+  }
+  function log(account: Did, call: Omit<Call, 'stage'>, end?: EndReason): void {
+    const { kind, outgoing, answered } = call
+    if (kind === 'file') return
+    const outcome = answered ? 'answered' : end === 'declined' ? 'declined' : 'unanswered'
+    const length = answered && end ? { seconds: Math.max(0, Math.round((clock.now() - answered) / 1000)) } : {}
+    deps.logCall(account, call, { video: kind === 'video', outgoing, outcome, ...length })
+  }
+  async function activate(account: Did, ringing: Call): Promise<Call> {
+    const call = { ...ringing, answered: clock.now() }
+    if (!(await store.advance(account, call, 'active'))) throw notRinging()
+    log(account, call)
+    return call
+  }
+  async function finish(account: Did, call: Omit<Call, 'stage'>, end: EndReason): Promise<boolean> {
+    const first = await store.advance(account, call, 'ended')
+    if (first) await store.emit(account, call, { end })
+    if (first && (call.answered || end === 'declined')) log(account, call, end)
+    return first
+  }
+  /** Ends the call if the other node does not take an offer or answer. */
+  async function orFail(account: Did, call: Omit<Call, 'stage'>, sending: Promise<null>): Promise<void> {
+    try {
+      await sending
+    } catch (cause) {
+      await finish(account, call, 'failed')
+      if (isVivimError(cause, 'forbidden')) throw refused()
+      throw isVivimError(cause) ? cause : new VivimError('peer-unreachable', undefined, { cause })
+    }
+  }
+  const notRinging = (): VivimError => new VivimError('conflict', 'The call was already answered or has ended.')
+
+  delivery.answer(offerRequest, async ({ account, from, body: { id, kind, file, sdp, proof } }) => {
+    if (!isDid(from) || !(await mayRing(account, from))) throw refused()
+    if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request')
+    const ringing = (await store.list(account)).filter(({ peer, stage }) => peer === from && stage === 'ringing')
+    if (ringing.length >= MAX_RINGING_PER_PERSON || !mayOffer(account, from)) throw new VivimError('too-many-requests')
+    const fingerprints = await verifyFingerprints(delivery, account, from, { id, type: 'offer', sdp, proof })
+    const call = { id, peer: from, kind, outgoing: false }
+    if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
+    // A muted person's call goes unanswered, so that they cannot tell.
+    if (await people.isHidden(account, from)) return null
+    // The notification stays as the missed call, unless the user reacts.
+    if (!file) await notifications.notify(account, noticeOf(call))
+    log(account, call)
+    await store.emit(account, call, { offer: { type: 'offer', sdp, fingerprints }, ...(file && { file }) })
+    return null
+  })
+  delivery.answer(answerRequest, async ({ account, from, body: { id, sdp, proof } }) => {
+    const call = await requireCall(account, id, from)
+    const fingerprints = await verifyFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp, proof })
+    if (!call.outgoing) throw notRinging()
+    await activate(account, call)
+    await store.emit(account, call, { answer: { type: 'answer', sdp, fingerprints } })
+    return null
+  })
+  delivery.answer(iceRequest, async ({ account, from, body: { id, ice } }) => {
+    const call = await requireCall(account, id, from)
+    if (call.stage === 'ended') throw new VivimError('conflict', 'The call has ended.')
+    if (!maySendIce(account, id)) throw new VivimError('too-many-requests')
+    await store.emit(account, call, { ice })
+    return null
+  })
+  delivery.answer(endRequest, async ({ account, from, body: { id, reason } }) => {
+    await finish(account, await requireCall(account, id, from), reason)
+    return null
+  })
+
+  return {
+    handlers: {
+      async 'calls.offer'({ peer, sdp, kind, file = null, id = toBase32(random(16)) }, { account }) {
+        assertAllowed()
+        await people.requireProfile(account)
+        if (peer === account) throw new VivimError('bad-request', 'You cannot call yourself.')
+        if ((kind === 'file') !== (file !== null)) throw new VivimError('bad-request', 'file goes with the kind “file” only.')
+        if (await people.isBlocked(account, peer)) throw new VivimError('forbidden', 'Unblock this person first.')
+        if (!(await delivery.isHome(account))) throw new VivimError('not-home', 'Call from a device that uses your home node.')
+        const proof = await signFingerprints(delivery, account, peer, { id, type: 'offer', sdp })
+        if (!mayOffer(account, `to ${peer}`)) throw new VivimError('too-many-requests')
+        const call = { id, peer, kind, outgoing: true }
+        if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
+        log(account, call)
+        await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
+        return { id }
+      },
+      async 'calls.answer'({ id, sdp }, { account }) {
+        assertAllowed()
+        const call = await requireCall(account, id)
+        const proof = await signFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp })
+        if (call.outgoing) throw notRinging()
+        const active = await activate(account, call)
+        await store.emit(account, call, { accepted: true })
+        await orFail(account, active, delivery.request(account, call.peer, answerRequest, { id, sdp, proof }, timeout()))
+        await notifications.retract(account, noticeOf(call))
+        return {}
+      },
+      async 'calls.ice'({ id, ice }, { account }) {
+        assertAllowed()
+        const { peer, stage, outgoing } = await requireCall(account, id)
+        // Candidates reveal addresses, so none leave before the user has accepted.
+        if (stage !== 'active' && !(outgoing && stage === 'ringing')) throw new VivimError('conflict', 'The call is not active.')
+        await delivery.request(account, peer, iceRequest, { id, ice }, timeout())
+        return {}
+      },
+      async 'calls.end'({ id, reason }, { account }) {
+        const call = await requireCall(account, id)
+        if (!(await finish(account, call, reason))) return {}
+        if (reason === 'declined') await notifications.retract(account, noticeOf(call))
+        // If the other node is gone, its browser notices the closed connection or the ringing times out.
+        await Promise.allSettled([delivery.request(account, call.peer, endRequest, { id, reason }, timeout())])
+        return {}
+      },
+      async 'calls.poll'({ peer, lastEventId = '0' }, { account }) {
+        const events = (await store.signals(account, lastEventId)).filter(({ data }) => data.peer === peer)
+        return { items: events.map(({ data }) => data), lastEventId: events.at(-1)?.id ?? lastEventId }
+      },
+      'calls.signals': ({ lastEventId }, { account, signal }) => queueEvents(signal, store.source(account, lastEventId)),
+      'calls.stream': ({ lastEventId }, { account, signal }) =>
+        queueEvents<SignalEvent | PresenceEvent>(signal, deps.presence.source(account), store.source(account, lastEventId)),
+      async 'calls.ice-servers'(_, { account }) {
+        assertAllowed()
+        return {
+          iceServers: await deps.iceServers(account),
+          iceTransportPolicy: (await settingsOf(account)).relayOnly ? 'relay' : 'all',
+        }
+      },
+      'calls.settings': async (_, { account }) => ({ ...(await settingsOf(account)), available: allowed }),
+      'calls.configure': (change, { account }) =>
+        records(account).update(async (batch) => {
+          const current = (await batch.get(settings, 'self')) ?? (await settingsOf(account))
+          const next = { enabled: change.enabled ?? current.enabled, relayOnly: change.relayOnly ?? current.relayOnly }
+          batch.put(settings, 'self', next)
+          return next
+        }),
+    },
+  }
+}

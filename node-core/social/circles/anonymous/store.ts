@@ -1,0 +1,47 @@
+/** The records and messages of anonymous posts. */
+import { z } from 'zod'
+import { defineCollection, type RecordBatch } from '../../../base/records/index.ts'
+import { count, time } from '../../../contract/api/fields.ts'
+import { anonymousText } from '../../../contract/api/social/anonymous-posts.ts'
+import { circleId } from '../../../contract/social/policy.ts'
+import { defineMessage } from '../../../network/delivery/index.ts'
+
+export const bytesUpTo = (length: number): z.ZodType<Uint8Array> =>
+  z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= length)
+
+/** The owner's key for one epoch, by circle. `issued` counts the members who were sent their credential. */
+export const issuers = defineCollection({
+  name: 'circles.issuer',
+  schema: z.object({ epoch: circleId, secretKey: bytesUpTo(32), publicKey: bytesUpTo(96), issued: count }),
+})
+
+const credential = z.object({ epoch: circleId, number: count, publicKey: bytesUpTo(96), signature: bytesUpTo(80) })
+/** The account's newest credential, by circle. */
+export const credentials = defineCollection({
+  name: 'circles.credential',
+  schema: credential,
+  merge: (a, b) => (a.number > b.number ? a : b),
+})
+
+/** A deleted post keeps its record without the text, so that a replay cannot bring it back. */
+const post = z.object({ id: circleId, time, text: anonymousText.nullable() })
+export type Post = z.output<typeof post>
+const deletedIn = (circle: string): string => `${circle}/deleted`
+export const posts = defineCollection({
+  name: 'circles.anonymous-post',
+  schema: post.extend({ circle: circleId }),
+  group: ({ circle, text }) => (text === null ? deletedIn(circle) : circle),
+  sort: ({ time }) => time,
+  merge: (a, b) => (a.text === null ? a : b),
+})
+export const postName = (circle: string, id: string): string => `${circle}/${id}`
+
+export const credentialMessage = defineMessage('circle.credential', credential.extend({ nonce: circleId }))
+/** From the owner to the members: a post whose proof the owner has verified, or its deletion. */
+export const postMessage = defineMessage('circle.anonymous-post', post.extend({ nonce: circleId }))
+
+export async function forgetAnonymous(batch: RecordBatch, circle: string): Promise<void> {
+  batch.delete(issuers, circle)
+  batch.delete(credentials, circle)
+  for (const group of [circle, deletedIn(circle)]) for (const { key } of await batch.all(posts, group)) batch.delete(posts, key)
+}

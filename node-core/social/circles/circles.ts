@@ -1,0 +1,109 @@
+/** Assembles the circles feature. */
+
+import { withAllowance } from '../../base/allowance.ts'
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { createHomeTask } from '../../base/home-task.ts'
+import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.ts'
+import type { circles as methods } from '../../contract/api/social/circles.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { PeerHost } from '../../network/p2p/index.ts'
+import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
+import { createIssuer } from './anonymous/issuer.ts'
+import { forwardRosters } from './forwarding.ts'
+import { circleHandlers, resolveVivimAccount } from './handlers.ts'
+import { receiveFromOwners } from './member.ts'
+import { createOffers } from './offers.ts'
+import { createOwner } from './owner.ts'
+import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
+import {
+  type CirclesDeps,
+  circles,
+  epochKeys,
+  epochName,
+  hasCurrentKey,
+  invitations,
+  joinedCircle,
+  joinedCircles,
+} from './store.ts'
+import { linkCircleTopics } from './topics.ts'
+import type { Circles, Roster } from './types.ts'
+
+const rosterOf = (circle: StoredCircle, isHeld: boolean): Roster => ({
+  id: circle.id,
+  name: circle.settings.name,
+  history: circle.settings.history,
+  version: circle.epoch.number,
+  members: new Map(activeMembers(circle.members).map((member) => [member.id, member])),
+  epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
+})
+
+export function createCircles(
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>,
+  { host, ...deps }: CirclesDeps & { host: PeerHost },
+): Circles & Feature<typeof methods & typeof anonymousPosts> {
+  const { delivery, people, reconcile } = deps
+  const listeners: ((account: Did) => Promise<unknown>)[] = []
+  async function changed(account: Did): Promise<void> {
+    for (const listener of listeners) await listener(account).catch(context.failed('applying a circle change'))
+  }
+  const offers = createOffers(context, people, invitations)
+  const owner = createOwner(context, deps, changed)
+  receiveFromOwners(context, deps, offers, changed)
+  const issuer = createIssuer(context, deps)
+  deps.forwarder.onRequest(issuer.accept)
+  receiveAnonymous(context, deps)
+
+  async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {
+    const circle = await context.records(account).get(circles, id)
+    if (circle?.owner !== account) return undefined
+    return circle.settings.visibility !== 'secret' || can(findMember(circle, viewer), 'view') ? circle : undefined
+  }
+
+  const feature: ReturnType<typeof createCircles> = {
+    tasks: [
+      createHomeTask(context, {
+        name: 'rotating circle keys and credentials',
+        isHome: (account) => delivery.isHome(account),
+        watches: ['circles.', 'delivery.home'],
+        async run(account) {
+          const nextRotation = await withAllowance('protective', () => owner.rotateDue(account))
+          return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
+        },
+      }),
+    ],
+    handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
+    ...forwardRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
+    onChange: (listener) => void listeners.push(listener),
+    async roster(account, id) {
+      const circle = await joinedCircle(context.records(account), account, id)
+      return circle && rosterOf(circle, reconcile.isHeld(account, id))
+    },
+    rosters: async (account) =>
+      (await joinedCircles(context.records(account), account)).map((circle) =>
+        rosterOf(circle, reconcile.isHeld(account, circle.id)),
+      ),
+    isJoining: async (account, id) => (await context.records(account).get(invitations, id))?.accepted ?? false,
+    epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
+    async view(account, id, viewer) {
+      const circle = await visibleCircle(account, id, viewer)
+      if (!circle) return undefined
+      const { name, description, visibility } = circle.settings
+      const listed = visibility === 'visible' || can(findMember(circle, viewer), 'view')
+      return { id, name, description, ...(listed && { members: activeMembers(circle.members).map((member) => member.id) }) }
+    },
+    async inviteAs(account, id, actor, who) {
+      const circle = await visibleCircle(account, id, actor)
+      if (!circle) throw new VivimError('not-found')
+      // Checked before resolving, so that outsiders cannot make this node send requests.
+      if (!can(findMember(circle, actor), 'invite')) throw new VivimError('forbidden')
+      await owner.execute(account, id, actor, {
+        action: 'invite',
+        who: await resolveVivimAccount(people, account, who),
+        role: 'member',
+      })
+    },
+  }
+  linkCircleTopics(context, host, delivery, feature)
+  return feature
+}

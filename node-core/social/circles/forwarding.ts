@@ -1,0 +1,266 @@
+/**
+ * Members pass on the owner's signed member list and its key, so that a circle works while its owner is offline, and a
+ * restored owner gets its own later lists back. A member gives them only to accounts that the list names.
+ */
+
+import { storeMembership } from '../../base/allowance.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import {
+  circleCommand,
+  circleRefresh,
+  joinStatement,
+  keyOffered,
+  keyWanted,
+  rosterRequest,
+  rosterStatement,
+  type SignedEpoch,
+} from './messages.ts'
+import type { Offers } from './offers.ts'
+import { activeMembers, can, findMember, type StoredCircle, withLostRoster, withNewerRoster } from './rules.ts'
+import {
+  type CirclesDeps,
+  circleIdOf,
+  circleScope,
+  circles,
+  epochKeys,
+  epochName,
+  formerCircles,
+  hasAccepted,
+  hasCurrentKey,
+  type Invitation,
+  invitations,
+  joinedCircle,
+  joinedCircles,
+  joinProofs,
+  keyHash,
+  putReductions,
+  registersHash,
+} from './store.ts'
+import type { Circles } from './types.ts'
+
+const KEY_MESSAGES_PER_CIRCLE_AND_HOUR = 30
+const CARDS_PER_ANSWER = 100
+const CARD_BYTES_PER_ANSWER = 300 * 1024
+/** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
+const HELD = 'held'
+
+interface ForwardingDeps extends CirclesDeps {
+  offers: Offers<Invitation>
+  changed(account: Did): Promise<void>
+  rotateDue(account: Did): Promise<unknown>
+}
+const othersIn = (circle: StoredCircle, account: Did): Did[] =>
+  activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
+
+export function forwardRosters(context: ContextWith<'clock' | 'records'>, deps: ForwardingDeps): Pick<Circles, 'askForKey'> {
+  const { records, clock } = context
+  const { delivery, reconcile, offers, changed } = deps
+  const isFirstAsk = createRateLimiter(clock, 1)
+  const maySend = createRateLimiter(clock, KEY_MESSAGES_PER_CIRCLE_AND_HOUR)
+
+  /** Error: `not-a-member`, also for an unknown circle. */
+  async function sharedCircle(account: Did, id: string, peer: string): Promise<StoredCircle> {
+    const circle = await joinedCircle(records(account), account, id)
+    if (!circle || !can(findMember(circle, peer), 'view')) throw new VivimError('not-a-member')
+    return circle
+  }
+
+  /** Undefined if the epoch is unsigned or older than the peer's membership, or this node's list is incomplete. */
+  async function offerOf(account: Did, circle: StoredCircle, epoch: string, peer: string): Promise<SignedEpoch | undefined> {
+    const { key, signed } = (await records(account).get(epochKeys, epochName(circle.id, epoch))) ?? {}
+    if (!key || !signed || !hasCurrentKey(circle) || (reconcile.isHeld(account, circle.id) && peer !== circle.owner))
+      return undefined
+    const { body } = (await delivery.verify(account, rosterStatement, signed).catch(ignoreInvalid)) ?? {}
+    if (!body || body.epoch.number < (findMember(circle, peer)?.since ?? Infinity)) return undefined
+    if (body.members !== registersHash(circle.members)) return { signed, key }
+    const joined = (await records(account).get(joinProofs, `${circle.id}/${peer}`))?.proof
+    return { signed, key, members: activeMembers(circle.members), joined }
+  }
+
+  /** A circle that this node does not know is taken only if the account provably made it or joined it. */
+  async function hasJoined(
+    batch: RecordBatch,
+    account: Did,
+    circle: StoredCircle,
+    proof: Uint8Array | undefined,
+  ): Promise<boolean> {
+    const invitation = await batch.get(invitations, circle.id)
+    if (invitation?.accepted) return (findMember(circle, account)?.version ?? 0) > invitation.version
+    const backup = reconcile.restoredFrom(account)
+    if (backup === undefined || !reconcile.isHeld(account, circle.id)) return false
+    if (circle.owner === account) return circle.epoch.created > backup
+    const joined = proof && (await delivery.verify(account, joinStatement, proof).catch(ignoreInvalid))
+    return joined?.from === account && joined.body.circle === circle.id && joined.time > backup
+  }
+
+  /** Error: `proof-invalid`. */
+  async function adopt(account: Did, from: Did, { signed, key, members, joined }: SignedEpoch): Promise<void> {
+    const { from: owner, body } = await delivery.verify(account, rosterStatement, signed)
+    const isWhole = !members || (members.every(({ state }) => state === 'active') && registersHash(members) === body.members)
+    if (body.key !== keyHash(key) || !isWhole) throw new VivimError('proof-invalid')
+    const { nonce, settings, epoch } = body
+    const id = circleIdOf(owner, nonce)
+    const received = members && { id, owner, nonce, settings, epoch, members }
+    async function store(batch: RecordBatch): Promise<boolean> {
+      const known = await batch.get(circles, id)
+      const hadKey = (await batch.get(epochKeys, epochName(id, epoch.id))) !== undefined
+      const isMember = received && findMember(received, account)
+      if (!known && !(isMember && (await hasJoined(batch, account, received, joined)))) return false
+      if (!hadKey) batch.put(epochKeys, epochName(id, epoch.id), { circle: id, key, signed })
+      if (!isMember) return true
+      if (!known) batch.put(circles, id, received)
+      else if (owner !== account) {
+        if (epoch.number > known.epoch.number) batch.put(circles, id, withNewerRoster(known, received))
+      } else if (!hadKey) {
+        const merged = withLostRoster(known, received)
+        // Two lists with one number: no key fits both, so the next rotation sends everyone the merged list.
+        const isFork = epoch.number === known.epoch.number
+        batch.put(circles, id, isFork ? { ...merged, epoch: { ...merged.epoch, roster: epoch.id } } : merged)
+      }
+      return true
+    }
+    async function storeRemovals(): Promise<void> {
+      if (!received || owner === account || !findMember(received, account)) return
+      const merge = (known: StoredCircle) => (epoch.number > known.epoch.number ? withNewerRoster(known, received) : known)
+      if (await records(account).update((batch) => putReductions(batch, id, { epoch: epoch.id, key }, merge)))
+        await changed(account)
+    }
+    const isTaken = await storeMembership(() => records(account).update(store), storeRemovals)
+    if (!isTaken) return received && from === owner ? await offerAgain(account, received) : undefined
+    await offers.delete(account, id)
+    delivery.unpark(account, circleScope(id))
+    await changed(account)
+  }
+
+  /** Without proof that the account joined, the owner's list is only an invitation. */
+  async function offerAgain(account: Did, circle: StoredCircle): Promise<void> {
+    const { id, nonce, settings, owner, members } = circle
+    const own = findMember(circle, account)
+    if (!own || own.role === 'owner' || reconcile.restoredFrom(account) === undefined || (await offers.get(account, id))) return
+    const invitation = { id, nonce, settings, role: own.role, memberCount: members.length, version: own.version - 1 }
+    await offers.put(account, { ...invitation, from: owner, time: clock.now(), accepted: false })
+    deps.notifications.refresh(account, 'circles')
+  }
+
+  delivery.answer(rosterRequest, async ({ account, from, body }) => {
+    const circle = await sharedCircle(account, body.circle, from)
+    const epoch = (await offerOf(account, circle, circle.epoch.id, from)) ?? null
+    const cards: Uint8Array[] = []
+    let size = 0
+    // The newest members are those whom the asker is least likely to know.
+    for (const { id } of epoch
+      ? activeMembers(circle.members)
+          .sort((a, b) => b.since - a.since)
+          .slice(0, CARDS_PER_ANSWER)
+      : []) {
+      const card = id === from ? undefined : (await delivery.contact(account, id))?.bytes
+      size += card?.length ?? 0
+      if (card && size <= CARD_BYTES_PER_ANSWER) cards.push(card)
+    }
+    return { epoch, cards }
+  })
+
+  delivery.on(keyWanted, async ({ account, from, body }) => {
+    const circle = await sharedCircle(account, body.circle, from)
+    if (!maySend(account, `${circle.id} ${from}`)) throw new VivimError('too-many-requests')
+    for (const epoch of new Set([circle.epoch.id, body.epoch])) {
+      const offer = await offerOf(account, circle, epoch, from)
+      if (offer)
+        await records(account).update((batch) => delivery.send(batch, account, keyOffered, offer, [from], { stream: circle.id }))
+    }
+  })
+  delivery.on(keyOffered, ({ account, from, body }) => (isDid(from) ? adopt(account, from, body) : undefined))
+
+  const askOwner = (account: Did, { id, owner }: Pick<StoredCircle, 'id' | 'owner'>): Promise<void> =>
+    records(account).update((batch) => {
+      if (owner !== account) delivery.send(batch, account, circleRefresh, { circle: id }, [owner])
+    })
+
+  /** An owner who still lists a former member has lost their departure in a restore. */
+  async function leaveAgain(account: Did, owner: Did, id: string): Promise<void> {
+    if ((await records(account).get(formerCircles, id)) !== owner || (await offers.get(account, id))) return
+    await records(account).update(async (batch) => {
+      if (!(await hasAccepted(batch, id)) && maySend(account, id))
+        delivery.send(batch, account, circleCommand, { circle: id, command: { action: 'leave' } }, [owner])
+    })
+  }
+
+  async function update(account: Did, peer: Did, id: string, mark: string, signal: AbortSignal): Promise<void> {
+    // If this node was restored too, it may have joined again since its backup.
+    if (mark === HELD) return reconcile.isHeld(account, id) ? undefined : await leaveAgain(account, peer, id)
+    const [number = '', epochId = ''] = mark.split(' ')
+    async function isBehind(): Promise<boolean> {
+      const known = await records(account).get(circles, id)
+      if (!known) return reconcile.isHeld(account, id) || (await hasAccepted(records(account), id))
+      if (Number(number) > known.epoch.number) return true
+      return known.owner === account && !(await records(account).get(epochKeys, epochName(id, epochId)))
+    }
+    if (await isBehind()) {
+      const { epoch, cards } = await delivery.request(account, peer, rosterRequest, { circle: id }, signal)
+      if (epoch) await adopt(account, peer, epoch)
+      const circle = await records(account).get(circles, id)
+      if (!circle) return
+      for (const card of cards) await delivery.learn(account, card).catch(ignoreInvalid)
+      if (await isBehind())
+        return isFirstAsk(account, `${id} ${mark}`) && maySend(account, id) ? await askOwner(account, circle) : undefined
+    } else await leaveAgain(account, peer, id)
+    await reconcile.heard(account, id, peer)
+  }
+
+  reconcile.addTopic({
+    name: 'circles',
+    peers: async (account) => (await joinedCircles(records(account), account)).flatMap((circle) => othersIn(circle, account)),
+    async summarize(account, peer) {
+      const marks = new Map<string, string>()
+      for (const circle of await joinedCircles(records(account), account)) {
+        const { id, owner, epoch } = circle
+        if (!can(findMember(circle, peer), 'view')) continue
+        // A list that is itself in doubt confirms nothing, except to the owner, who may have nobody else to ask.
+        if (peer === owner || !reconcile.isHeld(account, id)) marks.set(id, `${epoch.number} ${epoch.id}`)
+        else if (owner === account) marks.set(id, HELD)
+      }
+      return marks
+    },
+    async update(account, peer, theirs, signal) {
+      for (const [id, mark] of theirs) await update(account, peer, id, mark, signal)
+    },
+  })
+
+  reconcile.addGroups({
+    groups: async (account) =>
+      (await joinedCircles(records(account), account)).map((circle) => ({
+        id: circle.id,
+        kind: 'circle',
+        name: circle.settings.name,
+        owner: circle.owner,
+        others: othersIn(circle, account),
+      })),
+    // This also works through a mailbox, and with an owner whose node does not reconcile.
+    ask: askOwner,
+    async resume(account, { id }) {
+      await deps.rotateDue(account)
+      delivery.unpark(account, circleScope(id))
+      await changed(account)
+    },
+  })
+
+  return {
+    async askForKey(account, id, epoch, from) {
+      if (!isFirstAsk(account, `${id} ${epoch} ${from}`) || !maySend(account, id)) return
+      const circle = await records(account).get(circles, id)
+      if (!circle) return reconcile.request(account, from)
+      const to = [from, circle.owner].filter((who) => who !== account)
+      await records(account).update((batch) => delivery.send(batch, account, keyWanted, { circle: id, epoch }, to))
+      if (isFirstAsk(account, `${id} ${epoch}`)) await askOwner(account, circle)
+    },
+  }
+}
+
+function ignoreInvalid(error: unknown): undefined {
+  if (!isVivimError(error, 'proof-invalid', 'record-invalid', 'record-expired')) throw error
+}

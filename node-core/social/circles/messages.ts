@@ -1,0 +1,78 @@
+/** Messages between a circle's owner and its members. Delivery encrypts each to its recipient with HPKE. */
+import { z } from 'zod'
+import { count } from '../../contract/api/fields.ts'
+import { assignableRole } from '../../contract/api/social/circles.ts'
+import { circleId } from '../../contract/social/policy.ts'
+import { symmetricKey } from '../../contract/social/post.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { circleState, command, storedSettings } from './rules.ts'
+
+export const CARDS_PER_MESSAGE = 20
+const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+export const statement = card.refine(({ length }) => length <= 64 * 1024)
+
+/** A circle's membership and keys are one stream, which overtakes posts. */
+const fromOwner = { stream: ({ nonce }: { nonce: string }) => nonce, urgent: true }
+const toOwner = { stream: ({ circle }: { circle: string }) => circle, urgent: true }
+
+/** `version` is that of the recipient's register, here and in `circleRemoved`. */
+export const invitationBody = z.object({
+  nonce: circleId,
+  settings: storedSettings,
+  role: assignableRole,
+  memberCount: count,
+  version: count,
+})
+export const circleInvite = defineMessage('circle.invite', invitationBody, fromOwner)
+export const circleRemoved = defineMessage('circle.removed', z.object({ nonce: circleId, version: count }), {
+  ...fromOwner,
+  allowance: 'protective',
+})
+/** Carries the current key, and either all registers or only the changed ones. */
+export const circleUpdate = defineMessage(
+  'circle.update',
+  circleState.extend({ key: symmetricKey, complete: z.boolean(), signed: statement.optional() }),
+  { ...fromOwner, allowance: 'control' },
+)
+/** Contact cards, with which members reach each other while the owner is offline. */
+export const circleCards = defineMessage(
+  'circle.cards',
+  z.object({ nonce: circleId, cards: z.array(card).max(CARDS_PER_MESSAGE) }),
+  fromOwner,
+)
+
+export const circleCommand = defineMessage(
+  'circle.command',
+  z.object({ circle: circleId, command, card: card.optional(), proof: statement.optional() }),
+  { ...toOwner, allowance: 'control' },
+)
+/** Asks the owner for a complete update. */
+export const circleRefresh = defineMessage('circle.refresh', z.object({ circle: circleId }), toOwner)
+
+/** The owner signs this for each epoch. `key` and `members` are hashes of the key and of the active members' registers. */
+export const rosterStatement = defineMessage(
+  'circle.roster-statement',
+  circleState.omit({ members: true }).extend({ key: circleId, members: circleId }),
+)
+/** Signed on joining and kept by the owner, so that a member who has lost everything can tell that they did join. */
+export const joinStatement = defineMessage('circle.join-statement', z.object({ circle: circleId }))
+
+/** An epoch as any member can pass it on. `members` is absent for an earlier epoch, of which only the key matters. */
+const signedEpoch = z.object({
+  signed: statement,
+  key: symmetricKey,
+  members: circleState.shape.members.optional(),
+  joined: statement.optional(),
+})
+export type SignedEpoch = z.output<typeof signedEpoch>
+export const rosterRequest = defineRequest(
+  'circle.get-roster',
+  z.object({ circle: circleId }),
+  z.object({ epoch: signedEpoch.nullable(), cards: z.array(card).max(100) }),
+)
+/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. */
+export const keyWanted = defineMessage('circle.key-wanted', z.object({ circle: circleId, epoch: circleId }), {
+  ...toOwner,
+  optional: true,
+})
+export const keyOffered = defineMessage('circle.key', signedEpoch, { allowance: 'control', urgent: true, optional: true })

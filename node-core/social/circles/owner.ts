@@ -1,0 +1,220 @@
+/** The owner's side of a circle: it applies every change, makes the keys and informs the members. */
+
+import { markProtective, storeIfRoom } from '../../base/allowance.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { isDid, Parked } from '../../network/delivery/index.ts'
+import {
+  CARDS_PER_MESSAGE,
+  circleCards,
+  circleCommand,
+  circleInvite,
+  circleRefresh,
+  circleRemoved,
+  circleUpdate,
+  rosterStatement,
+} from './messages.ts'
+import {
+  activeMembers,
+  applyCommand,
+  type Command,
+  can,
+  findMember,
+  isReduction,
+  type Member,
+  mergeMembers,
+  type StoredCircle,
+} from './rules.ts'
+import {
+  type CirclesDeps,
+  circleScope,
+  circles,
+  epochKeys,
+  epochName,
+  hasCurrentKey,
+  joinedCircles,
+  joinProofs,
+  keyHash,
+  registersHash,
+  rosterHash,
+} from './store.ts'
+
+const DAY = 86_400_000
+const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
+const othersIn = ({ members, owner }: StoredCircle): Member[] => activeMembers(members).filter(({ id }) => id !== owner)
+const rotationTime = (circle: StoredCircle): number =>
+  hasCurrentKey(circle) ? circle.epoch.created + circle.settings.rotateDays * DAY : 0
+
+export interface Owner {
+  /** Stores the circle under a new key, and sends all of it to the members. */
+  rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>): Promise<void>
+  /** Applies a command by `from`. Errors: those of `applyCommand`. */
+  execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array, proof?: Uint8Array): Promise<void>
+  /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
+  rotateDue(account: Did): Promise<number>
+}
+
+export function createOwner(
+  context: ContextWith<'clock' | 'random' | 'records'>,
+  { delivery, notifications, reconcile }: CirclesDeps,
+  changed: (account: Did) => Promise<void>,
+): Owner {
+  async function withNewEpoch(batch: RecordBatch, circle: Parameters<Owner['rotate']>[1]): Promise<StoredCircle> {
+    const { owner, nonce, settings, members } = circle
+    const key = Buffer.from(context.random(32)).toString('base64url')
+    const number = (circle.epoch?.number ?? 0) + 1
+    const epoch = { id: toBase32(context.random(16)), number, created: context.clock.now(), roster: rosterHash(members) }
+    const body = { nonce, settings, epoch, key: keyHash(key), members: registersHash(members) }
+    const signed = await delivery.sign(owner, rosterStatement, body)
+    batch.put(epochKeys, epochName(circle.id, epoch.id), { circle: circle.id, key, signed })
+    return { ...circle, epoch }
+  }
+
+  async function sendUpdate(batch: RecordBatch, circle: StoredCircle, to: readonly Member[], only?: Member): Promise<void> {
+    if (to.length === 0) return
+    const { id, owner, nonce, settings, epoch, members } = circle
+    const stored = await batch.get(epochKeys, epochName(id, epoch.id))
+    if (!stored) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
+    const body = {
+      nonce,
+      settings,
+      epoch,
+      key: stored.key,
+      signed: stored.signed,
+      members: only ? [only] : members,
+      complete: !only,
+    }
+    delivery.send(batch, owner, circleUpdate, body, idsOf(to))
+  }
+
+  async function sendCards(
+    batch: RecordBatch,
+    { owner, nonce }: StoredCircle,
+    of: readonly Member[],
+    to: readonly Member[],
+  ): Promise<void> {
+    if (to.length === 0) return
+    for (let at = 0; at < of.length; at += CARDS_PER_MESSAGE) {
+      const contacts = await Promise.all(of.slice(at, at + CARDS_PER_MESSAGE).map(({ id }) => delivery.contact(owner, id)))
+      delivery.send(
+        batch,
+        owner,
+        circleCards,
+        { nonce, cards: contacts.flatMap((contact) => (contact ? [contact.bytes] : [])) },
+        idsOf(to),
+      )
+    }
+  }
+
+  async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1]): Promise<void> {
+    if (before.epoch && reconcile.isHeld(before.owner, before.id)) throw new VivimError('members-awaited')
+    const circle = await withNewEpoch(batch, before)
+    batch.put(circles, circle.id, circle)
+    await sendUpdate(batch, circle, othersIn(circle))
+  }
+
+  async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
+    const merged = { ...before, members: mergeMembers(before.members, [member]) }
+    if (reconcile.isHeld(before.owner, before.id)) {
+      // A new list would replace the members' proof of later ones, so they get it when the hold ends.
+      batch.put(circles, merged.id, merged)
+      return void delivery.send(batch, merged.owner, circleRemoved, { nonce: merged.nonce, version: member.version }, [member.id])
+    }
+    const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : await withNewEpoch(batch, merged)
+    batch.put(circles, circle.id, circle)
+    const { owner, nonce, settings } = circle
+    const { id, role, state, version } = member
+    const others = othersIn(circle).filter((other) => other.id !== id)
+    // Only members who can cancel an invitation need to hear of it.
+    const informed = circle === merged ? others.filter((other) => can(other, 'remove')) : others
+    if (state !== 'removed') await sendCards(batch, circle, [member], informed)
+    await sendUpdate(batch, circle, informed, member)
+    if (state === 'active') {
+      await sendCards(batch, circle, others, [member])
+      await sendUpdate(batch, circle, [member])
+    } else if (state === 'removed') delivery.send(batch, owner, circleRemoved, { nonce, version }, [id])
+    else if (role !== 'owner')
+      delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount: others.length + 1 }, [id])
+  }
+
+  /** Sends a member the whole circle, and tells a former member of their removal. */
+  async function refresh(batch: RecordBatch, circle: StoredCircle, who: string): Promise<void> {
+    const member = findMember(circle, who)
+    if (!member || member.state === 'invited') throw new VivimError('not-found')
+    if (member.state === 'removed')
+      return void delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version: member.version }, [who])
+    await sendCards(batch, circle, othersIn(circle), [member])
+    await sendUpdate(batch, circle, [member])
+  }
+
+  const apply: Owner['execute'] = async (account, id, from, command, card, proof) => {
+    const { settings } = await context.records(account).update(async (batch) => {
+      const circle = await batch.get(circles, id)
+      if (circle?.owner !== account) throw new VivimError('not-found')
+      const member = applyCommand(circle, from, command)
+      // Anyone can leave, and the owner can remove. Other changes would hand a new key to a list that may be out of date.
+      const isAlwaysAllowed = command.action === 'leave' || (from === account && command.action === 'remove')
+      if (reconcile.isHeld(account, id) && !isAlwaysAllowed) throw new VivimError('members-awaited')
+      if (member && isReduction(findMember(circle, member.id), member)) markProtective()
+      if (card) await delivery.learn(account, card)
+      if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
+      if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
+      if (member) await saveMember(batch, circle, member)
+      // A member who accepts again has lost the circle.
+      else if (command.action === 'accept') await refresh(batch, circle, from)
+      return circle
+    })
+    if (command.action === 'accept')
+      await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
+    await changed(account)
+  }
+
+  async function execute(...call: Parameters<Owner['execute']>): Promise<void> {
+    const [account, , from, { action }] = call
+    if (from === account) return await apply(...call)
+    if (await storeIfRoom(() => apply(...call), 'control')) return
+    // If an invitation or a promotion waited for room, it would undo a removal that was sent after it.
+    throw action === 'accept'
+      ? new VivimError('quota-exceeded')
+      : new VivimError('forbidden', 'The circle’s owner is out of storage.')
+  }
+
+  async function parkIfHeld(account: Did, id: string): Promise<void> {
+    if (reconcile.isHeld(account, id) && (await context.records(account).get(circles, id))) throw new Parked(circleScope(id))
+  }
+  delivery.on(circleCommand, async ({ account, from, body }) => {
+    const isLeaving = body.command.action === 'leave'
+    if (!isLeaving) await parkIfHeld(account, body.circle)
+    await execute(account, body.circle, from, body.command, body.card, body.proof)
+    // A former member never confirms the list, so the hold must not wait for them.
+    if (isLeaving && isDid(from)) await reconcile.heard(account, body.circle, from)
+  })
+  delivery.on(circleRefresh, async ({ account, from, body }) => {
+    await parkIfHeld(account, body.circle)
+    await context.records(account).update(async (batch) => {
+      const circle = await batch.get(circles, body.circle)
+      if (circle?.owner !== account) throw new VivimError('not-found')
+      await refresh(batch, circle, from)
+    })
+  })
+
+  return {
+    rotate,
+    execute,
+    async rotateDue(account) {
+      const records = context.records(account)
+      const owned = (await joinedCircles(records, account)).filter(
+        ({ id, owner }) => owner === account && !reconcile.isHeld(account, id),
+      )
+      const isDue = (circle: StoredCircle): boolean => rotationTime(circle) <= context.clock.now()
+      for (const { id } of owned.filter(isDue))
+        await records.update(async (batch) => {
+          const circle = await batch.get(circles, id)
+          if (circle && isDue(circle)) await rotate(batch, circle)
+        })
+      return Math.min(...owned.map(rotationTime))
+    },
+  }
+}

@@ -1,0 +1,117 @@
+/** The records of circles, their keys and invitations. */
+import { z } from 'zod'
+import { defineCollection, type RecordBatch, type RecordReader } from '../../base/records/index.ts'
+import { did, time } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { circleId } from '../../contract/social/policy.ts'
+import { symmetricKey } from '../../contract/social/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
+import { forgetAnonymous } from './anonymous/store.ts'
+import { invitationBody, statement } from './messages.ts'
+import {
+  activeMembers,
+  can,
+  findMember,
+  type Member,
+  mergeCircles,
+  type StoredCircle,
+  storedCircle,
+  withReductions,
+} from './rules.ts'
+import type { Forwarder } from './types.ts'
+
+export interface CirclesDeps {
+  delivery: Pick<
+    Delivery,
+    'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'answer' | 'request' | 'sign' | 'verify' | 'unpark'
+  >
+  reconcile: Reconcile
+  people: People
+  notifications: Notifications
+  forwarder: Forwarder
+}
+
+export const circles = defineCollection({ name: 'circles.circle', schema: storedCircle, merge: mergeCircles })
+
+/** Old keys are kept, because a post may arrive days after it was encrypted. */
+export const epochKeys = defineCollection({
+  name: 'circles.key',
+  schema: z.object({ circle: circleId, key: symmetricKey, signed: statement.optional() }),
+  group: ({ circle }) => circle,
+})
+export const epochName = (circle: string, epoch: string): string => `${circle}/${epoch}`
+
+/** By circle and member: the member's `joinStatement`. */
+export const joinProofs = defineCollection({
+  name: 'circles.joined',
+  schema: z.object({ circle: circleId, proof: statement }),
+  group: ({ circle }) => circle,
+})
+
+const invitation = invitationBody.extend({ id: circleId, from: did, time, accepted: z.boolean() })
+export type Invitation = z.output<typeof invitation>
+export const invitations = defineCollection({ name: 'circles.invitation', schema: invitation })
+
+/** By circle id: the owner of a circle that the account left or was removed from. */
+export const formerCircles = defineCollection({ name: 'circles.former', schema: did })
+
+export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
+export const rosterHash = (members: readonly Member[]): string =>
+  scopedId('circle-roster', ...activeMembers(members).map(({ id, role }) => `${id} ${role}`))
+export const keyHash = (key: string): string => scopedId('circle-key', key)
+export const registersHash = (members: readonly Member[]): string =>
+  scopedId(
+    'circle-registers',
+    ...activeMembers(members).map(({ id, role, version, since }) => `${id} ${role} ${version} ${since}`),
+  )
+/** Names a circle's posts in reconciliation, and is the reason for which its messages are parked. */
+export const circleScope = (id: string): string => `circle ${id}`
+/** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
+export const hasCurrentKey = ({ epoch, members }: StoredCircle): boolean => epoch.roster === rosterHash(members)
+
+export const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
+  Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
+
+export async function joinedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle | undefined> {
+  const circle = await records.get(circles, id)
+  return circle && can(findMember(circle, account), 'view') ? circle : undefined
+}
+export const joinedCircles = async (records: RecordReader, account: Did): Promise<StoredCircle[]> =>
+  (await records.all(circles)).map(({ value }) => value).filter((circle) => can(findMember(circle, account), 'view'))
+
+export async function ownedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle> {
+  const circle = await joinedCircle(records, account, id)
+  if (!circle) throw new VivimError('not-found')
+  if (circle.owner !== account) throw new VivimError('forbidden', 'Only the circle’s owner can do that.')
+  return circle
+}
+
+/** Stores only the removals and demotions that `merge` would make, with the key of `epoch`. Returns false if there are none. */
+export async function putReductions(
+  batch: RecordBatch,
+  id: string,
+  { epoch, key }: { epoch: string; key: string },
+  merge: (known: StoredCircle) => StoredCircle,
+): Promise<boolean> {
+  const known = await batch.get(circles, id)
+  const reduced = known && withReductions(known, merge(known))
+  if (!reduced) return false
+  batch.put(circles, id, reduced)
+  if (!(await batch.get(epochKeys, epochName(id, epoch)))) batch.put(epochKeys, epochName(id, epoch), { circle: id, key })
+  return true
+}
+
+export async function forgetCircle(batch: RecordBatch, id: string): Promise<void> {
+  const owner = (await batch.get(circles, id))?.owner
+  if (owner) batch.put(formerCircles, id, owner)
+  batch.delete(circles, id)
+  batch.delete(invitations, id)
+  for (const { key } of await batch.all(epochKeys, id)) batch.delete(epochKeys, key)
+  for (const { key } of await batch.all(joinProofs, id)) batch.delete(joinProofs, key)
+  await forgetAnonymous(batch, id)
+}

@@ -1,0 +1,61 @@
+/** Connects the bridge to the node. Its code and libraries are loaded on first use. */
+
+import type { Feature } from '../../base/feature.ts'
+import type { delivery as methods } from '../../contract/api/social/delivery.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Output } from '../../contract/method.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { LoadedBridge } from './bridge.ts'
+import type { BridgeDeps, FederationDeps } from './deps.ts'
+import type { Fediverse } from './fediverse.ts'
+import { createNotShown } from './inbound/not-shown.ts'
+import { announceMove } from './moves.ts'
+import { publicRoutes } from './site/routes.ts'
+
+/** This feature adds its counts to delivery's diagnosis. */
+type Diagnosis = Pick<typeof methods, 'delivery.diagnose'>
+
+interface Services extends Omit<FederationDeps, 'notShown' | 'tasks'> {
+  readonly delivery: FederationDeps['delivery'] & Pick<Delivery, 'extend' | 'onCard'> & Pick<Feature<Diagnosis>, 'handlers'>
+  readonly hosting: { isActive(account: Did): Promise<boolean> }
+  readonly fediverse: Pick<Fediverse, 'reading'>
+}
+
+export function createFederation(
+  context: BridgeDeps['context'],
+  { hosting, fediverse, ...services }: Services,
+): Feature<Diagnosis> {
+  const { delivery } = services
+  // A suspended account has no public pages and is not federated.
+  const isHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
+  const notShown = createNotShown(context.metrics)
+  const tasks = context.scheduler.scope('confirming a forwarded activity')
+  const deps: FederationDeps = { ...services, notShown, tasks, delivery: { ...delivery, isHome } }
+  let loading: Promise<LoadedBridge> | undefined
+  const bridge = (): Promise<LoadedBridge> => {
+    loading ??= import('./bridge.ts').then(async ({ createBridge }) => createBridge(context, deps, await fediverse.reading()))
+    return loading
+  }
+
+  delivery.extend({
+    bridge: {
+      reaches: (to) => URL.canParse(to),
+      deliver: async (message, to, signal) => (await bridge()).deliver(message, to, signal),
+      receive: async (request) => (await bridge()).receive(request),
+    },
+  })
+  delivery.onCard(({ account }) =>
+    tasks.run(`move ${account}`, () => announceMove(context, deps, account).catch(context.failed('announcing a new address'))),
+  )
+
+  return {
+    routes: publicRoutes(async () => (await bridge()).site),
+    stop: tasks.stop,
+    handlers: {
+      'delivery.diagnose': async (input, call) => ({
+        ...((await delivery.handlers['delivery.diagnose'](input, call)) as Output<Diagnosis['delivery.diagnose']>),
+        notShown: await notShown.list(),
+      }),
+    },
+  }
+}

@@ -1,0 +1,30 @@
+/** Reads from other servers. It needs only delivery, so the social features can build on it. Loaded on first use. */
+
+import type { ContextWith } from '../../base/feature.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { RemoteProfile } from '../people/index.ts'
+import type { Reading, ReadingDeps } from './remote/reading.ts'
+
+export interface Fediverse {
+  reading(): Promise<Reading>
+  profile(account: Did, actor: string): Promise<RemoteProfile>
+  /** The id of the actor that a link leads to, as that actor spells it. */
+  identify(account: Did, url: string): Promise<string>
+  /** Fetches a public post from its origin. */
+  post(account: Did, url: string): Promise<StoredPost>
+}
+
+export function createFediverse(context: ContextWith<'clock' | 'storage'>, delivery: ReadingDeps): Fediverse {
+  let loading: Promise<Reading> | undefined
+  const reading = (): Promise<Reading> => {
+    loading ??= import('./remote/reading.ts').then(({ createReading }) => createReading(context, delivery))
+    return loading
+  }
+  return {
+    reading,
+    profile: async (account, actor) => (await reading()).profile(account, actor),
+    post: async (account, url) => (await (await reading()).post(account, url)).post,
+    identify: async (account, url) => (await reading()).identify(account, url),
+  }
+}

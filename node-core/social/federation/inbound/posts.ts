@@ -1,0 +1,172 @@
+/** Incoming activities about posts. The feed decides what to keep; this module finds the accounts concerned. */
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { StoredPost } from '../../../contract/social/post.ts'
+import { likeMessage, type PostRef, replyDeleteMessage, replyMessage, reshareMessage } from '../../feed/index.ts'
+import { postDelete, postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
+import { homeAccounts, ownersOf } from '../local.ts'
+import { actorUrl, parseUrl } from '../urls.ts'
+import { addressesOf, type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
+import { isPost, permissionsOf, readPost } from './notes.ts'
+import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId, type Sent } from './received.ts'
+import { locate, replyBodyOf } from './threads.ts'
+
+interface Note {
+  readonly object: Document
+  readonly post: Omit<StoredPost, 'id' | 'author'>
+  readonly edit: boolean
+  /** The followed account that passed the note on. */
+  readonly via?: string
+}
+
+/** The accounts that have stored a post or reply by the actor. Edits and deletions are often not addressed to them. */
+async function holdersOf({ deps, actor }: Received, url: string): Promise<Did[]> {
+  const holders: Did[] = []
+  for (const account of await homeAccounts(deps))
+    if (await deps.feed.locate(account, postIdOf(actor.id, url))) holders.push(account)
+  return holders
+}
+
+function ownObjectId({ activity, actor }: Received): string {
+  const url = requiredId(activity, 'object')
+  if (!sameOrigin(url, actor.id)) throw new VivimError('forbidden', 'The object does not belong to the actor.')
+  return url
+}
+
+const namedBy = (object: Document): string[] => [
+  ...addressesOf(object),
+  ...idsOf(documentsOf(object['tag']).filter((tag) => hasType(tag, 'Mention'))),
+]
+
+export async function onNote(given: Received, edit: boolean): Promise<void> {
+  const { deps, activity, actor, time, fetcher } = given
+  const sent = documentsOf(activity['object'])[0] ?? (await deps.client.get(fetcher, ownObjectId(given)))
+  if (!isPost(sent)) return deps.notShown.count('unknown-object')
+  const object = addressesOf(sent).length > 0 ? sent : { ...sent, to: addressesOf(activity, ['to']), cc: addressesOf(activity) }
+  const post = readPost(object, actor.id, time)
+  if (edit) post.revision = Math.max(post.updated ?? time, post.published + 1)
+  // Some servers give every edit of a post the same activity id.
+  const received = edit ? { ...given, id: `${given.id}#${textOf(object, 'updated', 40)}` } : given
+
+  const named = namedBy(object)
+  const open = post.audience === 'public'
+  const inReplyTo = idOf(object['inReplyTo'])
+  const accounts = [
+    ...(await ownersOf(deps, named)),
+    ...(open || named.includes(actor.followers ?? '') ? await acceptedFollowers(received, open) : []),
+    ...(open && inReplyTo ? await ownersOf(deps, [inReplyTo]) : []),
+    ...(open && edit ? await holdersOf(received, post.key) : []),
+  ]
+  if (accounts.length === 0) deps.notShown.count('no-recipient')
+  await forEachAccount(accounts, (account) => deliverNote(received, account, { object, post, edit }))
+}
+
+export async function deliverNote(received: Received, account: Did, note: Note): Promise<void> {
+  const { deps, actor, threads } = received
+  const { object, post, edit } = note
+  const mentions = (await ownersOf(deps, namedBy(object))).filter((owner) => owner === account)
+  const inReplyTo = idOf(object['inReplyTo'])
+  const place = inReplyTo && (await locate(deps, account, inReplyTo))
+  const reply = (to: Parameters<typeof replyBodyOf>[1], via = note.via): Promise<void> =>
+    accept(received, account, replyMessage, { ...replyBodyOf(post, to), mentions, via })
+
+  if (place) await reply(place)
+  // A reply in an unknown thread stands alone for the people it mentions, and so does a reshared one.
+  else if (!inReplyTo || mentions.length > 0 || (edit && (await locate(deps, account, post.key)))) {
+    const permissions = object['interactionPolicy'] ? permissionsOf(object, await viewerIds(received, account)) : post.permissions
+    await accept(received, account, edit ? postUpdate : postPublish, { ...post, permissions, mentions })
+  } else {
+    // Held first, because the parent may arrive during the fetch.
+    threads.hold(account, inReplyTo, JSON.stringify(received.activity).length + JSON.stringify(object).length, async () => {
+      const found = await locate(deps, account, inReplyTo)
+      if (found) await reply(found).then(() => threads.arrived(account, post.key))
+    })
+    const isWanted = !note.via && (await continuesFollowedThread(received, account, object, inReplyTo))
+    const fetched = isWanted && (await threads.fetchAncestors(account, actor.id, inReplyTo))
+    if (!fetched) return deps.notShown.count('unknown-thread')
+    await reply(fetched, actor.id)
+  }
+  await threads.arrived(account, post.key)
+}
+
+/** Whether the parent is probably by someone whom the account follows. Other threads would not appear in the feed. */
+async function continuesFollowedThread(
+  { deps, actor }: Received,
+  account: Did,
+  object: Document,
+  parent: string,
+): Promise<boolean> {
+  if (sameOrigin(parent, actor.id)) return true
+  for (const id of namedBy(object).slice(0, 10)) if (await deps.people.isSubscribed(account, id)) return true
+  return false
+}
+
+/** The names by which the actor's interaction policy can refer to the account. */
+async function viewerIds({ deps, actor }: Received, account: Did): Promise<string[]> {
+  const followers = (await deps.people.isFollowing(account, actor.id)) && actor.followers
+  const following = (await deps.people.isFollower(account, actor.id)) && actor.following
+  return [actorUrl(deps.origin(), account), followers || [], following || []].flat()
+}
+
+/** A pending follow counts for public posts only, which may overtake the Accept. */
+async function acceptedFollowers({ deps: { people }, actor }: Received, open: boolean): Promise<Did[]> {
+  const accounts = await people.localFollowersOf(actor.id)
+  if (open) return accounts
+  const accepted = await Promise.all(accounts.map((account) => people.isFollowing(account, actor.id)))
+  return accounts.filter((_account, index) => accepted[index])
+}
+
+export async function onDelete(received: Received): Promise<void> {
+  const key = ownObjectId(received)
+  // Followers are included, because a Delete may overtake its Create.
+  const accounts = [...(await holdersOf(received, key)), ...(await received.deps.people.localFollowersOf(received.actor.id))]
+  await forEachAccount(accounts, (account) => withdraw(received, account, key))
+}
+
+export async function withdraw(sent: Sent, account: Did, key: string): Promise<void> {
+  const stored = await sent.deps.feed.locate(account, postIdOf(sent.actor.id, key))
+  if (stored?.parent) await accept(sent, account, replyDeleteMessage, { post: stored.post, key })
+  else await accept(sent, account, postDelete, { key, revision: Number.MAX_SAFE_INTEGER })
+}
+
+export async function onLike(received: Received, active: boolean): Promise<void> {
+  const url = requiredId(received.activity, 'object')
+  const [account] = await ownersOf(received.deps, [url])
+  const { kind, key } = parseUrl(url) ?? {}
+  if (!account || !key || kind !== 'posts') return received.deps.notShown.count('unknown-post')
+  const body = { post: { id: key, author: account }, active }
+  await acceptChange(received, account, { subject: `like ${key}`, active }, likeMessage, body)
+  if (active) await rememberForUndo(received, account, 'Like')
+}
+
+/** Only the object's id is used. The post itself comes from its origin. */
+export async function onAnnounce(received: Received, active: boolean): Promise<void> {
+  const { deps, activity } = received
+  const url = requiredId(activity, 'object')
+  if (documentsOf(activity['object']).some((object) => object['type'] && !isPost(object)))
+    return deps.notShown.count('unknown-object')
+  const accounts = [...(await ownersOf(deps, [url])), ...(await acceptedFollowers(received, isPublic(activity)))]
+  if (accounts.length === 0) deps.notShown.count('no-recipient')
+  await forEachAccount(accounts, async (account) => {
+    const stored = await locate(deps, account, url)
+    const post = stored?.post ?? (active ? await discover(received, account, url) : undefined)
+    if (!post || stored?.parent) return deps.notShown.count('unknown-post')
+    await acceptChange(received, account, { subject: `reshare ${post.id}`, active }, reshareMessage, { post, active })
+    if (!active) return
+    await rememberForUndo(received, account, 'Announce')
+    await received.threads.arrived(account, url)
+  })
+}
+
+async function discover({ deps, fetchPost }: Received, account: Did, url: string): Promise<PostRef | undefined> {
+  const vivim = parseUrl(url)
+  if (!vivim) {
+    const { id, author } = (await fetchPost(account, url)).post
+    return { id, author, url }
+  }
+  if (vivim.kind !== 'posts' || !vivim.key) return undefined
+  // The feed asks a VIVIM author directly, and needs their contact card for that.
+  if (!(await deps.delivery.contact(account, vivim.account)))
+    await deps.delivery.resolve(account, actorUrl(vivim.origin, vivim.account))
+  return { id: vivim.key, author: vivim.account }
+}

@@ -1,0 +1,144 @@
+/** Translates the features' messages to activities. Any other message has no translation and never leaves this way. */
+import { hash } from 'node:crypto'
+import type { MessageKind, Outgoing } from '../../../network/delivery/index.ts'
+import { likeMessage, replyDeleteMessage, replyMessage, reshareMessage } from '../../feed/index.ts'
+import {
+  acceptMessage,
+  blockMessage,
+  followMessage,
+  profileMessage,
+  rejectMessage,
+  reportMessage,
+  unfollowMessage,
+} from '../../people/index.ts'
+import { postDelete, postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
+import type { BridgeDeps } from '../deps.ts'
+import { type Author, urlOfActor, urlOfPost } from '../local.ts'
+import { movedMessage } from '../moves.ts'
+import { authorizationUrl, quoteAnswerMessage } from '../quotes.ts'
+import { actorUrl, type ObjectKind, objectUrl } from '../urls.ts'
+import { type Document, isoTime, webUrl } from '../vocabulary.ts'
+import { actorDocument, createActivity, postNote, replyNote, toEveryone } from './objects.ts'
+
+interface Draft {
+  readonly deps: BridgeDeps
+  readonly author: Author
+  readonly message: Outgoing
+  readonly to: string
+}
+interface Translation {
+  /** `each`: the activity names its recipient. `all`: every recipient gets the same one. */
+  readonly scope: 'each' | 'all'
+  build(draft: Draft): Built
+}
+type Built = Document | undefined | Promise<Document | undefined>
+
+const translation = <Body>(
+  kind: MessageKind<Body>,
+  scope: Translation['scope'],
+  build: (body: Body, draft: Draft) => Built,
+): [string, Translation] => [kind.type, { scope, build: (draft) => build(kind.schema.parse(draft.message.body), draft) }]
+
+const activityId = ({ author, message }: Draft, id = message.id): string => `${author.view.actor}/activities/${id}`
+const activity = (draft: Draft, type: string, object: unknown, audience: Document = { to: [draft.to] }): Document => ({
+  id: activityId(draft),
+  type,
+  actor: draft.author.view.actor,
+  object,
+  published: isoTime(draft.message.time),
+  ...audience,
+})
+const broadcast = (draft: Draft, type: string, object: unknown): Document =>
+  activity(draft, type, object, toEveryone(draft.author.view.actor))
+
+const answer = (draft: Draft, type: string, follow: string | undefined): Document =>
+  activity(draft, type, {
+    ...(webUrl(follow) && { id: follow }),
+    type: 'Follow',
+    actor: draft.to,
+    object: draft.author.view.actor,
+  })
+
+const deletion = (draft: Draft, kind: ObjectKind, key: string): Document =>
+  broadcast(draft, 'Delete', {
+    id: objectUrl(draft.author.view.actor, kind, postIdOf(draft.author.account, key)),
+    type: 'Tombstone',
+  })
+
+/** An activity or its Undo. Each repetition needs a new id, so the last one is stored for the Undo to name. */
+async function toggle(
+  draft: Draft,
+  active: boolean,
+  type: string,
+  object: string | undefined,
+  audience?: Document,
+): Promise<Document | undefined> {
+  if (!object) return undefined
+  const { account, view } = draft.author
+  const name = `${type} ${object}`
+  const fields = { type, actor: view.actor, object }
+  if (active) {
+    await draft.deps.store.remember(account, 'out', name, { id: activityId(draft), ...fields })
+    return activity(draft, type, object, audience)
+  }
+  const undone = (await draft.deps.store.recall(account, 'out', name)) ?? {
+    id: activityId(draft, hash('sha256', name)),
+    ...fields,
+  }
+  return activity(draft, 'Undo', undone, audience)
+}
+
+export const translations: ReadonlyMap<string, Translation> = new Map([
+  translation(followMessage, 'each', (_body, draft) => activity(draft, 'Follow', draft.to)),
+  translation(unfollowMessage, 'each', ({ follow = 'follow' }, draft) =>
+    activity(draft, 'Undo', { id: activityId(draft, follow), type: 'Follow', actor: draft.author.view.actor, object: draft.to }),
+  ),
+  translation(acceptMessage, 'each', ({ follow }, draft) => answer(draft, 'Accept', follow)),
+  translation(rejectMessage, 'each', ({ follow }, draft) => answer(draft, 'Reject', follow)),
+  translation(blockMessage, 'each', ({ active }, draft) => toggle(draft, active, 'Block', draft.to)),
+  translation(reportMessage, 'each', async ({ posts, comment }, draft) => {
+    const located = await Promise.all(posts.map((id) => draft.deps.feed.locate(draft.author.account, id)))
+    const urls = located.flatMap((item, index) => (item?.parent ?? item?.post)?.url ?? webUrl(posts[index]) ?? [])
+    return { ...activity(draft, 'Flag', [draft.to, ...urls], {}), content: comment }
+  }),
+  translation(profileMessage, 'all', async (_body, draft) =>
+    broadcast(draft, 'Update', await actorDocument(draft.deps, draft.author)),
+  ),
+  translation(movedMessage, 'all', (_body, draft) => {
+    const target = actorUrl(draft.deps.origin(), draft.author.account)
+    return target === draft.author.view.actor ? undefined : { ...broadcast(draft, 'Move', draft.author.view.actor), target }
+  }),
+
+  translation(postPublish, 'all', async (post, { deps, author }) =>
+    post.audience === 'public' && !post.limited ? createActivity(await postNote(deps, author, post)) : undefined,
+  ),
+  translation(postUpdate, 'all', async (post, draft) => {
+    if (post.audience !== 'public' || post.limited) return deletion(draft, 'posts', post.key)
+    return broadcast(
+      draft,
+      'Update',
+      await postNote(draft.deps, draft.author, { ...post, updated: post.updated ?? post.revision }),
+    )
+  }),
+  translation(postDelete, 'all', ({ key }, draft) => deletion(draft, 'posts', key)),
+
+  translation(replyMessage, 'each', async (reply, { deps, author, to }) => {
+    if (!reply.public && to !== (reply.parent ?? reply.post).author) return undefined
+    return createActivity(await replyNote(deps, author, reply))
+  }),
+  translation(replyDeleteMessage, 'all', ({ key }, draft) => deletion(draft, 'replies', key)),
+  translation(quoteAnswerMessage, 'each', ({ request, allowed, ...quote }, draft) => {
+    const { deps, author } = draft
+    const object = objectUrl(author.view.actor, 'posts', quote.post)
+    const asked = { id: request, type: 'QuoteRequest', actor: quote.actor, object, instrument: quote.quote }
+    if (!allowed) return activity(draft, 'Reject', asked)
+    return { ...activity(draft, 'Accept', asked), result: authorizationUrl(deps, author.account, quote) }
+  }),
+  translation(likeMessage, 'each', ({ post, active }, draft) => toggle(draft, active, 'Like', post.url)),
+  translation(reshareMessage, 'all', async ({ post, active }, draft) => {
+    const { deps, author } = draft
+    const original = await urlOfActor(deps, author.account, post.author)
+    if (!original) return undefined
+    return toggle(draft, active, 'Announce', await urlOfPost(deps, author.account, post), toEveryone(author.view.actor, original))
+  }),
+])

@@ -1,0 +1,47 @@
+/** Lets people on other servers quote a public share, if its policy allows that (FEP-044f). */
+import { timingSafeEqual } from 'node:crypto'
+import { z } from 'zod'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { defineMessage } from '../../network/delivery/index.ts'
+import type { BridgeDeps } from './deps.ts'
+import { actorUrl, objectUrl } from './urls.ts'
+import type { Document } from './vocabulary.ts'
+
+/** `post` is the quoted share's id, and `quote` the URL of `actor`'s quoting post. */
+const quoteFields = z.object({ post: z.string(), actor: z.string(), quote: z.string() })
+export type Quote = z.output<typeof quoteFields>
+export const quoteAnswerMessage = defineMessage(
+  'federation.quote-answer',
+  quoteFields.extend({ request: z.string(), allowed: z.boolean() }),
+)
+
+export const mayQuote = async ({ sharing, people }: BridgeDeps, account: Did, { post, actor }: Quote): Promise<boolean> =>
+  (await sharing.publicPost(account, post)) !== undefined &&
+  !(await people.isBlocked(account, actor)) &&
+  (await sharing.authorize(account, post, actor, 'quote')).allowed
+
+/** The URL holds the quote and a keyed hash of it, so that nothing is stored for a stranger. */
+export function authorizationUrl({ context, origin }: BridgeDeps, account: Did, { post, actor, quote }: Quote): string {
+  const hashed = context.keysOf(context.accountOf(account).id).keyed('activity', JSON.stringify(['quote', post, actor, quote]))
+  const token = [hashed, JSON.stringify([actor, quote])].map((part) => Buffer.from(part).toString('base64url')).join('.')
+  return `${objectUrl(actorUrl(origin(), account), 'posts', post)}/quotes/${token}`
+}
+
+/** The authorization with this token. It lapses with the permission. Error: `not-found`. */
+export async function authorizationDocument(deps: BridgeDeps, account: Did, post: string, token: string): Promise<Document> {
+  const [, actor, quote] = /^\["([^"]+)","([^"]+)"\]$/.exec(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) ?? []
+  if (!actor || !quote) throw new VivimError('not-found')
+  const id = authorizationUrl(deps, account, { post, actor, quote })
+  const [wanted, given] = [Buffer.from(id.slice(id.lastIndexOf('/') + 1)), Buffer.from(token)]
+  const isGenuine = wanted.length === given.length && timingSafeEqual(wanted, given)
+  if (!isGenuine || !(await mayQuote(deps, account, { post, actor, quote }))) throw new VivimError('not-found')
+  const author = actorUrl(deps.origin(), account)
+  return {
+    id,
+    type: 'QuoteAuthorization',
+    attributedTo: author,
+    interactingObject: quote,
+    interactionTarget: objectUrl(author, 'posts', post),
+  }
+}

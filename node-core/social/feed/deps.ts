@@ -1,0 +1,33 @@
+import type { ContextWith } from '../../base/feature.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { Library } from '../../library/conversations/index.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
+import type { Sharing } from '../sharing/index.ts'
+import type { Responses } from './responses.ts'
+import type { Timeline } from './timeline.ts'
+
+export interface FeedServices {
+  delivery: Pick<
+    Delivery,
+    'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+  >
+  notifications: Notifications
+  reconcile: Reconcile
+  people: People
+  sharing: Sharing
+  library: Library
+  timeline: Timeline
+  fediverse: { post(account: Did, url: string): Promise<StoredPost> }
+}
+export interface FeedDeps extends FeedServices {
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'
+  >
+  responses: Responses
+  /** Runs changes to one post and its responses one at a time. Not reentrant. */
+  withPost<T>(account: string, post: string, task: () => Promise<T>): Promise<T>
+}

@@ -1,0 +1,182 @@
+/** Assembles the feed feature. */
+
+import type { Feature } from '../../base/feature.ts'
+import type { feed } from '../../contract/api/social/feed.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { unreachable } from '../people/index.ts'
+import type { FeedDeps, FeedServices } from './deps.ts'
+import { exportPosts } from './export.ts'
+import { createPages } from './pages.ts'
+import { createPosts } from './posts.ts'
+import { createReactions } from './reactions.ts'
+import { reconcileReplies } from './reconcile-replies.ts'
+import { createReplies } from './replies.ts'
+import { createResponses, isReply, type ReactionKind } from './responses.ts'
+import { refOf } from './rules.ts'
+import { savePost } from './save.ts'
+import { feedSearchSources } from './search.ts'
+import { createThreads } from './threads.ts'
+import { lists } from './timeline.ts'
+import type { Feed } from './types.ts'
+import { createViews } from './views.ts'
+
+const SWEEP_INTERVAL_MS = 3_600_000
+/** How long a thread waits for its author's node. A later answer arrives as a refresh hint. */
+const PULL_WAIT_MS = 1000
+const MAX_PULLS = 50
+
+export function createFeed(context: FeedDeps['context'], services: FeedServices): Feed & Feature<typeof feed> {
+  const { people, sharing, delivery, timeline } = services
+  const exclusive = createLocks()
+  const responses = createResponses(context, people)
+  const deps: FeedDeps = {
+    context,
+    ...services,
+    responses,
+    withPost: (account, post, task) => exclusive(`${account} ${post}`, task),
+  }
+  const posts = createPosts(deps)
+  const threads = createThreads(deps, posts)
+  const replies = createReplies(deps, posts, threads)
+  const reactions = createReactions(deps, posts, threads)
+  reconcileReplies(deps, posts, threads)
+  const views = createViews(deps)
+  const pageOf = createPages(deps, views)
+  const tasks = context.scheduler.scope('removing old posts')
+  const pulls = new Map<string, Promise<void>>()
+
+  async function sweep(): Promise<void> {
+    for (const { did } of context.accounts()) {
+      if (tasks.signal.aborted || !(await people.profileOf(did))) continue
+      scheduleSweep()
+      await posts.sweep(did)
+      await people.trim(did)
+    }
+  }
+  const scheduleSweep = (): void => tasks.later('sweep', SWEEP_INTERVAL_MS, sweep)
+
+  /** An author sends edits only to the latest readers that it knows of, so a post that came by a reshare may be out of date. */
+  async function refreshReshared(account: Did, post: StoredPost): Promise<void> {
+    if (post.audience !== 'public' || (await people.isSubscribed(account, post.author))) return
+    const current = await posts.obtain(account, refOf(post), undefined)
+    if (current && current.revision > post.revision) await posts.put(account, current)
+  }
+
+  async function refreshThread(account: Did, post: StoredPost): Promise<void> {
+    if (post.author === account || !isDid(post.author) || !(await delivery.isHome(account))) return
+    const key = `${account} ${post.id}`
+    if (pulls.has(key) || pulls.size >= MAX_PULLS) return
+    const pulled = refreshReshared(account, post)
+      .then(() => threads.pull(account, post, tasks.signal))
+      .catch(unreachable)
+      .catch(context.failed('refreshing a thread'))
+      .finally(() => pulls.delete(key))
+    pulls.set(key, pulled)
+    await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
+  }
+
+  sharing.onPost((account, post) => {
+    scheduleSweep()
+    return posts.put(account, post)
+  })
+  sharing.onNewPost(async (batch, account, post) => {
+    // A listener must hear of the post even if the node crashes right after the commit.
+    for (const listener of posts.listeners) if (await listener.isActive(account)) return false
+    timeline.add(batch, post)
+    batch.afterCommit(() => {
+      scheduleSweep()
+      services.notifications.refresh(account, 'feed')
+    })
+    return true
+  })
+  sharing.onWithdrawal(async (account, withdrawal) => {
+    // An ActivityPub Delete does not say whether its object was a post or a reply.
+    const reply = await responses.get(account, withdrawal.id)
+    if (reply?.author === withdrawal.author) await replies.withdrawn(account, reply.post.id, reply)
+    await posts.remove(account, withdrawal)
+  })
+
+  const itemOf = async (account: Did, id: string) => await views.item(account, await posts.require(account, id, 'view'))
+  const toggle =
+    (kind: ReactionKind, active: boolean) =>
+    async ({ id }: { id: string }, { account }: { account: Did }) => {
+      await reactions.set(account, id, kind, active)
+      return await itemOf(account, id)
+    }
+
+  return {
+    searchSources: feedSearchSources(deps),
+    onPost: (listener) => void posts.listeners.push(listener),
+    async item(account, id) {
+      const entry = await posts.find(account, id)
+      return entry && (await views.item(account, entry))
+    },
+    exportFiles: (account) => exportPosts(deps, views, account),
+    async forget(account, actor) {
+      await timeline.forgetAuthor(account, actor)
+      await responses.forgetAuthor(account, actor)
+      await services.notifications.retractAll(account, actor)
+      services.notifications.refresh(account, 'feed')
+    },
+    async locate(account, name) {
+      const entry = (await posts.find(account, name)) ?? (await timeline.scan(account, lists.url(name), undefined, 1))[0]?.entry
+      if (entry) return { post: refOf(entry.post), public: entry.post.audience === 'public' }
+      const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
+      return isReply(reply) && !reply.unverified
+        ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }), public: reply.body.public }
+        : undefined
+    },
+    async publicReply(account, id) {
+      const reply = await responses.get(account, id)
+      if (!isReply(reply) || reply.author !== account || !reply.body.public) return undefined
+      const audience = (await timeline.get(account, reply.post.id))?.post.audience ?? 'public'
+      return audience === 'public' ? reply.body : undefined
+    },
+    async publicThread(account, id) {
+      if (!(await sharing.publicPost(account, id))) return { replies: [], likes: 0, reshares: 0 }
+      return {
+        replies: (await views.replies(account, id)).filter((reply) => reply.public),
+        ...(await responses.reactions(account, id)),
+      }
+    },
+    start: () => tasks.run('sweep', sweep),
+    async stop() {
+      await Promise.all([tasks.stop(), ...pulls.values()])
+    },
+    handlers: {
+      async 'feed.list'({ count, ...query }, { account }) {
+        if (!count || !query.person) return await pageOf(account, query)
+        return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }
+      },
+      async 'feed.thread'({ id }, { account }) {
+        const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
+        await refreshThread(account, post)
+        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
+      },
+      'feed.reply': async ({ id, text }, { account }) => await views.reply(account, await replies.write(account, id, text)),
+      async 'feed.delete-reply'({ id }, { account }) {
+        await replies.remove(account, id)
+        return {}
+      },
+      'feed.like': toggle('like', true),
+      'feed.unlike': toggle('like', false),
+      'feed.reshare': toggle('reshare', true),
+      'feed.unreshare': toggle('reshare', false),
+      'feed.save': ({ id }, { account }) =>
+        exclusive(`save ${account} ${id}`, async () => {
+          const { post, via } = await posts.require(account, id, 'save')
+          if (via?.length) await refreshThread(account, post)
+          return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
+        }),
+      'retention.get': (_, { account }) => timeline.retention(account),
+      async 'retention.set'(change, { account }) {
+        await people.requireProfile(account)
+        await timeline.setRetention(account, change)
+        return await timeline.retention(account)
+      },
+    },
+  }
+}

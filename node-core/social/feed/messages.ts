@@ -1,0 +1,64 @@
+/** The messages that carry replies, likes and reshares. They go to the post's author, who applies the policy. */
+import { z } from 'zod'
+import { count, time } from '../../contract/api/fields.ts'
+import { actorId } from '../../contract/social/person.ts'
+import { postId, postKey } from '../../contract/social/post.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+
+export const MAX_THREAD_REPLIES = 1000
+
+export const signedBytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= 64 * 1024)
+/** A post or a reply. `url` is the object id of one that a Fediverse account wrote. */
+export const postRef = z.object({ id: postId, author: actorId, url: postKey.optional() })
+export type PostRef = z.output<typeof postRef>
+
+/** A reply's id is `postIdOf(sender, key)`. Sending the same key again edits it. */
+export const replyBody = z.object({
+  key: postKey,
+  post: postRef,
+  parent: postRef.optional(),
+  text: z.string().max(20_000),
+  warning: z.string().max(2000).optional(),
+  mentions: z.array(actorId).max(50).optional(),
+  published: time,
+  /** False under a private post, and for a Fediverse reply with a narrower audience than its post. */
+  public: z.boolean(),
+  /** Public, but kept off public timelines. */
+  unlisted: z.boolean().optional(),
+})
+export type ReplyBody = z.output<typeof replyBody>
+
+const underPost = { stream: ({ post }: { post: PostRef }) => post.id }
+
+/** Signed by a VIVIM replier, so that the post's author cannot alter a reply while relaying it. */
+export const replyStatement = defineMessage('feed.reply-statement', replyBody)
+/** `card` is the contact card of the post's author, for a recipient who has to fetch the post. */
+const card = signedBytes.optional()
+/** Set by the bridge for a reply that it fetched: the followed account that led to it. */
+const via = actorId.optional()
+export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), underPost)
+export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }), {
+  ...underPost,
+  allowance: 'protective',
+})
+/** `active: false` undoes a like or a reshare. */
+export const likeMessage = defineMessage('feed.like', z.object({ post: postRef, active: z.boolean() }), underPost)
+export const reshareMessage = defineMessage('feed.reshare', z.object({ post: postRef, active: z.boolean(), card }), underPost)
+
+const relayedReply = z.union([z.object({ proof: signedBytes }), z.object({ from: actorId, time, body: replyBody })])
+const threadUpdate = z.object({
+  post: postId,
+  replies: z.array(relayedReply).max(100),
+  deleted: z.array(postId).max(MAX_THREAD_REPLIES),
+  likes: count,
+  reshares: count,
+})
+export type ThreadUpdate = z.output<typeof threadUpdate>
+/** From a post's author to the VIVIM accounts in its audience. */
+export const threadMessage = defineMessage('feed.thread', threadUpdate, { stream: ({ post }) => post })
+/** Asks the author for missing replies. `have` holds ids and revisions. The answer is null if the asker may not view the post. */
+export const threadRequest = defineRequest(
+  'feed.get-thread',
+  z.object({ post: postId, have: z.array(z.tuple([postId, time])).max(2 * MAX_THREAD_REPLIES) }),
+  threadUpdate.extend({ more: z.boolean() }).nullable(),
+)

@@ -1,0 +1,166 @@
+/** Decides which posts enter the feed, and removes revoked and expired ones. */
+
+import { withAllowance } from '../../base/allowance.ts'
+import { createCache } from '../../base/cache/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Action } from '../../contract/social/policy.ts'
+import { type StoredPost, storedPost } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { unreachable } from '../people/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { type PostRef, reshareMessage } from './messages.ts'
+import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
+import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
+import type { PostListener } from './types.ts'
+
+const STRANGER_MENTIONS_PER_HOUR = 30
+
+export type Posts = ReturnType<typeof createPosts>
+
+export function createPosts(deps: FeedDeps) {
+  const { clock, records } = deps.context
+  const { delivery, people, notifications, sharing, timeline, responses, withPost } = deps
+  const removedRevisions = createCache<number>(deps.context, {
+    name: 'feed.removed',
+    time: () => clock.now(),
+    limits: () => ({ items: 50_000, bytes: Infinity }),
+  })
+  const mayMention = createRateLimiter(clock, STRANGER_MENTIONS_PER_HOUR)
+  const waiting = people.defineRequest({
+    name: 'share',
+    schema: storedPost,
+    async accept(account, _, post): Promise<void> {
+      if (await put(account, post)) sharing.keepPackage(account, post)
+    },
+  })
+  const listeners: PostListener[] = []
+
+  const isStale = async (account: Did, post: StoredPost): Promise<boolean> =>
+    post.revision <= ((await removedRevisions.get(account, post.id)) ?? -1)
+
+  /** The notification that a post deserves, if it is addressed to the account. */
+  async function noticeFor(account: Did, { audience, mentions, content, author }: StoredPost) {
+    const { quote, comment = '' } = content
+    if (quote?.author === account && (await sharing.authorize(account, quote.id, author, 'quote')).allowed) return 'quote'
+    if (mentions?.includes(account)) return 'mention'
+    if (!isDid(author)) return undefined
+    if (mentionsHandle(comment, (await people.person(account, account)).handle, audience === 'public')) return 'mention'
+    return audience === 'public' ? undefined : 'share'
+  }
+
+  async function admission(account: Did, post: StoredPost, addressed: boolean, before: TimelineEntry | undefined) {
+    // Sharing sets `circle` only after it has checked the author's membership.
+    if (post.author === account || post.circle || before?.post.audience === post.audience) return 'store'
+    if (!addressed) return before || (await people.isSubscribed(account, post.author)) ? 'store' : 'drop'
+    return (await people.isTrusted(account, post.author)) || (post.audience === 'public' && mayMention(account))
+      ? 'store'
+      : 'hold'
+  }
+
+  const put = (account: Did, post: StoredPost): Promise<boolean> =>
+    withPost(account, post.id, async () => {
+      const before = await timeline.get(account, post.id)
+      if (before ? before.post.revision > post.revision : await isStale(account, post)) return false
+      const kind = await noticeFor(account, post)
+      const verdict = isExpired(post, clock.now()) ? 'drop' : await admission(account, post, kind !== undefined, before)
+      if (verdict !== 'store') {
+        if (before) await erase(account, before.post)
+        if (verdict === 'hold' && post.revision >= ((await waiting.get(account, post.author, post.id))?.revision ?? 0))
+          await waiting.hold(account, { from: post.author, key: post.id, text: summaryOf(post), value: post })
+        return false
+      }
+      // A date in the future must not pin a post to the top of the feed.
+      await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post }, before)
+      if (!before || before.post.revision === post.revision)
+        for (const listener of listeners) await listener.added(account, post.id)
+      if (before && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
+      if (kind) await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
+      notifications.refresh(account, 'feed')
+      return post.audience !== 'public' && belongsInLog(account, post)
+    })
+
+  /** The post goes last, so that a retry after a crash still finds it. */
+  async function erase(account: Did, post: StoredPost): Promise<void> {
+    if (await responses.hasReacted(account, 'reshare', post.id)) {
+      const to = await reshareAudience(account, post)
+      await withAllowance('protective', () =>
+        records(account).update((batch) =>
+          delivery.send(batch, account, reshareMessage, { post: refOf(post), active: false }, to),
+        ),
+      )
+    }
+    if (post.author !== account) await responses.removeAll(account, post.id)
+    await notifications.retractAll(account, post.id)
+    if (post.package) await sharing.releasePackage(account, post.id)
+    await timeline.remove(account, post)
+    notifications.refresh(account, 'feed')
+  }
+
+  const reshareAudience = async (account: Did, post: StoredPost): Promise<string[]> =>
+    (await people.followers(account)).filter((id) => post.audience === 'public' || isDid(id))
+
+  const remove = (account: Did, { id, author, revision }: { id: string; author: string; revision: number }): Promise<void> =>
+    withPost(account, id, async () => {
+      const stored = (await timeline.get(account, id))?.post
+      if (stored && (stored.author !== author || stored.revision > revision)) return
+      await removedRevisions.put(account, id, Math.max(revision, (await removedRevisions.get(account, id)) ?? 0))
+      if (((await waiting.get(account, author, id))?.revision ?? Infinity) <= revision)
+        await waiting.withdraw(account, author, id)
+      if (stored) await erase(account, stored)
+      if (author !== account) return
+      // An own post that only pauses, for example to ask for consent again, keeps its thread.
+      const { reason } = await sharing.authorize(account, id, undefined, 'view')
+      if (reason === 'revoked' || reason === 'expired') await responses.removeAll(account, id)
+    })
+
+  return {
+    find: timeline.findEntry,
+    put,
+    remove,
+    listeners,
+    mayMention,
+    reshareAudience,
+    /** Errors: `not-found`, and `forbidden` if the author does not permit `action`. */
+    async require(account: Did, id: string, action: Action): Promise<TimelineEntry> {
+      const entry = await timeline.findEntry(account, id)
+      if (!entry || (await people.isBlocked(account, entry.post.author)))
+        throw new VivimError('not-found', 'There is no such post.')
+      if (action !== 'view' && entry.post.author !== account && !entry.post.permissions[action])
+        throw new VivimError('forbidden', `You do not have the “${action}” permission for this post.`)
+      return entry
+    },
+    /** Applies an own post's policy to someone else. A person who may not view the post cannot tell that it exists. */
+    async authorize(account: Did, id: string, actor: string, action: Action): Promise<void> {
+      if ((await sharing.authorize(account, id, actor, action)).allowed) return
+      throw new VivimError((await sharing.authorize(account, id, actor, 'view')).allowed ? 'forbidden' : 'not-found')
+    },
+    /** Fetches a public post that a third party refers to. It always comes from its author. */
+    async obtain(account: Did, { id, author, url }: PostRef, card: Uint8Array | undefined): Promise<StoredPost | undefined> {
+      if (author === account || (await people.isHidden(account, author))) return undefined
+      if (card) await delivery.learn(account, card)
+      // A third party that is offline must not hold up the sender's later messages.
+      const fetching = isDid(author)
+        ? sharing.fetchPost(account, author, id)
+        : url
+          ? deps.fediverse.post(account, url)
+          : undefined
+      const post = await fetching?.catch(unreachable)
+      if (!post || post.id !== id || post.author !== author || post.audience !== 'public') return undefined
+      return (await isStale(account, post)) ? undefined : post
+    },
+    /** Erases expired posts without waiting for their authors, and applies the retention limits. */
+    async sweep(account: Did): Promise<void> {
+      const isHome = await delivery.isHome(account)
+      let cursor: string | undefined
+      do {
+        const rows = await timeline.scan(account, lists.expiring, cursor, 200)
+        for (const post of rows.flatMap(({ entry }) => entry?.post ?? []))
+          if (isExpired(post, clock.now()) && (isHome || !belongsInLog(account, post))) await remove(account, post)
+        cursor = rows.at(-1)?.next ?? undefined
+      } while (cursor)
+      await timeline.trim(account)
+    },
+  }
+}

@@ -1,0 +1,142 @@
+/** Writes, receives and deletes replies. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { mentionsIn } from '../../contract/social/post-text.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { unreachable } from '../people/index.ts'
+import { postIdOf } from '../sharing/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from './messages.ts'
+import type { Posts } from './posts.ts'
+import { isReply, loggedResponses, type StoredReply } from './responses.ts'
+import { refOf } from './rules.ts'
+import { replyOf, type Threads } from './threads.ts'
+
+const REPLIES_PER_SENDER_AND_HOUR = 200
+
+export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
+  const { clock, random } = deps.context
+  const { delivery, people, timeline, responses, withPost } = deps
+  const mayReply = createRateLimiter(clock, REPLIES_PER_SENDER_AND_HOUR)
+
+  /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
+  async function recipients(account: Did, { post, parent, mentions = [], public: isPublic }: ReplyBody): Promise<string[]> {
+    const to = [!isPublic && parent && !isDid(parent.author) ? parent.author : post.author]
+    if (isPublic) to.push(parent?.author ?? account, ...mentions)
+    // Fediverse servers get no relayed replies, so they need the author's own additions directly.
+    const followers = isPublic && post.author === account ? (await people.followers(account)).filter((id) => !isDid(id)) : []
+    return [...new Set([...to, ...followers])].filter((id) => id !== account)
+  }
+
+  async function resolveMentions(account: Did, text: string): Promise<string[]> {
+    const addresses = mentionsIn(text).filter((name) => name.includes('@'))
+    const ids = await Promise.all(addresses.map((address) => people.resolve(account, address).catch(unreachable)))
+    return ids.filter((id) => id !== undefined)
+  }
+
+  async function write(account: Did, target: string, text: string): Promise<StoredReply> {
+    await people.requireProfile(account)
+    const found = await responses.get(account, target)
+    const parent = isReply(found) ? found : undefined
+    const { post } = await posts.require(account, parent?.post.id ?? target, 'comment')
+    const isPublic = post.audience === 'public' && (parent?.body.public ?? true)
+    // Fediverse servers expect a reply to keep the warning of what it answers.
+    const warning = isDid((parent ?? post).author) ? undefined : (parent?.body ?? post.content).warning
+    const body: ReplyBody = {
+      key: toBase32(random(16)),
+      post: refOf(post),
+      ...(parent && { parent: refOf({ ...parent, key: parent.body.key }) }),
+      text: text.toWellFormed(),
+      // Even looking up a name from a private reply would tell its host something.
+      mentions: isPublic ? await resolveMentions(account, text) : [],
+      published: clock.now(),
+      public: isPublic,
+      ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
+      ...(warning && { warning }),
+    }
+    const proof = await delivery.sign(account, replyStatement, body, body.published)
+    const reply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }
+    const to = await recipients(account, body)
+    const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
+    await withPost(account, post.id, async () => {
+      await posts.require(account, post.id, 'comment')
+      await threads.add(account, post, reply, (batch) => {
+        if (to.length > 0) delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
+      })
+    })
+    return reply
+  }
+
+  /** A reply to someone else's post is taken directly only if it addresses the account or comes from a person it follows. */
+  async function isWelcome(account: Did, { author, body }: StoredReply, post: StoredPost | undefined): Promise<boolean> {
+    if (post?.author === author) return true
+    if (post && isDid(post.author) && (post.audience !== 'public' || !post.permissions.comment)) return false
+    if (body.parent?.author === account || body.mentions?.includes(account))
+      return (await people.isTrusted(account, author)) || posts.mayMention(account)
+    return post !== undefined && (await people.isSubscribed(account, author))
+  }
+
+  /** Only the bridge can vouch, and only within Fediverse threads. */
+  const isVouchedFor = async (account: Did, { author, post }: StoredReply, via: string | undefined): Promise<boolean> =>
+    via !== undefined && !isDid(author) && !isDid(post.author) && (await people.isSubscribed(account, via))
+
+  delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, via, ...body } }) => {
+    const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : replyOf(from, time, body)
+    if (reply?.author !== from) throw new VivimError('proof-invalid', 'The reply is not signed by its sender.')
+    if (!mayReply(account, from)) throw new VivimError('too-many-requests')
+    const { id } = reply.post
+    const known = (await posts.find(account, id))?.post
+    if ((known ?? reply.post).author === account) await posts.authorize(account, id, from, 'comment')
+    else if (!(await isVouchedFor(account, reply, via)) && !(await isWelcome(account, reply, known))) return
+    const fetched = known ? undefined : await posts.obtain(account, reply.post, card)
+    await withPost(account, id, async () => {
+      // A Fediverse post may allow replies from others than this account.
+      if (fetched && (fetched.permissions.comment || !isDid(fetched.author)) && !(await timeline.get(account, id)))
+        await timeline.put(account, { post: fetched, at: clock.now() })
+      const entry = await posts.find(account, id)
+      if (entry) await threads.add(account, entry.post, reply)
+    })
+  })
+
+  /** Handles a writer's deletion of their reply, which may arrive before the reply does. */
+  const withdrawn = (account: Did, postId: string, reply: { id: string; author: string }): Promise<void> =>
+    withPost(account, postId, async () => {
+      const post = (await posts.find(account, postId))?.post
+      if (!post) return
+      if (!(await responses.get(account, reply.id))) {
+        const mayComment = (await deps.sharing.authorize(account, postId, reply.author, 'comment')).allowed
+        if (!mayComment || !mayReply(account, reply.author)) return
+      }
+      await threads.remove(account, post, reply, reply.author)
+    })
+
+  delivery.on(replyDeleteMessage, ({ account, from, body }) =>
+    withdrawn(account, body.post.id, { id: postIdOf(from, body.key), author: from }),
+  )
+
+  async function remove(account: Did, id: string): Promise<void> {
+    const reply = await responses.get(account, id)
+    if (!isReply(reply)) throw new VivimError('not-found', 'There is no such reply.')
+    if (reply.author !== account && reply.post.author !== account)
+      throw new VivimError('forbidden', 'Only the writer of a reply or the author of the post can delete it.')
+    const to = reply.author === account ? await recipients(account, reply.body) : []
+    const send = (batch: RecordBatch): void => {
+      if (to.length > 0) delivery.send(batch, account, replyDeleteMessage, { post: reply.post, key: reply.body.key }, to)
+    }
+    await withPost(account, reply.post.id, async () => {
+      const entry = await timeline.get(account, reply.post.id)
+      if (entry) return await threads.remove(account, entry.post, reply, account, send)
+      // The post was evicted, but the user's own reply is still a record.
+      await deps.context.records(account).update((batch) => {
+        batch.delete(loggedResponses, id)
+        send(batch)
+      })
+    })
+  }
+
+  return { write, remove, withdrawn }
+}

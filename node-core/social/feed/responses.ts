@@ -1,0 +1,146 @@
+/** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
+import { z } from 'zod'
+import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
+import { time } from '../../contract/api/fields.ts'
+import type { FeedItem } from '../../contract/api/social/feed.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import type { People } from '../people/index.ts'
+import { MAX_THREAD_REPLIES, postRef, type ReplyBody, replyBody, signedBytes } from './messages.ts'
+
+const response = z.object({
+  id: z.string(),
+  /** A removed response stays as a tombstone, so that a late copy cannot bring it back. */
+  kind: z.enum(['reply', 'like', 'reshare', 'removed']),
+  post: postRef,
+  author: z.string(),
+  revision: time,
+  body: replyBody.optional(),
+  proof: signedBytes.optional(),
+  /** Relayed by the post's author without the writer's signature. */
+  unverified: z.boolean().optional(),
+})
+export type Response = z.output<typeof response>
+export type StoredReply = Response & { body: ReplyBody }
+export type ReactionKind = 'like' | 'reshare'
+export type ResponseCounts = Pick<FeedItem, 'replies' | 'likes' | 'reshares' | 'liked' | 'reshared'>
+
+const groupOf = ({ post, kind }: Response): string => `${post.id} ${kind}`
+export const postOfGroup = (group: string): string => group.slice(0, group.indexOf(' '))
+export const loggedResponses = defineCollection({
+  name: 'feed.response',
+  schema: response,
+  group: groupOf,
+  merge: (older, newer) => (older.revision > newer.revision ? older : newer),
+})
+
+export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`
+export const isReply = (stored: Response | undefined): stored is StoredReply => stored?.body !== undefined
+
+export type Responses = ReturnType<typeof createResponses>
+
+export function createResponses(context: ContextWith<'clock' | 'records' | 'storage'>, people: People) {
+  const { records, clock } = context
+  const cache = createCache<Response>(context, {
+    name: 'feed.response',
+    time: () => clock.now(),
+    groups: (value) => [groupOf(value), value.author, ...(value.body && !isDid(value.author) ? [`url ${value.body.key}`] : [])],
+    limits: () => ({ items: 100_000, bytes: 100_000_000 }),
+  })
+  /** The counts that a post's author last reported. */
+  const totals = createCache<{ likes: number; reshares: number }>(context, {
+    name: 'feed.totals',
+    time: () => clock.now(),
+    limits: () => ({ items: 50_000, bytes: Infinity }),
+  })
+
+  async function belongsInLog(account: Did, post: StoredPost, { id, author }: Response): Promise<boolean> {
+    if (author === account || (await records(account).get(loggedResponses, id))) return true
+    if (!isDid(author) || (await cache.get(account, id))) return false
+    return post.audience !== 'public' || (post.author === account && (await people.isTrusted(account, author)))
+  }
+  const count = async (account: Did, post: string, kind: Response['kind']): Promise<number> =>
+    (await records(account).count(loggedResponses, `${post} ${kind}`)) +
+    (await cache.count(account, { group: `${post} ${kind}` }))
+
+  /** Loads the responses shown on each post's card, in four queries. */
+  async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
+    const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
+    const ownIds = posts.flatMap((post) => [reactionId('like', post, account), reactionId('reshare', post, account)])
+    const [logged, cached, reported, own] = await Promise.all([
+      records(account).countMany(loggedResponses, groups),
+      cache.countMany(account, groups),
+      totals.getMany(account, posts),
+      records(account).getMany(loggedResponses, ownIds),
+    ])
+    const counted = (n: number): number => (logged[n] ?? 0) + (cached[n] ?? 0)
+    return posts.map((_, n) => ({
+      replies: counted(3 * n),
+      likes: Math.max(counted(3 * n + 1), reported[n]?.likes ?? 0),
+      reshares: Math.max(counted(3 * n + 2), reported[n]?.reshares ?? 0),
+      liked: own[2 * n]?.kind === 'like',
+      reshared: own[2 * n + 1]?.kind === 'reshare',
+    }))
+  }
+
+  return {
+    totals,
+    countsOf,
+    /** Calls `listener` after a change outside the log, with the post that it concerns if that is known. */
+    onCached(listener: (account: number, post: string | undefined) => void): void {
+      cache.onChange((account, _, value) => listener(account, value?.post.id))
+      totals.onChange(listener)
+    },
+    /** Drops a reply that only its post's author vouched for. */
+    discard: cache.delete,
+    forgetAuthor: cache.deleteGroup,
+    count,
+    reactions: async (account: Did, post: string) => ({
+      likes: await count(account, post, 'like'),
+      reshares: await count(account, post, 'reshare'),
+    }),
+    get: async (account: Did, id: string) => (await records(account).get(loggedResponses, id)) ?? (await cache.get(account, id)),
+    byUrl: async (account: Did, url: string) => (await cache.list(account, { group: `url ${url}`, limit: 1 })).items[0],
+    hasReacted: async (account: Did, kind: ReactionKind, post: string): Promise<boolean> =>
+      (await records(account).get(loggedResponses, reactionId(kind, post, account)))?.kind === kind,
+    /** `send` queues messages in the same batch. For a cached response they go first, so a crash can only repeat them. */
+    async put(account: Did, post: StoredPost, value: Response, send?: (batch: RecordBatch) => Promise<void>): Promise<void> {
+      const log = (): Promise<void> =>
+        records(account).update(
+          async (batch) => {
+            batch.put(loggedResponses, value.id, value)
+            if (value.body) await people.keep(batch, account, value.author)
+            await send?.(batch)
+          },
+          { subject: post.id },
+        )
+      if (await belongsInLog(account, post, value)) {
+        const before = await records(account).get(loggedResponses, value.id)
+        if (value.kind === 'removed' && before && before.kind !== 'removed') return await withAllowance('protective', log)
+        if (value.author === account || before) return await log()
+        if (await storeIfRoom(log)) return
+      }
+      if (send) await records(account).update(send)
+      await cache.put(account, value.id, value)
+    },
+    /** Oldest first. */
+    async replies(account: Did, post: string): Promise<StoredReply[]> {
+      const group = `${post} reply`
+      const logged = (await records(account).all(loggedResponses, group)).map(({ value }) => value)
+      const { items } = await cache.list(account, { group, limit: MAX_THREAD_REPLIES })
+      return [...logged, ...items].filter(isReply).sort((a, b) => a.body.published - b.body.published || a.revision - b.revision)
+    },
+    async removeAll(account: Did, post: string): Promise<void> {
+      const groups = response.shape.kind.options.map((kind) => `${post} ${kind}`)
+      await records(account).update(async (batch) => {
+        for (const group of groups)
+          for (const { key } of await batch.all(loggedResponses, group)) batch.delete(loggedResponses, key)
+      })
+      await Promise.all([totals.delete(account, post), ...groups.map((group) => cache.deleteGroup(account, group))])
+    },
+  }
+}

@@ -1,0 +1,213 @@
+/**
+ * Keeps a thread the same for its whole audience. The post's author relays each signed reply, and a reader who opens the
+ * thread asks the author for any that are missing. Repliers never learn who else is in the audience.
+ */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { pairScope } from '../reconcile/index.ts'
+import { postIdOf } from '../sharing/index.ts'
+import type { FeedDeps } from './deps.ts'
+import {
+  MAX_THREAD_REPLIES,
+  type ReplyBody,
+  replyStatement,
+  type ThreadUpdate,
+  threadMessage,
+  threadRequest,
+} from './messages.ts'
+import type { Posts } from './posts.ts'
+import type { Response, StoredReply } from './responses.ts'
+import { mentionsHandle, refOf } from './rules.ts'
+
+/** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
+const PUBLIC_RELAYS_PER_HOUR = 60
+const ANSWER_BYTES = 400_000
+const ANSWER_REPLIES = 100
+/** No edit can outdate a deletion. */
+const FINAL = Number.MAX_SAFE_INTEGER
+
+type Relayed = ThreadUpdate['replies'][number]
+export type Threads = ReturnType<typeof createThreads>
+
+export const replyOf = (author: string, revision: number, body: ReplyBody): StoredReply => ({
+  id: postIdOf(author, body.key),
+  kind: 'reply',
+  post: body.post,
+  author,
+  revision,
+  body,
+})
+const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
+  proof ? { proof } : { from: author, time: revision, body }
+/** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
+const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
+  body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
+
+/** Notes a reply or its tombstone, if the account wrote either it or the post. */
+export function noteReply({ reconcile }: FeedDeps, account: Did, { id, author, post, revision, kind }: Response): void {
+  if (author === post.author || !isDid(author) || !isDid(post.author) || ![author, post.author].includes(account)) return
+  reconcile.note(account, {
+    scope: pairScope('replies', author, post.author),
+    id,
+    version: revision,
+    removed: kind === 'removed',
+    epoch: 0,
+  })
+}
+
+export function createThreads(deps: FeedDeps, posts: Posts) {
+  const { clock } = deps.context
+  const { delivery, people, notifications, sharing, responses, withPost } = deps
+  const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
+
+  /** Queues a change for the audience, if the post is the account's own. */
+  async function relay(
+    batch: RecordBatch,
+    account: Did,
+    post: StoredPost,
+    actor: string,
+    change: Partial<ThreadUpdate>,
+  ): Promise<void> {
+    if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return
+    const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
+    if (to.length === 0) return
+    const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
+    delivery.send(batch, account, threadMessage, update, to)
+  }
+
+  async function notify(account: Did, post: StoredPost, { id, author, body }: StoredReply): Promise<void> {
+    const answered = post.author === account || body.parent?.author === account
+    const { handle } = await people.person(account, account)
+    if (!answered && !body.mentions?.includes(account) && !mentionsHandle(body.text, handle, body.public)) return
+    const kind = answered ? 'reply' : 'mention'
+    await notifications.notify(account, { kind, from: author, subject: post.id, key: id, text: body.warning || body.text })
+  }
+
+  /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
+  async function add(account: Did, post: StoredPost, reply: StoredReply, send?: (batch: RecordBatch) => void): Promise<void> {
+    const before = await responses.get(account, reply.id)
+    // An unsigned copy never replaces or shadows the writer's own.
+    const upgrade = before?.unverified && !reply.unverified
+    if (
+      before &&
+      !upgrade &&
+      (before.post.id !== post.id || before.revision >= reply.revision || (reply.unverified && !before.unverified))
+    )
+      return
+    if (!before && (await responses.count(account, post.id, 'reply')) >= MAX_THREAD_REPLIES)
+      throw new VivimError('forbidden', `A thread holds at most ${MAX_THREAD_REPLIES} replies.`)
+    // An unsigned copy may have named another post, whose count changes too.
+    if (before && before.post.id !== post.id) await responses.discard(account, reply.id)
+    await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
+      send?.(batch)
+      if (isShareable(post, reply)) await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] })
+    })
+    // A stranger's public reply is only cached, and must not grow the ledger.
+    if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))
+      noteReply(deps, account, { ...reply, post: refOf(post) })
+    if (!reply.unverified) await notify(account, post, reply)
+    notifications.refresh(account, 'feed')
+  }
+
+  async function remove(
+    account: Did,
+    post: StoredPost,
+    { id, author }: Pick<Response, 'id' | 'author'>,
+    actor: string,
+    send?: (batch: RecordBatch) => void,
+  ): Promise<void> {
+    const before = await responses.get(account, id)
+    if (before && (before.post.id !== post.id || before.kind === 'removed')) return
+    for (const kind of ['reply', 'mention'] as const)
+      await notifications.retract(account, { kind, from: author, subject: post.id, key: id })
+    const tombstone: Response = {
+      id,
+      kind: 'removed',
+      post: refOf(post),
+      author,
+      revision: FINAL,
+      unverified: before?.unverified,
+    }
+    await responses.put(account, post, tombstone, async (batch) => {
+      send?.(batch)
+      if (before) await relay(batch, account, post, actor, { deleted: [id] })
+    })
+    if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
+    notifications.refresh(account, 'feed')
+  }
+
+  async function verified(account: Did, proof: Uint8Array): Promise<StoredReply> {
+    const { from, time, body } = await delivery.verify(account, replyStatement, proof)
+    return { ...replyOf(from, time, body), proof }
+  }
+
+  async function unwrap(account: Did, post: StoredPost, relayed: Relayed): Promise<StoredReply | undefined> {
+    if ('proof' in relayed) return await verified(account, relayed.proof).catch(ignoreErrors('proof-invalid'))
+    if (isDid(relayed.from) || post.audience !== 'public') return undefined
+    return { ...replyOf(relayed.from, relayed.time, relayed.body), unverified: true }
+  }
+
+  const apply = (account: Did, from: string, { post: id, replies, deleted, likes, reshares }: ThreadUpdate): Promise<void> =>
+    withPost(account, id, async () => {
+      const post = (await posts.find(account, id))?.post
+      if (post?.author !== from) return
+      for (const relayed of replies) {
+        const reply = await unwrap(account, post, relayed)
+        if (reply?.post.id === id) await add(account, post, reply)
+      }
+      for (const gone of deleted) {
+        const reply = await responses.get(account, gone)
+        if (reply) await remove(account, post, reply, from)
+      }
+      const before = await responses.totals.get(account, id)
+      if (before?.likes === likes && before.reshares === reshares) return
+      await responses.totals.put(account, id, { likes, reshares })
+      notifications.refresh(account, 'feed')
+    })
+
+  delivery.on(threadMessage, ({ account, from, body }) => apply(account, from, body))
+
+  delivery.answer(threadRequest, async ({ account, from, body }) => {
+    const post = (await posts.find(account, body.post))?.post
+    if (post?.author !== account || !(await sharing.authorize(account, post.id, from, 'view')).allowed) return null
+    const have = new Map(body.have)
+    const deleted: string[] = []
+    for (const id of have.keys()) {
+      const stored = await responses.get(account, id)
+      if (stored?.kind === 'removed' && stored.post.id === post.id) deleted.push(id)
+    }
+    const answer = { post: post.id, replies: [] as Relayed[], deleted, ...(await responses.reactions(account, post.id)) }
+    let size = 0
+    for (const reply of await responses.replies(account, post.id)) {
+      if (
+        !isShareable(post, reply) ||
+        reply.revision <= (have.get(reply.id) ?? -1) ||
+        (await people.isBlocked(account, reply.author))
+      )
+        continue
+      if (size > ANSWER_BYTES || answer.replies.length === ANSWER_REPLIES) return { ...answer, more: true }
+      size += reply.proof?.length ?? Buffer.byteLength(JSON.stringify(reply))
+      answer.replies.push(relayedForm(reply))
+    }
+    return { ...answer, more: false }
+  })
+
+  /** Fetches missing replies and current counts from the author of another VIVIM account's post. */
+  async function pull(account: Did, post: StoredPost, signal: AbortSignal): Promise<void> {
+    for (let round = 0; round < MAX_THREAD_REPLIES / ANSWER_REPLIES; round++) {
+      const have = (await responses.replies(account, post.id)).map(({ id, revision }): [string, number] => [id, revision])
+      const answer = await delivery.request(account, post.author, threadRequest, { post: post.id, have }, signal)
+      // The author does not know who got a public post through a reshare, so no deletion was sent here.
+      if (!answer && post.audience === 'public') await posts.remove(account, post)
+      if (answer) await apply(account, post.author, answer)
+      if (!answer?.more) return
+    }
+  }
+
+  return { add, remove, relay, verified, pull }
+}

@@ -1,0 +1,181 @@
+/** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
+import { z } from 'zod'
+import { storeIfRoom } from '../../base/allowance.ts'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection, type Entry, type RecordBatch } from '../../base/records/index.ts'
+import { time } from '../../contract/api/fields.ts'
+import { type Retention, retention } from '../../contract/api/social/feed.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import { type StoredPost, storedPost } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import type { People } from '../people/index.ts'
+import { createDecrypted } from './decrypted.ts'
+import { mergePages, type PageSource } from './merge-pages.ts'
+import { isExpired, tagsOf } from './rules.ts'
+
+const entry = z.object({
+  post: storedPost,
+  /** The position in the feed: the time of publication, or of the reshare that brought the post here. */
+  at: time,
+  /** People who reshared the post to this account. */
+  via: z.array(z.string()).optional(),
+})
+export type TimelineEntry = z.output<typeof entry>
+
+export const loggedPosts = defineCollection({
+  name: 'feed.post',
+  schema: entry,
+  sort: ({ at }) => at,
+  merge: (older, newer) => (older.post.revision > newer.post.revision ? older : newer),
+})
+/** A record has only one group, so each list that contains a post gets a small record of its own. */
+const listings = defineCollection({
+  name: 'feed.listing',
+  schema: z.object({ list: z.string(), id: z.string(), at: time }),
+  group: ({ list }) => list,
+  sort: ({ at }) => at,
+})
+const settings = defineCollection({ name: 'feed.retention', schema: retention })
+const defaultRetention: Retention = { days: 90, posts: 50_000, megabytes: 500 }
+
+export const lists = {
+  person: (id: string) => `person ${id}`,
+  circle: (id: string) => `circle ${id}`,
+  tag: (tag: string) => `tag ${tag}`,
+  url: (url: string) => `url ${url}`,
+  expiring: 'expiring',
+}
+export const listsOf = (post: StoredPost): string[] => [
+  lists.person(post.author),
+  ...tagsOf(post).map(lists.tag),
+  ...(post.circle ? [lists.circle(post.circle.id)] : []),
+  ...(isDid(post.author) ? [] : [lists.url(post.key)]),
+  ...(post.expires === undefined ? [] : [lists.expiring]),
+]
+
+export const belongsInLog = (account: Did, { author, audience }: StoredPost): boolean =>
+  author === account || (audience !== 'public' && isDid(author))
+
+/** A cached post, a logged one, or a listing that names a logged one. */
+type Scanned = TimelineEntry | Entry<TimelineEntry | { id: string }>
+
+export type Timeline = ReturnType<typeof createTimeline>
+
+export function createTimeline(context: ContextWith<'clock' | 'onCommit' | 'records' | 'storage'>, keepProfile: People['keep']) {
+  const { records } = context
+  const decrypted = createDecrypted<Scanned>(context)
+  const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention
+  const cache = createCache<TimelineEntry>(context, {
+    name: 'feed.post',
+    time: ({ at }) => at,
+    groups: ({ post }) => listsOf(post),
+    async limits(account) {
+      const { days, posts: items, megabytes } = await retentionOf(account)
+      return { items, bytes: megabytes * 1_000_000, age: days * 86_400_000 }
+    },
+  })
+
+  async function erase(batch: RecordBatch, id: string): Promise<void> {
+    const stored = await batch.get(loggedPosts, id)
+    for (const list of stored ? listsOf(stored.post) : []) batch.delete(listings, `${id} ${list}`)
+    batch.delete(loggedPosts, id)
+  }
+
+  function write(put: RecordBatch['put'], added: TimelineEntry): void {
+    const { post, at } = added
+    put(loggedPosts, post.id, added)
+    for (const list of listsOf(post)) put(listings, `${post.id} ${list}`, { list, id: post.id, at })
+  }
+
+  const removeLogged = (account: Did, id: string): Promise<void> => records(account).update((batch) => erase(batch, id))
+  /** A private post is in the cache if the log had no room for it. */
+  async function remove(account: Did, post: StoredPost): Promise<void> {
+    if (belongsInLog(account, post)) await removeLogged(account, post.id)
+    if (post.author !== account) await cache.delete(account, post.id)
+    decrypted.forget(account)
+  }
+
+  /** The next `size` posts of the whole timeline or of one list. `entry` is undefined for one that cannot be read. */
+  async function scan(
+    account: Did,
+    group: string | undefined,
+    from: string | undefined,
+    size: number,
+  ): Promise<{ entry: TimelineEntry | undefined; next: Cursor | null }[]> {
+    const sources: PageSource<Scanned>[] = [
+      (cursor, limit) =>
+        records(account).scan<TimelineEntry | { id: string }>(group === undefined ? loggedPosts : listings, {
+          group,
+          cursor,
+          limit,
+        }),
+      (cursor, limit) => cache.scan(account, { group, cursor, limit }),
+    ]
+    const rows = await mergePages(sources, from, size)
+    const opened = await decrypted.open(
+      account,
+      rows.map(({ row }) => row),
+    )
+    const found = opened.map((value) => (value && 'key' in value ? value.value : value))
+    const ids = found.flatMap((one) => (one && 'id' in one ? one.id : []))
+    const listed = await records(account).getMany(loggedPosts, ids)
+    return rows.map(({ next }, n) => {
+      const one = found[n]
+      return { entry: one && 'id' in one ? listed[ids.indexOf(one.id)] : one, next }
+    })
+  }
+
+  const get = async (account: Did, id: string) => (await records(account).get(loggedPosts, id)) ?? (await cache.get(account, id))
+  async function findEntry(account: Did, id: string): Promise<TimelineEntry | undefined> {
+    const found = await get(account, id)
+    return found && !isExpired(found.post, context.clock.now()) ? found : undefined
+  }
+
+  return {
+    get,
+    /** Like `get`, without expired posts. */
+    findEntry,
+    find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
+    remove,
+    scan,
+    async getMany(account: Did, ids: readonly string[]): Promise<(TimelineEntry | undefined)[]> {
+      const [logged, cached] = await Promise.all([records(account).getMany(loggedPosts, ids), cache.getMany(account, ids)])
+      return logged.map((found, n) => found ?? cached[n])
+    },
+    /** Calls `listener` after a change outside the log. */
+    onCached: (listener: (account: number) => void): void => cache.onChange(listener),
+    forgetAuthor: (account: Did, author: string) => cache.deleteGroup(account, lists.person(author)),
+    trim: cache.trim,
+    /** Stores an own post that is new. */
+    add: (batch: RecordBatch, post: StoredPost): void => write(batch.add, { post, at: post.published }),
+    /** `before` is the stored revision, which may be in the other tier. */
+    async put(account: Did, added: TimelineEntry, before?: TimelineEntry): Promise<void> {
+      const { post } = added
+      const log = (): Promise<void> =>
+        records(account).update(
+          async (batch) => {
+            await erase(batch, post.id)
+            write(batch.put, added)
+            await keepProfile(batch, account, post.author)
+          },
+          { subject: post.id },
+        )
+      if (post.author === account) return await log()
+      if (belongsInLog(account, post) && (await storeIfRoom(log))) return before && (await cache.delete(account, post.id))
+      await cache.put(account, post.id, added)
+      if (before && belongsInLog(account, before.post)) await removeLogged(account, post.id)
+    },
+    count: async (account: Did, group: string): Promise<number> =>
+      (await records(account).count(listings, group)) + (await cache.count(account, { group })),
+    retention: async (account: Did) => ({ ...(await retentionOf(account)), stored: await cache.count(account) }),
+    async setRetention(account: Did, change: { [Field in keyof Retention]?: number | undefined }): Promise<void> {
+      await records(account).update(async (batch) => {
+        const current = await retentionOf(account)
+        const { days = current.days, posts = current.posts, megabytes = current.megabytes } = change
+        batch.put(settings, 'self', { days, posts, megabytes })
+      })
+      await cache.trim(account)
+    },
+  }
+}

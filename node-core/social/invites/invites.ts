@@ -1,0 +1,16 @@
+/** Assembles invites. See docs/invites.md. */
+
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { inviteLinks } from '../../contract/api/social/delivery.ts'
+import type { invites } from '../../contract/api/social/invites.ts'
+import { acceptInvites } from './accepted.ts'
+import type { InvitesDeps } from './deps.ts'
+import { issueInvites } from './issued.ts'
+
+export function createInvites(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
+  deps: InvitesDeps,
+): Feature<typeof invites & typeof inviteLinks> {
+  const { handlers, tasks } = acceptInvites(context, deps)
+  return { tasks, handlers: { ...handlers, ...issueInvites(context, deps) } }
+}

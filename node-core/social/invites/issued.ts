@@ -1,0 +1,130 @@
+/** The inviter's side: links, and the one-time invites that were handed out. Only a hash of each secret is stored. */
+import { hash } from 'node:crypto'
+import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection } from '../../base/records/index.ts'
+import { time } from '../../contract/api/fields.ts'
+import type { inviteLinks } from '../../contract/api/social/delivery.ts'
+import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
+import { reachOf } from '../../network/p2p/index.ts'
+import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { redeemRequest } from './messages.ts'
+
+const MAX_INVITES = 500
+const schema = z.object({
+  created: time,
+  expires: time,
+  circle: z.string().nullable(),
+  usedBy: z.string().nullable(),
+  revoked: z.boolean(),
+  /** Whether the person who used it has been followed and invited to the circle. */
+  welcomed: z.boolean(),
+})
+type Issued = z.infer<typeof schema>
+const issued = defineCollection<Issued>({
+  name: 'invites.issued',
+  schema,
+  sort: ({ created }) => created,
+  merge: (older, newer) => (older.usedBy || (older.revoked && !newer.usedBy) ? older : newer),
+})
+const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
+
+export function issueInvites(
+  { records, clock, random }: ContextWith<'clock' | 'random' | 'records'>,
+  { delivery, people, circles, host }: InvitesDeps,
+) {
+  const stateOf = ({ usedBy, revoked, expires }: Issued): FriendInvite['state'] =>
+    usedBy ? 'used' : revoked ? 'revoked' : expires <= clock.now() ? 'expired' : 'open'
+  const view = async (account: Did, id: string, invite: Issued): Promise<FriendInvite> => ({
+    id,
+    state: stateOf(invite),
+    created: invite.created,
+    expires: invite.expires,
+    circle: invite.circle,
+    usedBy: invite.usedBy ? await people.person(account, invite.usedBy) : null,
+  })
+
+  async function linkFor(account: Did, once?: ShortInvite['once']) {
+    const { instance, urls, peers, relays } = await delivery.card(account)
+    const profile = await people.profileOf(account)
+    const circuits = relays.filter((relay) => !relay.endsWith(host.id)).map((relay) => `${relay}/p2p-circuit`)
+    const site = urls.find((url) => url.startsWith('https:'))
+    const page = site && profile && `${site}/invite/${profile.handle}`
+    // Another device knows only the home node's lasting addresses.
+    const lasting = urls.length + relays.length > 0 ? 'internet' : 'none'
+    const reach = (await delivery.isHome(account)) ? reachOf(host, delivery.publicUrl()) : lasting
+    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, once }, page)
+    return { link, reach, reachable: reach === 'internet' }
+  }
+
+  delivery.answer(redeemRequest, async ({ account, from, body }) => {
+    const id = idOf(body.secret)
+    const invite = await records(account).update(async (batch) => {
+      const found = await batch.get(issued, id)
+      if (!found || stateOf(found) !== 'open') return found
+      batch.put(issued, id, { ...found, usedBy: from })
+      return { ...found, usedBy: from }
+    })
+    if (!invite) return { error: 'invite-unknown' as const }
+    if (invite.usedBy !== from)
+      return { error: invite.usedBy ? 'invite-used' : invite.revoked ? 'invite-revoked' : 'invite-expired' } as const
+    let { circle } = invite
+    // A second use must not undo a removal from the followers or the circle.
+    if (!invite.welcomed) {
+      await people.remember(account, from, body.profile)
+      await people.befriend(account, from)
+      if (circle)
+        await circles.inviteAs(account, circle, account, from).catch((error: unknown) => {
+          // The circle was deleted or is full, or the person is a member.
+          if (!isVivimError(error, 'not-found', 'too-large', 'already-there')) throw error
+          circle = null
+        })
+      await records(account).update((batch) => batch.put(issued, id, { ...invite, circle, welcomed: true }))
+    }
+    return { profile: await people.introduction(account), circle }
+  })
+
+  return {
+    async 'delivery.invite'(_, { account }) {
+      const link = await delivery.longInvite(account, (await people.profileOf(account))?.handle)
+      const { link: shortLink, ...rest } = await linkFor(account)
+      return { link, shortLink, ...rest }
+    },
+    async 'invites.create'({ circle = null, days }, { account }) {
+      await people.requireProfile(account)
+      if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
+        throw new VivimError('not-found', 'You own no such circle.')
+      const [secret, created] = [random(SECRET_BYTES), clock.now()]
+      const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
+      const invite = { created, expires, circle, usedBy: null, revoked: false, welcomed: false }
+      const link = await linkFor(account, { secret, expires })
+      await records(account).update(async (batch) => {
+        const all = await batch.all(issued)
+        const old = all.filter(({ value }) => value.expires + KEEP_MS < created)
+        if (all.length - old.length >= MAX_INVITES)
+          throw new VivimError('too-large', `An account keeps up to ${MAX_INVITES} invites, until 30 days after they expire.`)
+        for (const { key } of old) batch.delete(issued, key)
+        batch.put(issued, idOf(secret), invite)
+      })
+      return { ...(await view(account, idOf(secret), invite)), ...link }
+    },
+    async 'invites.list'(_, { account }) {
+      const all = (await records(account).all(issued)).sort((a, b) => b.value.created - a.value.created)
+      return { items: await Promise.all(all.map(({ key, value }) => view(account, key, value))), next: null }
+    },
+    async 'invites.revoke'({ id }, { account }) {
+      const revoked = await records(account).update(async (batch) => {
+        const invite = await batch.get(issued, id)
+        if (!invite) throw new VivimError('not-found', 'There is no such invite.')
+        if (invite.usedBy) throw new VivimError('invite-used')
+        batch.put(issued, id, { ...invite, revoked: true })
+        return { ...invite, revoked: true }
+      })
+      return await view(account, id, revoked)
+    },
+  } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>
+}

@@ -1,0 +1,62 @@
+/** The rules for replies, reactions, edits and deletions, and the texts that nodes without them show instead. */
+import type { z } from 'zod'
+import type { RecordReader } from '../../base/records/index.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
+import { messageRecords, type StoredMessage } from './collections.ts'
+import { content } from './wire.ts'
+
+type Content = z.output<typeof content>
+
+const EXCERPT_LENGTH = 80
+
+export function excerptOf({ text, shared, files }: StoredMessage): string {
+  const line = (text || shared?.title || files[0]?.name || '').replaceAll(/\s+/g, ' ').trim()
+  return line.length > EXCERPT_LENGTH ? `${line.slice(0, EXCERPT_LENGTH).replace(/\p{Cs}$/u, '')}…` : line
+}
+
+export function withoutContent({ id, chat, from, key, time, queued, event, hidden }: StoredMessage): StoredMessage {
+  return { id, chat, from, key, time, queued, event, hidden, text: '', files: [], deleted: true }
+}
+
+/** Returns `target` itself if the change is not permitted, or a later one was applied already. */
+export function applyChange(target: StoredMessage, { change, chat, from, time, text }: StoredMessage): StoredMessage {
+  if (change?.target !== target.id || target.chat !== chat || target.event || target.change || target.deleted) return target
+  if (change.kind === 'react') {
+    const { reactions = [] } = target
+    if (reactions.some((one) => one.from === from && one.time >= time)) return target
+    return { ...target, reactions: [...reactions.filter((one) => one.from !== from), { from, emoji: change.emoji, time }] }
+  }
+  if (target.from !== from) return target
+  if (change.kind === 'delete') return withoutContent(target)
+  return text && time > (target.edited ?? 0) ? { ...target, text, edited: time } : target
+}
+
+function fallbackOf({ change, text }: StoredMessage, target: StoredMessage | undefined): string {
+  const excerpt = target && excerptOf(target)
+  const quoted = excerpt ? `“${excerpt}”` : 'a message'
+  if (!change) return excerpt ? `> ${excerpt}\n${text}` : text
+  if (change.kind === 'react') return change.emoji ? `Reacted ${change.emoji} to ${quoted}` : `Removed a reaction to ${quoted}`
+  if (change.kind === 'edit') return `Edited a message: ${text}`.trim()
+  return 'Deleted a message. Update VIVIM to remove deleted messages.'
+}
+
+/** The form that is sent to the members. Excerpts are made here and never stored, so deleting a message leaves no quote of it behind. */
+export async function toContent(records: RecordReader, message: StoredMessage): Promise<Content> {
+  const about = message.change?.target ?? message.replyTo
+  // Parsing drops the local fields.
+  const plain = content.parse(message)
+  if (message.deleted) return { ...plain, text: 'This message was deleted.', body: '' }
+  if (!about) return plain
+  const target = await records.get(messageRecords, about)
+  const body = message.text || (message.change?.kind === 'edit' && target?.text) || ''
+  const fallback = fallbackOf({ ...message, text: body }, target)
+  return { ...plain, body, text: fallback.length <= chatLimits.text ? fallback : body }
+}
+
+/** The reverse of `toContent`. A change carries no files or library content, and neither does a deleted message. */
+export function fromContent({ body, change, ...rest }: Content): Omit<Content, 'body'> {
+  const { key, time, text } = rest
+  if (change) return { key, time, change, files: [], text: change.kind === 'edit' ? (body ?? '') : '' }
+  if (rest.deleted) return { key, time, files: [], text: '', deleted: true }
+  return { ...rest, text: change === null ? text : (body ?? text) }
+}

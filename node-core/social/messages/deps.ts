@@ -1,0 +1,32 @@
+import type { ContextWith } from '../../base/feature.ts'
+import type { shares } from '../../contract/api/social/shares.ts'
+import type { Handler } from '../../contract/method.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
+
+export interface MessagesDeps {
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'scheduler' | 'storage'
+  >
+  delivery: Pick<
+    Delivery,
+    | 'extend'
+    | 'answer'
+    | 'cancel'
+    | 'contact'
+    | 'isHome'
+    | 'on'
+    | 'request'
+    | 'send'
+    | 'sign'
+    | 'outstanding'
+    | 'unpark'
+    | 'verify'
+  >
+  people: People
+  notifications: Notifications
+  reconcile: Reconcile
+  preview: Handler<(typeof shares)['shares.preview']>
+}

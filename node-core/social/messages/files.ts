@@ -1,0 +1,147 @@
+/**
+ * Attachments. The recipient's node fetches a file from its sender in pieces, each encrypted under a key that only the MLS
+ * message carries. Captured pieces are therefore as safe as the captured message.
+ */
+
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { withAllowance } from '../../base/allowance.ts'
+import { stripImage } from '../../base/files/index.ts'
+import { chatLimits } from '../../contract/api/social/chats.ts'
+import { inertTypes } from '../../contract/api/store.ts'
+import { backoff } from '../../contract/backoff.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Download, UploadBody } from '../../contract/method.ts'
+import { NONCE_BYTES, openBox, sealBox } from '../../contract/social/share-package.ts'
+import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
+import { readAtMost } from '../../util/bytes.ts'
+import { createLocks } from '../../util/lock.ts'
+import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import { PIECE_BYTES, pieceRequest } from './wire.ts'
+
+export const OPAQUE = 'application/octet-stream'
+const RETRY_DELAYS = { first: 2000, most: 30 * 60_000 }
+const GIVE_UP_MS = 30 * 86_400_000
+const FETCHES_PER_RUN = 200
+
+/** The requests for a message's files, if those are small enough to go to a mailbox with it. */
+export function piecesOf({ id: message, chat, files }: StoredMessage): NonNullable<SendOptions['answers']> {
+  if (files.reduce((sum, { size }) => sum + size, 0) > MAX_MAILED_FILE_BYTES) return []
+  return files.flatMap(({ size }, index) =>
+    Array.from({ length: Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
+      kind: pieceRequest,
+      body: { chat, message, index, piece },
+    })),
+  )
+}
+
+export type Files = ReturnType<typeof createFiles>
+
+export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
+  const { records, blobs, clock, random } = deps.context
+  const { delivery } = deps
+  const exclusive = createLocks()
+  /** By account and sender. */
+  const backoffs = new Map<string, { until: number; failures: number }>()
+  const purposeOf = (message: string, index: number, piece: number): string => `chat-file/${message}/${index}/${piece}`
+
+  delivery.answer(pieceRequest, async ({ account, from, body: { chat: id, message: key, index, piece } }) => {
+    const chat = await records(account).get(chatRecords, id)
+    const message = await records(account).get(messageRecords, key)
+    const file = message?.files[index]
+    const allowed =
+      chat && message?.chat === id && message.from === account && message.time > (memberOf(chat, from)?.since ?? Infinity)
+    const start = piece * PIECE_BYTES
+    if (!allowed || !file?.blob || start >= file.size) throw new VivimError('not-found')
+    if ((await blobs.size(account, file.blob)) === undefined) throw new VivimError('blob-awaited')
+    const plain = await buffer(blobs.read(account, file.blob, { start, end: Math.min(file.size, start + PIECE_BYTES) }))
+    return { box: await sealBox(file.key, purposeOf(key, index, piece), plain, random(NONCE_BYTES)) }
+  })
+
+  async function* pieces(
+    account: Did,
+    { id, chat, from }: StoredMessage,
+    index: number,
+    { key, size }: { key: string; size: number },
+  ) {
+    for (let piece = 0; piece * PIECE_BYTES < size; piece++) {
+      const { box } = await delivery.request(account, from, pieceRequest, { chat, message: id, index, piece }, stopping)
+      const plain = await openBox(key, purposeOf(id, index, piece), box)
+      if (plain.length !== Math.min(PIECE_BYTES, size - piece * PIECE_BYTES)) throw new VivimError('package-invalid')
+      yield plain
+    }
+  }
+
+  /** Returns the file of an accepted message, after fetching it if necessary. */
+  const fetchFile = (account: Did, id: string, index: number) =>
+    exclusive(`${account} ${id} ${index}`, async () => {
+      const message = await records(account).get(messageRecords, id)
+      const file = message?.files[index]
+      if (!message || !file) throw new VivimError('not-found')
+      if (file.blob) return { ...file, blob: file.blob }
+      const { id: blob } = await blobs.put(account, Readable.from([await buffer(pieces(account, message, index, file))]))
+      await records(account).update(async (batch) => {
+        const current = await batch.get(messageRecords, id)
+        if (!current) return
+        const files = current.files.with(index, { ...file, blob })
+        batch.put(messageRecords, id, { ...current, files })
+        if (files.every((one) => one.blob)) batch.delete(fetchRecords, id)
+      })
+      return { ...file, blob }
+    })
+
+  /** Returns the time of the next attempt. */
+  async function prefetch(account: Did, id: string): Promise<number> {
+    const message = await records(account).get(messageRecords, id)
+    const sender = `${account} ${message?.from}`
+    const { until = 0, failures = 0 } = backoffs.get(sender) ?? {}
+    if (until > clock.now()) return until
+    try {
+      for (const index of message?.files.keys() ?? []) await fetchFile(account, id, index)
+      backoffs.delete(sender)
+    } catch (error) {
+      if (stopping.aborted) return Infinity
+      if (!isVivimError(error)) throw error
+      if (error.retryable && message && message.time > clock.now() - GIVE_UP_MS) {
+        const next = clock.now() + backoff(RETRY_DELAYS, failures + 1)
+        backoffs.set(sender, { until: next, failures: failures + 1 })
+        return next
+      }
+    }
+    // After a final error, opening the file tries again and shows the error.
+    await records(account).update((batch) => batch.delete(fetchRecords, id))
+    return Infinity
+  }
+
+  return {
+    /** Fetches the files that are still with their senders. Returns the time of the next attempt. */
+    async prefetchAll(account: Did): Promise<number> {
+      let next = Infinity
+      for (const { key } of (await records(account).list(fetchRecords, { limit: FETCHES_PER_RUN })).items)
+        if (!stopping.aborted) next = Math.min(next, await withAllowance('content', () => prefetch(account, key)))
+      return next
+    },
+    /** Ends the back-off for a sender who is evidently online. */
+    heardFrom: (account: Did, from: Did): void => void backoffs.delete(`${account} ${from}`),
+    async upload(account: Did, body: UploadBody): Promise<{ blob: BlobId; size: number; mime: string }> {
+      const tooLarge = () => new VivimError('too-large', 'An attachment can be at most 32 MiB.')
+      const given = await readAtMost(body.bytes, chatLimits.fileBytes, tooLarge)
+      const { bytes, mime } = stripImage(given) ?? { bytes: given, mime: OPAQUE }
+      const { id: blob, size } = await blobs.put(account, Readable.from([bytes]))
+      return { blob, size, mime }
+    },
+    async download(account: Did, message: string, index: number): Promise<Download> {
+      const { blob, name, mime } = await fetchFile(account, message, index)
+      const size = await blobs.size(account, blob)
+      if (size === undefined) throw new VivimError('blob-awaited')
+      return {
+        mediaType: inertTypes.find((type) => type === mime) ?? OPAQUE,
+        size,
+        filename: name,
+        open: (range, signal) => blobs.read(account, blob, range, signal),
+      }
+    },
+  }
+}

@@ -1,0 +1,108 @@
+/** The home node's background work: rejoining, sending what other nodes wrote, and expiring requests. */
+
+import { createHomeTask } from '../../base/home-task.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { chatRecords, dueRecords, holderRecords, unsentRecords } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import { RESEND_AGE_MS } from './incoming.ts'
+import type { Advance } from './outgoing.ts'
+import type { Prekeys } from './prekeys.ts'
+import type { Sessions } from './sessions.ts'
+import type { WithChatLock } from './turn.ts'
+
+const HOUR = 3_600_000
+const REQUEST_AGE_MS = 30 * 24 * HOUR
+/** A request without a message is only a handshake. */
+const EMPTY_REQUEST_AGE_MS = 24 * HOUR
+
+interface MaintenanceDeps {
+  history: History
+  sessions: Sessions
+  prekeys: Prekeys
+  withChatLock: WithChatLock
+  advance: Advance
+}
+
+export function createMaintenance(deps: MessagesDeps, { history, sessions, prekeys, withChatLock, advance }: MaintenanceDeps) {
+  const { records, clock, accountOf } = deps.context
+  const { delivery, notifications } = deps
+  /** The last pass over all chats, while this node is the home node. */
+  const scans = new Map<Did, { device: Did; time: number }>()
+  const timers = new Map<Did, Map<string, number>>()
+
+  /** Forgets a request, with its session. */
+  async function discard(account: Did, chat: string): Promise<void> {
+    await sessions.delete(account, chat)
+    await records(account).update((batch) => batch.delete(holderRecords, chat))
+    await history.dropRequest(account, chat)
+    await notifications.retractAll(account, chat)
+    notifications.refresh(account, 'messages')
+  }
+
+  /** Expires old requests and unsent messages, and returns every chat that is left. */
+  async function scan(account: Did): Promise<string[]> {
+    const now = clock.now()
+    const ids = (await records(account).all(chatRecords)).map(({ key }) => key)
+    for (const { chat, messages, time } of await history.requests(account))
+      if (ids.includes(chat.id)) await history.dropRequest(account, chat.id)
+      else if (time < now - (messages.length > 0 ? REQUEST_AGE_MS : EMPTY_REQUEST_AGE_MS)) await discard(account, chat.id)
+      else ids.push(chat.id)
+    const { items } = await records(account).list(unsentRecords, { ascending: true, limit: 1000 })
+    const expired = items.filter(({ value }) => value.time < now - RESEND_AGE_MS)
+    if (expired.length > 0)
+      await records(account).update((batch) => {
+        for (const { key } of expired) batch.delete(unsentRecords, key)
+      })
+    return ids
+  }
+
+  async function run(account: Did): Promise<number> {
+    await records(account).assertIndexed()
+    const now = clock.now()
+    const { device } = accountOf(account)
+    const last = scans.get(account)
+    const scanning = last?.device !== device || last.time + HOUR <= now
+    const marked = new Set((await records(account).all(dueRecords)).map(({ key }) => key))
+    const due = new Set([...marked, ...(scanning ? await scan(account) : [])])
+    if (scanning) scans.set(account, { device, time: now })
+    const planned = timers.get(account) ?? new Map<string, number>()
+    for (const [chat, at] of planned) if (at <= now && planned.delete(chat)) due.add(chat)
+    for (const chat of due) {
+      // The mark goes first, so that one which arrives during the turn stays. A failed turn is repeated by the next scan.
+      if (marked.has(chat)) await records(account).update((batch) => batch.delete(dueRecords, chat))
+      await withChatLock(account, chat, (turn) => advance(turn)).catch((error: unknown) => {
+        if (!isVivimError(error, 'not-found')) deps.context.failed('maintaining a chat')(error)
+      })
+    }
+    return Math.min((scans.get(account)?.time ?? now) + HOUR, ...(timers.get(account)?.values() ?? []))
+  }
+
+  const task = createHomeTask(deps.context, {
+    name: 'maintaining chats',
+    run,
+    async isHome(account) {
+      if (await delivery.isHome(account)) return true
+      prekeys.forget(account)
+      if (scans.delete(account)) await sessions.deleteAll(account)
+      return false
+    },
+  })
+
+  return {
+    task,
+    discard,
+    forget(account: Did): void {
+      scans.delete(account)
+      timers.delete(account)
+      prekeys.forget(account)
+    },
+    /** Advances a chat at `at`, or shortly if that has passed. */
+    schedule(account: Did, chat: string, at: number): void {
+      const planned = timers.get(account) ?? new Map<string, number>()
+      timers.set(account, planned.set(chat, Math.min(at, planned.get(chat) ?? at)))
+      void task.openAccount?.(accountOf(account))
+    },
+  }
+}

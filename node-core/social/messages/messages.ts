@@ -1,0 +1,84 @@
+/** Assembles the messages feature. */
+
+import type { Feature } from '../../base/feature.ts'
+import { createHomeTask } from '../../base/home-task.ts'
+import type { chats } from '../../contract/api/social/chats.ts'
+import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import type { SearchSource } from '../search/index.ts'
+import { createCallLog, type LogCall } from './call-log.ts'
+import { activityRecords } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import { messagesExport } from './export.ts'
+import { createFiles } from './files.ts'
+import { chatHandlers } from './handlers.ts'
+import { createHistory } from './history.ts'
+import { receiveMessages } from './incoming.ts'
+import { createKeys } from './keys.ts'
+import { createLive } from './live.ts'
+import { createMaintenance } from './maintenance.ts'
+import { createAdvance } from './outgoing.ts'
+import { createPrekeys } from './prekeys.ts'
+import { reconcileGroups } from './restored.ts'
+import { directChat } from './roster.ts'
+import { messageSearchSource } from './search.ts'
+import { createSessions } from './sessions.ts'
+import { createTurns, type Turn } from './turn.ts'
+import { createViews } from './views.ts'
+import { directId } from './wire.ts'
+
+export function createMessages(
+  context: MessagesDeps['context'],
+  others: Omit<MessagesDeps, 'context'>,
+): Feature<typeof chats> & {
+  hasChatWith(account: Did, peer: Did): Promise<boolean>
+  logCall: LogCall
+  searchSource: SearchSource
+} {
+  const deps = { context, ...others }
+  const stopping = new AbortController()
+  const history = createHistory(deps)
+  const sessions = createSessions(context)
+  const keys = createKeys(deps, history)
+  const prekeys = createPrekeys(deps, sessions)
+  const live = createLive(deps, stopping.signal)
+  const files = createFiles(deps, stopping.signal)
+  const views = createViews(deps, history, live)
+  const withChatLock = createTurns(deps, {
+    history,
+    sessions,
+    stored(account, chat, messages) {
+      for (const { from } of messages) files.heardFrom(account, from)
+      return live.announce(account, chat, messages)
+    },
+  })
+  const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
+  const advance = createAdvance(deps, keys, prekeys, schedule)
+  const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
+  receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, schedule })
+  reconcileGroups(deps, withChatLock, advance)
+  // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
+  deps.people.onFollower(async (account, peer) => {
+    if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
+    const prepare = async (turn: Turn): Promise<void> => {
+      if (!turn.created) return
+      turn.changed = true
+      await advance(turn)
+    }
+    await withChatLock(account, directId(account, peer), prepare, async () => directChat(account, peer, 'active'))
+  })
+  // Files have their own task, so that a large download delays no message.
+  const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
+
+  return {
+    handlers: chatHandlers(deps, { history, views, files, live, withChatLock, advance, discard: maintenance.discard }),
+    searchSource: messageSearchSource(deps),
+    logCall: createCallLog(deps, history, withChatLock),
+    exporter: messagesExport(deps, views),
+    hasChatWith: async (account, peer) =>
+      (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,
+    // Tasks stop in reverse order, so waits are aborted first.
+    tasks: [maintenance.task, fetching, { stop: () => stopping.abort() }],
+    closeAccount: ({ did }) => maintenance.forget(did),
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Encrypts messages for someone who has not joined a chat's MLS group yet, so that they need no round trip. A contact card
+ * holds a prekey, which is replaced weekly. Its private half is in no backup, and is deleted after 45 days.
+ */
+import type { Did } from '../../contract/ids.ts'
+import { hpkeOpen, hpkeSeal } from '../../crypto/hpke.ts'
+import { x25519Of } from '../../crypto/x25519.ts'
+import { createLocks } from '../../util/lock.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { Sessions, StoredPrekey } from './sessions.ts'
+
+const DAY = 86_400_000
+const REPLACED_AFTER_MS = 7 * DAY
+const USED_FOR_MS = 30 * DAY
+const KEPT_FOR_MS = 45 * DAY
+const RETRY_MS = 60_000
+
+interface Route {
+  chat: string
+  from: Did
+  to: Did
+}
+export type Prekeys = ReturnType<typeof createPrekeys>
+
+const associatedData = ({ chat, from, to }: Route): string => `${chat} ${from} ${to}`
+
+export function createPrekeys({ context, delivery }: MessagesDeps, sessions: Sessions) {
+  const { clock } = context
+  const exclusive = createLocks()
+  const loaded = new Map<Did, { device: Did; keys: StoredPrekey[]; checked: number; validMs: number }>()
+
+  async function maintain(account: Did): Promise<StoredPrekey[]> {
+    const stored = await sessions.getPrekeys(account)
+    const now = clock.now()
+    // A key from the future was dated by a wrong clock.
+    const ageOf = ({ created }: StoredPrekey): number => Math.abs(now - created)
+    const keys = stored.filter((key) => ageOf(key) < KEPT_FOR_MS)
+    if (!keys[0] || ageOf(keys[0]) >= REPLACED_AFTER_MS) keys.unshift({ ...x25519Of(context.random(32)), created: now })
+    if (keys[0] !== stored[0] || keys.length !== stored.length) await sessions.putPrekeys(account, keys)
+    return keys
+  }
+
+  /** Newest first. None while the disk is full, which must not stop the node from signing. */
+  async function keysOf(account: Did): Promise<StoredPrekey[]> {
+    const { device } = context.accountOf(account)
+    const current = (): StoredPrekey[] | undefined => {
+      const known = loaded.get(account)
+      return known?.device === device && Math.abs(clock.now() - known.checked) < known.validMs ? known.keys : undefined
+    }
+    async function load(): Promise<StoredPrekey[]> {
+      const keys = await maintain(account).catch((): StoredPrekey[] => [])
+      loaded.set(account, { device, keys, checked: clock.now(), validMs: keys.length > 0 ? DAY : RETRY_MS })
+      return keys
+    }
+    return current() ?? (await exclusive(account, async () => current() ?? (await load())))
+  }
+
+  delivery.extend({
+    prekey: async (account) => {
+      const [newest] = await keysOf(account)
+      return newest && { key: newest.publicKey, until: newest.created + USED_FOR_MS }
+    },
+  })
+
+  return {
+    forget: (account: Did): void => void loaded.delete(account),
+    /** The prekey on someone's card, if it is usable. A contact's bad key must not stop a message to the others. */
+    async of(account: Did, who: Did): Promise<Uint8Array | undefined> {
+      const { key, until = 0 } = (await delivery.contact(account, who))?.prekey ?? {}
+      if (!key || until <= clock.now()) return undefined
+      return (await hpkeSeal('first-message', '', new Uint8Array(), key).catch(() => undefined)) && key
+    },
+    seal: (route: Route, plain: Uint8Array, key: Uint8Array): Promise<Uint8Array> =>
+      hpkeSeal('first-message', associatedData(route), plain, key),
+    /** Undefined if the message is damaged or its key is gone. */
+    async open(route: Route, sealed: Uint8Array): Promise<Uint8Array | undefined> {
+      for (const { privateKey } of await keysOf(route.to)) {
+        const plain = await hpkeOpen('first-message', associatedData(route), sealed, privateKey).catch(() => undefined)
+        if (plain) return plain
+      }
+      return undefined
+    },
+  }
+}

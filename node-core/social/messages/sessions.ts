@@ -1,0 +1,92 @@
+/**
+ * Ratchet state, stored outside the log. Rows are encrypted under a key derived from this node's device key, which is in
+ * no backup. A node with a new device key therefore finds no session, and rejoins.
+ */
+import { hkdfSync, type KeyObject } from 'node:crypto'
+import { deserialize, serialize } from 'node:v8'
+import type { ContextWith } from '../../base/feature.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import { NONCE_BYTES } from '../../contract/social/share-package.ts'
+import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
+import type { X25519KeyPair } from '../../crypto/x25519.ts'
+import type { Query } from '../../ports/storage.ts'
+import type { Group, KeyPackageSecrets } from './mls.ts'
+import type { Position } from './wire.ts'
+
+export interface Session {
+  /** `keyed` is when this account's leaf last got new keys. */
+  group?: Group & { era: number; keyed: number }
+  /** The key package that awaits a welcome, and its message in the outbox. */
+  asked?: KeyPackageSecrets & { era: number; time: number; message?: string }
+  /** The owner's last invitation to each member who has no leaf. */
+  invited: Record<Did, { time: number; message?: string }>
+  /** The time of the last key package that the owner accepted from each member. */
+  joined: Record<Did, number>
+  /**
+   * Messages that could not be decrypted, by sender. They are requested again once this node has reached `at`.
+   * With `overflow` they did not fit a stranger's request, and are requested only when it is accepted.
+   */
+  missed: Record<Did, { after: number; at: Position; noticed: number; overflow: boolean }>
+  /** Members who can decrypt only from this position on. */
+  waits: Record<Did, Position>
+}
+export const emptySession = (): Session => ({ invited: {}, joined: {}, missed: {}, waits: {} })
+
+export interface StoredPrekey extends X25519KeyPair {
+  readonly created: number
+}
+/** Cannot be the id of a chat. */
+const PREKEYS = 'prekeys'
+
+export type Sessions = ReturnType<typeof createSessions>
+
+export function createSessions({ accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>) {
+  const keys = new WeakMap<KeyObject, Uint8Array>()
+  function rowOf(account: Did, chat: string) {
+    const { id, deviceKey } = accountOf(account)
+    const key =
+      keys.get(deviceKey) ??
+      new Uint8Array(hkdfSync('sha256', deviceKey.export({ format: 'der', type: 'pkcs8' }), '', 'vivim/v1/mls-session', 32))
+    keys.set(deviceKey, key)
+    return {
+      key,
+      purpose: Buffer.from(`mls_session/${account}/${chat}`),
+      parameters: [id, new Uint8Array(keysOf(id).keyed('mls-session', chat))],
+    }
+  }
+  async function read<T>(account: Did, name: string): Promise<T | undefined> {
+    const { key, purpose, parameters } = rowOf(account, name)
+    const row = await reader.get<{ sealed: Uint8Array }>(
+      'SELECT sealed FROM mls_session WHERE account = ? AND name = ?',
+      parameters,
+    )
+    const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
+    return plain && deserialize(plain)
+  }
+  function upsert(account: Did, name: string, value: object): Query {
+    const { key, purpose, parameters } = rowOf(account, name)
+    const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
+      ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
+    const nonce = random(NONCE_BYTES)
+    const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(value))]))
+    return { sql, parameters: [...parameters, sealed] }
+  }
+  return {
+    get: read<Session>,
+    put: (batch: RecordBatch, account: Did, chat: string, session: Session): void =>
+      batch.execute(upsert(account, chat, session)),
+    getPrekeys: async (account: Did): Promise<StoredPrekey[]> => (await read<StoredPrekey[]>(account, PREKEYS)) ?? [],
+    putPrekeys: (account: Did, prekeys: readonly StoredPrekey[]): Promise<unknown> =>
+      writer.execute([upsert(account, PREKEYS, prekeys)]),
+    async delete(account: Did, chat: string): Promise<void> {
+      const { parameters } = rowOf(account, chat)
+      await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ? AND name = ?', parameters }])
+    },
+    async deleteAll(account: Did): Promise<void> {
+      const parameters = [accountOf(account).id]
+      if (await reader.get('SELECT 1 FROM mls_session WHERE account = ? LIMIT 1', parameters))
+        await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ?', parameters }])
+    },
+  }
+}

@@ -1,0 +1,143 @@
+/** A turn is one locked unit of work on a chat. It collects changes, and stores them only if the work succeeds. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { MessageKind, SendOptions } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { dueRecords, type Holder, holderRecords, isLive, type StoredChat, type StoredMessage } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import type { Authority } from './mls.ts'
+import { emptySession, type Session, type Sessions } from './sessions.ts'
+import { leafStatement } from './wire.ts'
+
+export interface Turn {
+  readonly account: Did
+  /** Only the home node has ratchet state. Other nodes change records, and leave the rest to it. */
+  readonly home: boolean
+  readonly authority: Authority
+  /** Whether the chat was unknown before this turn. */
+  readonly created: boolean
+  /** `chat` and `holder` are stored if they were replaced. */
+  chat: StoredChat
+  holder: Holder | undefined
+  session: Session
+  /** Whether `session` must be stored. It commits with the messages, so that no key is used twice and no message is lost. */
+  changed: boolean
+  readonly messages: StoredMessage[]
+  readonly writes: ((batch: RecordBatch) => unknown)[]
+  /** Thrown after the changes are stored. */
+  refusal?: VivimError
+  send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void, options?: SendOptions): void
+  /** Adds a line about the group to the history, and returns its time. It goes last, unless `at` gives a time. */
+  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string, at?: number): Promise<number>
+}
+
+/** `create` makes the chat if it is unknown. Without it: error `not-found`. */
+export type WithChatLock = <T>(
+  account: Did,
+  chat: string,
+  work: (turn: Turn) => Promise<T>,
+  create?: () => Promise<StoredChat>,
+) => Promise<T>
+
+interface TurnDeps {
+  history: History
+  sessions: Sessions
+  /** Called with the messages that a turn has stored. */
+  stored(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void>
+}
+
+export const loadMls = () => import('./mls.ts')
+
+export function createTurns(deps: MessagesDeps, { history, sessions, stored }: TurnDeps): WithChatLock {
+  const { records, accountOf } = deps.context
+  const { delivery } = deps
+  const exclusive = createLocks()
+
+  const authorityOf = (account: Did, chat: string): Authority => ({
+    account,
+    vouch: (key) => delivery.sign(account, leafStatement, { chat, key }),
+    async signerOf(statement, key) {
+      const signed = await delivery.verify(account, leafStatement, statement).catch(ignoreErrors('proof-invalid'))
+      return signed?.body.chat === chat && Buffer.compare(signed.body.key, key) === 0 ? signed.from : undefined
+    },
+  })
+
+  async function begin(account: Did, chat: StoredChat, created: boolean): Promise<Turn> {
+    const home = await delivery.isHome(account)
+    const holder = await records(account).get(holderRecords, chat.id)
+    // State from before another node was the home node is out of date.
+    const current = home && holder?.device === accountOf(account).device
+    const turn: Turn = {
+      account,
+      home,
+      chat,
+      created,
+      holder,
+      changed: false,
+      messages: [],
+      writes: [],
+      authority: authorityOf(account, chat.id),
+      session: (current && (await sessions.get(account, chat.id))) || emptySession(),
+      send(kind, body, to, queued, options) {
+        if (to.length === 0) return
+        turn.writes.push((batch) => {
+          const id = delivery.send(batch, account, kind, body, to, options)
+          queued?.(id)
+        })
+      },
+      async note(event, from, text = '', at) {
+        const time = at ?? Math.max(await history.nextTime(account, turn.chat), ...turn.messages.map((one) => one.time + 1))
+        turn.messages.push({ id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', time, text, files: [], event })
+        return time
+      },
+    }
+    return turn
+  }
+
+  async function finish(turn: Turn, before: Pick<Turn, 'chat' | 'holder'>): Promise<void> {
+    const { account, chat, session, writes, changed } = turn
+    const edited = turn.created || chat !== before.chat
+    const { device } = accountOf(account)
+    if (changed && turn.holder?.device !== device) turn.holder = { era: 0, revision: 0, members: [], ...turn.holder, device }
+    const { holder } = turn
+    let { messages } = turn
+    const wasRequest = before.chat.state === 'request' && chat.state !== 'request'
+    if (chat.state === 'request') {
+      if (edited || messages.length > 0) messages = await history.hold(account, chat, messages)
+    } else {
+      if (edited) writes.push((batch) => history.putChat(batch, account, chat))
+      const earlier = wasRequest ? await history.latest(account, before.chat, Infinity) : []
+      for (const message of earlier) writes.push((batch) => history.put(batch, account, message, false))
+      for (const message of messages) writes.push((batch) => history.put(batch, account, message, true))
+    }
+    if (holder && holder !== before.holder) writes.push((batch) => batch.put(holderRecords, chat.id, holder))
+    if (!turn.home && (edited || messages.length > 0)) writes.push((batch) => batch.put(dueRecords, chat.id, true))
+
+    // The session goes last, because the other writes put their outbox ids in it.
+    if (changed) writes.push((batch) => sessions.put(batch, account, chat.id, session))
+    if (writes.length > 0)
+      await records(account).update(async (batch) => {
+        for (const write of writes) await write(batch)
+      })
+    if (wasRequest) await history.dropRequest(account, chat.id)
+    await stored(account, chat, messages)
+    if (turn.home && !isLive(chat) && (edited || session.group || session.asked)) await sessions.delete(account, chat.id)
+  }
+
+  return (account, id, work, create) =>
+    exclusive(`${account} ${id}`, async () => {
+      await records(account).assertIndexed()
+      const known = await history.chat(account, id)
+      const chat = known ?? (await create?.())
+      if (!chat) throw new VivimError('not-found', 'There is no such chat.')
+      const turn = await begin(account, chat, !known)
+      const before = { chat, holder: turn.holder }
+      const result = await work(turn)
+      await finish(turn, before)
+      if (turn.refusal) throw turn.refusal
+      return result
+    })
+}

@@ -1,0 +1,111 @@
+/** The messages that the members' home nodes exchange. */
+import { z } from 'zod'
+import { count, did, time } from '../../contract/api/fields.ts'
+import { chatFile, chatId, chatLimits, reactionEmoji } from '../../contract/api/social/chats.ts'
+import type { Did } from '../../contract/ids.ts'
+import { postContent, symmetricKey } from '../../contract/social/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+
+export const PIECE_BYTES = 512 * 1024
+/** A welcome holds every member's credential, and must fit one delivery. */
+export const MAX_KEY_PACKAGE_BYTES = 9 * 1024
+const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+
+export const directId = (a: Did, b: Did): string => scopedId('direct-chat', ...[a, b].sort())
+export const groupId = (key: string): string => scopedId('group-chat', key)
+export const messageId = (chat: string, from: Did, key: string): string => scopedId('chat-message', chat, from, key)
+
+/** An era is one MLS group. The owner starts a new era when it has no ratchet state, for example after a restore. */
+const position = z.object({ era: time, epoch: count })
+export type Position = z.output<typeof position>
+export const compare = (a: Position, b: Position): number => a.era - b.era || a.epoch - b.epoch
+
+const unsignedRoster = z.object({
+  /** The group's id is the hash of this key, so a group cannot take the id of a direct chat. */
+  key: z.string().max(64),
+  name: z.string().max(200),
+  owner: did,
+  revision: time,
+  /** `added` is the revision that added the member. */
+  members: z
+    .array(z.object({ id: did, added: time }))
+    .max(chatLimits.members)
+    .refine((members) => new Set(members.map(({ id }) => id)).size === members.length),
+})
+/** Signed by the owner, so that members can return a roster that the owner has lost in a restore. */
+export const rosterStatement = defineMessage('chats.roster', unsignedRoster)
+export const roster = unsignedRoster.extend({ signed: bytes.refine(({ length }) => length <= 48 * 1024).optional() })
+export const rosterRequest = defineRequest('chats.get-roster', z.object({ chat: chatId }), bytes.nullable())
+export type Roster = z.output<typeof roster>
+
+/** Changes an earlier message. The new text of an edit is that of the message that carries the change. */
+const change = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('react'), target: chatId, emoji: reactionEmoji }),
+  z.object({ kind: z.enum(['edit', 'delete']), target: chatId }),
+])
+export type Change = z.output<typeof change>
+
+/** The plaintext of an MLS application message, as JSON. */
+export const content = z.object({
+  key: z.string().max(64),
+  time,
+  text: z.string().max(chatLimits.text),
+  files: z.array(chatFile.extend({ key: symmetricKey })).max(chatLimits.files),
+  shared: postContent.optional(),
+  /** If set, this is the real text, and `text` is a fallback for nodes that do not know the fields below. */
+  body: z.string().max(chatLimits.text).optional(),
+  replyTo: chatId.optional(),
+  /** A kind of change from a later version is shown as its fallback text. */
+  change: change.nullish().catch(null),
+  edited: time.optional(),
+  deleted: z.literal(true).optional(),
+})
+
+/** The statement in an MLS credential, by which an account vouches for a leaf's signature key in one chat. */
+export const leafStatement = defineMessage('chats.leaf', z.object({ chat: chatId, key: bytes }))
+
+/** MLS needs a chat's commits and messages in order, so nothing overtakes within a chat. */
+const inChat = { stream: ({ chat }: { chat: string }) => chat }
+
+/** From the owner, with its position after any commit. It invites a member who has no keys for that era. */
+export const updateMessage = defineMessage(
+  'chats.update',
+  z.object({
+    chat: chatId,
+    at: position,
+    roster: roster.optional(),
+    commit: bytes.optional(),
+    welcome: bytes.optional(),
+    /** The welcome replaces an earlier leaf of the recipient. */
+    rejoined: z.boolean().optional(),
+  }),
+  { ...inChat, allowance: 'control' },
+)
+export type Update = z.output<typeof updateMessage.schema>
+/** To the owner: a single-use key package. */
+export const joinMessage = defineMessage(
+  'chats.join',
+  z.object({ chat: chatId, keyPackage: bytes.refine(({ length }) => length <= MAX_KEY_PACKAGE_BYTES) }),
+  { ...inChat, allowance: 'control' },
+)
+export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }), { ...inChat, allowance: 'protective' })
+/** `id` and `time` repeat the encrypted content, for a recipient who cannot decrypt it. */
+const header = z.object({ chat: chatId, at: position, id: chatId, time })
+export const dataMessage = defineMessage('chats.data', header.extend({ mls: bytes }), { ...inChat, tracked: true })
+export type Data = z.output<typeof dataMessage.schema>
+/** Like `chats.data`, for a member without a leaf: `sealed` is encrypted to the prekey on their card. */
+export const firstMessage = defineMessage('chats.first', header.extend({ roster: roster.optional(), sealed: bytes }), {
+  ...inChat,
+  tracked: true,
+})
+/** Asks for the recipient's own messages later than `after`, encrypted at `at` or later. Era 0: the chat is unknown. */
+export const resendMessage = defineMessage('chats.resend', z.object({ chat: chatId, after: time, at: position }), inChat)
+
+export const typingRequest = defineRequest('chats.typing', z.object({ chat: chatId }), z.object({}))
+export const pieceRequest = defineRequest(
+  'chats.piece',
+  z.object({ chat: chatId, message: chatId, index: count, piece: count }),
+  z.object({ box: bytes }),
+  { storable: true },
+)

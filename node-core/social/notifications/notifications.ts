@@ -1,0 +1,143 @@
+/** Stores notifications in the cache, so that strangers cannot grow the log, and streams refresh hints. */
+
+import { hash } from 'node:crypto'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
+import type { Did } from '../../contract/ids.ts'
+import { createLocks } from '../../util/lock.ts'
+import { publishRefresh } from './refresh.ts'
+import type { Notice, Notifications, Senders } from './types.ts'
+
+const MAX_NOTIFICATIONS = 2000
+const MAX_TEXT_LENGTH = 200
+/** Changes within this many milliseconds share one event. */
+const COALESCE_MS = 250
+
+const idOf = ({ kind, from, subject, key }: Notice): string =>
+  hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
+
+export function createNotifications(
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'storage'>,
+  senders: Senders,
+): Notifications & Feature<typeof notifications> {
+  const { clock, pubsub, reader } = context
+  const stored = createCache<Notice & { time: number }>(context, {
+    name: 'notifications.item',
+    time: ({ time }) => time,
+    groups: ({ from, subject }) => [from, ...(subject === undefined ? [] : [subject])],
+    limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
+  })
+  const markers = createCache<number>(context, {
+    name: 'notifications.read',
+    time: (time) => time,
+    limits: () => ({ items: 1, bytes: Infinity }),
+  })
+  const exclusive = createLocks()
+  const listeners: Parameters<Notifications['onNotice']>[0][] = []
+
+  const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
+  const unread = async (account: Did): Promise<number> => await stored.count(account, { after: await readUntil(account) })
+  const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
+  const changedAt = new Map<Did, number>()
+  function refresh(account: Did, topic: RefreshTopic): void {
+    changedAt.set(account, clock.monotonic())
+    publishRefresh(pubsub, account, topic)
+  }
+  context.onCommit((id) => {
+    const account = context.accounts().find((open) => open.id === id)
+    if (!account) return
+    changedAt.set(account.did, clock.monotonic())
+    pubsub.publish(`refresh/${account.did}`, null)
+  })
+
+  async function* stream(account: Did, signal: AbortSignal) {
+    const { id } = context.accountOf(account)
+    const logEnd = async (): Promise<number> =>
+      (await reader.get<{ last: number | null }>('SELECT max(position) AS last FROM event WHERE account = ?', [id]))?.last ?? 0
+    const pending = new Set<RefreshTopic>()
+    let changed = Promise.withResolvers<void>()
+    signal.addEventListener('abort', () => changed.resolve(), { once: true })
+    const onHint = (topic: unknown): void => {
+      if (topic !== null) pending.add(refreshTopic.parse(topic))
+      changed.resolve()
+    }
+    await pubsub.subscribe(`refresh/${account}`, onHint, signal)
+    let position = await logEnd()
+    yield { event: 'changed' as const, data: { unread: await unread(account), topics: [] } }
+    while (!signal.aborted) {
+      await changed.promise
+      if (signal.aborted) return
+      changed = Promise.withResolvers()
+      const end = await logEnd()
+      const sql = "SELECT 1 FROM event WHERE account = ? AND position > ? AND type LIKE 'social.%' LIMIT 1"
+      const topics = (await reader.get(sql, [id, position])) ? refreshTopic.options : [...pending]
+      position = end
+      pending.clear()
+      if (topics.length > 0) yield { event: 'changed' as const, data: { unread: await unread(account), topics } }
+      await new Promise<void>((resolve) => context.after(COALESCE_MS, resolve))
+    }
+  }
+
+  return {
+    refresh,
+    quietMs(account) {
+      const at = changedAt.get(account)
+      return at === undefined ? undefined : Math.floor(clock.monotonic() - at)
+    },
+    closeAccount: ({ did }) => void changedAt.delete(did),
+    onNotice: (listener) => void listeners.push(listener),
+    notify: (account, notice) =>
+      exclusive(account, async () => {
+        if (notice.from === account || (await senders.isHidden(account, notice.from))) return
+        if (await stored.get(account, idOf(notice))) return
+        // Starts fetching an unknown sender's profile, while their node is known to be online.
+        await senders.person(account, notice.from)
+        // Times strictly increase, so the read marker never covers a notification that the user has not seen.
+        const time = Math.max(clock.now(), (await newest(account)) + 1, (await readUntil(account)) + 1)
+        await stored.put(account, idOf(notice), { ...notice, text: notice.text?.slice(0, MAX_TEXT_LENGTH).toWellFormed(), time })
+        refresh(account, 'notifications')
+        const isUnread = async () => (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
+        for (const listener of listeners) listener(account, notice, isUnread)
+      }),
+    async retract(account, notice) {
+      await stored.delete(account, idOf(notice))
+      refresh(account, 'notifications')
+    },
+    async retractAll(account, subject) {
+      await stored.deleteGroup(account, subject)
+      refresh(account, 'notifications')
+    },
+    handlers: {
+      async 'notifications.list'(page, { account }) {
+        const { items, next } = await stored.list(account, page)
+        const until = await readUntil(account)
+        const views = items.map(async (notice) => {
+          const { kind, from, subject = null, text = '', time } = notice
+          const reply = kind === 'reply' || kind === 'mention' ? notice.key : undefined
+          return {
+            id: idOf(notice),
+            kind,
+            from: await senders.person(account, from),
+            subject,
+            reply,
+            text,
+            time,
+            read: time <= until,
+          }
+        })
+        return { items: await Promise.all(views), next, unread: await unread(account) }
+      },
+      'notifications.read': ({ until = Infinity }, { account }) =>
+        exclusive(account, async () => {
+          const time = Math.min(until, await newest(account))
+          if (time > (await readUntil(account))) {
+            await markers.put(account, '', time)
+            refresh(account, 'notifications')
+          }
+          return { unread: await unread(account) }
+        }),
+      'notifications.stream': (_, { account, signal }) => stream(account, signal),
+    },
+  }
+}

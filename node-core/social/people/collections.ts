@@ -1,0 +1,38 @@
+/** The people feature's records. Each relation is its own collection, so a concurrent follow cannot overwrite a block. */
+import { z } from 'zod'
+import { defineCollection } from '../../base/records/index.ts'
+import { blobId, time } from '../../contract/api/fields.ts'
+import { remoteProfile } from './messages.ts'
+import type { OwnProfile } from './types.ts'
+
+export const SELF = 'self'
+export const ownProfile = defineCollection<OwnProfile>({
+  name: 'people.profile',
+  schema: z.object({
+    handle: z.string(),
+    name: z.string(),
+    bio: z.string(),
+    avatar: z.object({ blob: blobId, mediaType: z.string() }).optional(),
+    approveFollowers: z.boolean(),
+    discoverable: z.boolean().optional(),
+    indexable: z.boolean().optional(),
+    created: time,
+    updated: time,
+  }),
+  blobs: ({ avatar }) => (avatar ? [avatar.blob] : []),
+})
+
+// The collections below are keyed by actor id. `follow` is the id of the follow message.
+export const following = defineCollection({
+  name: 'people.following',
+  schema: z.object({ state: z.enum(['pending', 'accepted']), follow: z.string() }),
+  group: ({ state }) => state,
+})
+export const followers = defineCollection({ name: 'people.follower', schema: z.object({ follow: z.string() }) })
+export const muted = defineCollection({ name: 'people.muted', schema: z.literal(true) })
+export const blocked = defineCollection({ name: 'people.blocked', schema: z.literal(true) })
+export const trusted = defineCollection({ name: 'people.trusted', schema: z.literal(true) })
+
+const knownProfile = remoteProfile.extend({ host: z.string().optional() })
+/** Profiles of people whom other records name, so that the account's other nodes can show them. */
+export const keptProfiles = defineCollection({ name: 'people.known', schema: z.object({ profile: knownProfile.optional() }) })

@@ -1,0 +1,16 @@
+import type { ContextWith } from '../../base/feature.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
+
+export interface PeopleDeps {
+  context: ContextWith<
+    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'host' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'storage'
+  >
+  delivery: Pick<
+    Delivery,
+    'activate' | 'extend' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+  >
+  notifications: Notifications
+  reconcile: Reconcile
+}

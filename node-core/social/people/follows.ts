@@ -1,0 +1,182 @@
+/** The follow protocol. Only an accepted follow is stored as a follower; a request waits in the request queue. */
+
+import { z } from 'zod'
+import { createCache } from '../../base/cache/index.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { blocked, followers, following, muted } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import type { Directory } from './directory.ts'
+import { acceptMessage, blockMessage, followMessage, moveMessage, rejectMessage, unfollowMessage } from './messages.ts'
+import { requireProfile } from './profile.ts'
+import { keepStatement, signRelation } from './recovery.ts'
+import type { Requests } from './requests.ts'
+import { publicProfile } from './rules.ts'
+
+/** Beyond either limit, follows wait for approval, so strangers cannot grow the log without bound. */
+export const followLimits = { perHour: 100, total: 20_000 } as const
+
+/** Released nodes stored only the follow's id. */
+const heldFollow = z.preprocess(
+  (value) => (typeof value === 'string' ? { follow: value } : value),
+  z.object({ follow: z.string(), proof: z.custom<Uint8Array>().optional() }),
+)
+
+export type Follows = ReturnType<typeof createFollows>
+
+export function createFollows(deps: PeopleDeps, directory: Directory, requests: Requests) {
+  const { records, clock } = deps.context
+  const { delivery, notifications } = deps
+  const listeners: ((account: Did, id: string) => Promise<void>)[] = []
+  const mayAccept = createRateLimiter(clock, followLimits.perHour)
+  const exclusive = createLocks()
+  const latest = createCache<number>(deps.context, {
+    name: 'people.follow-time',
+    time: () => clock.now(),
+    limits: () => ({ items: 10_000, bytes: Infinity }),
+  })
+  const introduction = async (account: Did) => publicProfile(await requireProfile(records(account)), delivery.publicUrl())
+
+  async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
+    await records(account).update(async (batch) => {
+      if (await batch.get(blocked, from)) throw new VivimError('forbidden')
+      batch.put(followers, from, { follow })
+      await directory.keep(batch, account, from)
+      keepStatement(batch, 'following', from, theirs)
+      const profile = await introduction(account)
+      const proof = await signRelation(deps, account, { relation: 'follower', who: from, profile })
+      delivery.send(batch, account, acceptMessage, { follow, profile, proof }, [from])
+    })
+    for (const listener of listeners) await listener(account, from)
+  }
+
+  const queue = requests.define({
+    name: 'follow',
+    schema: heldFollow,
+    accept: (account, from, { follow, proof }) => accept(account, from, follow, proof),
+    decline: (account, from, { follow }) =>
+      records(account).update((batch) => void delivery.send(batch, account, rejectMessage, { follow }, [from])),
+  })
+
+  async function follow(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    if (id === account) throw new VivimError('bad-request', 'You cannot follow yourself.')
+    if (await batch.get(blocked, id)) throw new VivimError('forbidden', 'Unblock this person first.')
+    if ((await batch.get(following, id))?.state === 'accepted') return
+    const profile = await introduction(account)
+    const proof = await signRelation(deps, account, { relation: 'following', who: id, profile })
+    const sent = delivery.send(batch, account, followMessage, { profile, proof }, [id])
+    batch.put(following, id, { state: 'pending', follow: sent })
+    await directory.keep(batch, account, id)
+  }
+
+  /** Follows `id`, and approves their follow whether it has arrived or not. */
+  const befriend = (account: Did, id: string): Promise<void> =>
+    exclusive(`${account} ${id}`, async () => {
+      await records(account).update(async (batch) => {
+        await follow(batch, account, id)
+        if (!(await batch.get(followers, id))) batch.put(followers, id, { follow: '' })
+      })
+      const waiting = await queue.get(account, id, '')
+      if (waiting === undefined) return
+      await accept(account, id, waiting.follow, waiting.proof)
+      await queue.withdraw(account, id, '')
+    })
+
+  async function unfollow(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    const current = await batch.get(following, id)
+    if (current) delivery.send(batch, account, unfollowMessage, { follow: current.follow }, [id])
+    batch.delete(following, id)
+  }
+
+  async function removeFollower(batch: RecordBatch, account: Did, id: string): Promise<void> {
+    const current = await batch.get(followers, id)
+    if (current) delivery.send(batch, account, rejectMessage, current, [id])
+    batch.delete(followers, id)
+  }
+
+  /** Drops a follow or unfollow that a later one has overtaken. Only VIVIM messages carry reliable times. */
+  const inOrder = <Body>(kind: MessageKind<Body>, handle: (message: Incoming<Body>) => Promise<void>): void =>
+    delivery.on(kind, (message) =>
+      exclusive(`${message.account} ${message.from}`, async () => {
+        const { account, from, time } = message
+        if (time < ((await latest.get(account, from)) ?? 0)) return
+        await handle(message)
+        if (isDid(from)) await latest.put(account, from, time)
+      }),
+    )
+
+  inOrder(followMessage, async ({ account, from, id, body }) => {
+    const { approveFollowers } = await requireProfile(records(account))
+    if (body.profile) await directory.remember(account, from, body.profile)
+    const known = await records(account).get(followers, from)
+    const open = known || (!approveFollowers && (await records(account).count(followers)) < followLimits.total)
+    if (!open || !mayAccept(account))
+      return await queue.hold(account, { from, key: '', text: '', value: { follow: id, proof: body.proof } })
+    await accept(account, from, id, body.proof)
+    await queue.withdraw(account, from, '')
+    await notifications.notify(account, { kind: 'follow', from })
+  })
+
+  inOrder(unfollowMessage, async ({ account, from }) => {
+    await queue.withdraw(account, from, '')
+    await records(account).update((batch) => batch.delete(followers, from))
+  })
+
+  /** The follow that an answer refers to. Fediverse servers do not reliably echo its id. */
+  async function answered(batch: RecordBatch, from: string, id: string | undefined) {
+    const current = await batch.get(following, from)
+    return !isDid(from) || current?.follow === id ? current : undefined
+  }
+
+  delivery.on(acceptMessage, async ({ account, from, body }) => {
+    const accepted = await records(account).update(async (batch) => {
+      const current = await answered(batch, from, body.follow)
+      if (current?.state === 'pending') {
+        batch.put(following, from, { ...current, state: 'accepted' })
+        keepStatement(batch, 'follower', from, body.proof)
+      }
+      return current
+    })
+    if (!accepted) return
+    if (body.profile) await directory.remember(account, from, body.profile)
+    await notifications.notify(account, { kind: 'follow-accepted', from })
+  })
+
+  delivery.on(rejectMessage, ({ account, from, body }) =>
+    records(account).update(async (batch) => {
+      if (await answered(batch, from, body.follow)) batch.delete(following, from)
+    }),
+  )
+
+  delivery.on(blockMessage, async ({ account, from, body }) => {
+    if (!body.active) return
+    await queue.withdraw(account, from, '')
+    await records(account).update((batch) => {
+      batch.delete(following, from)
+      batch.delete(followers, from)
+    })
+  })
+
+  delivery.on(moveMessage, ({ account, from, body: { target } }) =>
+    records(account).update(async (batch) => {
+      // A VIVIM account keeps its DID when it moves, and nothing has checked a target that it names.
+      if (isDid(from) || target === from || !(await batch.get(following, from))) return
+      await follow(batch, account, target)
+      await unfollow(batch, account, from)
+      if (await batch.get(muted, from)) batch.put(muted, target, true)
+    }),
+  )
+
+  return {
+    follow,
+    befriend,
+    unfollow,
+    removeFollower,
+    isWaiting: async (account: Did, id: string): Promise<boolean> => (await queue.get(account, id, '')) !== undefined,
+    onFollower: (listener: (typeof listeners)[number]): void => void listeners.push(listener),
+  }
+}

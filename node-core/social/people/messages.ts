@@ -1,0 +1,54 @@
+/** The messages that carry profiles, follows, blocks and reports between accounts. */
+import { z } from 'zod'
+import { time } from '../../contract/api/fields.ts'
+import { reportFields } from '../../contract/api/social/people.ts'
+import { actorId } from '../../contract/social/person.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+
+const reference = z.string().max(2048).optional()
+export const remoteProfile = z.object({
+  handle: z.string(),
+  name: z.string(),
+  bio: z.string(),
+  avatar: reference,
+  url: reference,
+  updated: time,
+})
+
+const proof = z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= 48 * 1024)
+/** Kept by the contact whom it names, and returned if the signer loses its data. `profile` names nobody. */
+export const relationStatement = defineMessage(
+  'people.relation-statement',
+  z.object({
+    relation: z.enum(['following', 'follower', 'profile']),
+    who: z.string(),
+    profile: remoteProfile,
+  }),
+)
+/** The asker's own statements about the follows that still hold, each with the follow's id. */
+export const relationsRequest = defineRequest(
+  'people.get-relations',
+  z.object({}),
+  z.array(z.object({ proof, follow: z.string().max(2048) })).max(3),
+)
+
+/** `follow` is the message id of the follow concerned: for a Fediverse follower, the id of their Follow activity. */
+const aboutFollow = z.object({ follow: reference, profile: remoteProfile.optional() })
+export const followMessage = defineMessage(
+  'people.follow',
+  z.object({ profile: remoteProfile.optional(), proof: proof.optional() }),
+)
+export const acceptMessage = defineMessage('people.accept', aboutFollow.extend({ proof: proof.optional() }))
+/** Declines a request, or removes a follower. */
+export const rejectMessage = defineMessage('people.reject', aboutFollow, { allowance: 'protective', urgent: true })
+export const unfollowMessage = defineMessage('people.unfollow', aboutFollow, { allowance: 'protective', urgent: true })
+/** Sent only to Fediverse servers, which enforce blocks themselves. `active: false` undoes it. */
+export const blockMessage = defineMessage('people.block', z.object({ active: z.boolean() }), { allowance: 'protective' })
+export const profileMessage = defineMessage('people.profile', remoteProfile.extend({ proof: proof.optional() }))
+/** Addressed to the reported account, and shown to its node's operator. */
+export const reportMessage = defineMessage('people.report', z.object(reportFields))
+/** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. */
+export const moveMessage = defineMessage('people.move', z.object({ target: actorId }))
+
+export const profileRequest = defineRequest('people.get-profile', z.object({}), remoteProfile)
+export const avatarRequest = defineRequest('people.get-avatar', z.object({}), z.object({ bytes: z.instanceof(Uint8Array) }))

@@ -1,0 +1,98 @@
+/** Assembles the people feature, and enforces blocks on all delivery traffic. */
+
+import type { Feature } from '../../base/feature.ts'
+import type { Collection } from '../../base/records/index.ts'
+import type { people } from '../../contract/api/social/people.ts'
+import type { Did } from '../../contract/ids.ts'
+import { blocked, followers, following, trusted } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import { createFollows } from './follows.ts'
+import { createLookups } from './lookups.ts'
+import { createMedia } from './media.ts'
+import { createProfile, requireProfile } from './profile.ts'
+import type { Profiles } from './profiles.ts'
+import { recoverRelations } from './recovery.ts'
+import { relationHandlers } from './relations.ts'
+import { reportHandlers } from './reports.ts'
+import { createRequests } from './requests.ts'
+import { publicProfile } from './rules.ts'
+import type { People } from './types.ts'
+
+/** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
+const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|^chats\.(update|join|leave)$|delete$/
+
+export function createPeople(
+  context: PeopleDeps['context'],
+  { profiles, ...others }: Omit<PeopleDeps, 'context'> & { profiles: Profiles },
+): People & Feature<typeof people> {
+  const deps = { context, ...others }
+  const { records } = context
+  const { delivery } = deps
+  const profile = createProfile(deps)
+  const { directory, has, isHidden } = profiles
+  const media = createMedia(deps, directory)
+  const requests = createRequests(deps, directory)
+  const follows = createFollows(deps, directory, requests)
+
+  const followListeners: Parameters<People['beforeFollow']>[0][] = []
+  const relations = relationHandlers(deps, directory, follows, requests)
+  recoverRelations(deps, directory)
+
+  async function keysOf(account: Did, collection: Collection<unknown>, group?: string): Promise<ReadonlySet<string>> {
+    const { cached, all } = records(account)
+    return await cached([collection], `keys ${group}`, async () => new Set((await all(collection, group)).map(({ key }) => key)))
+  }
+  const isBlocked = (account: Did, id: string) => has(account, blocked, id)
+  /** A block made on one node wins over a follow that another node stored concurrently. */
+  async function unblocked(account: Did, collection: Collection<unknown>, group?: string): Promise<string[]> {
+    const excluded = await keysOf(account, blocked)
+    return [...(await keysOf(account, collection, group))].filter((id) => !excluded.has(id))
+  }
+
+  delivery.extend({ filter: async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)) })
+
+  return {
+    ...profile,
+    ...directory,
+    ...createLookups(context, directory),
+    isBlocked,
+    blocked: async (account) => [...(await keysOf(account, blocked))],
+    isHidden,
+    requireProfile: (account) => requireProfile(records(account)),
+    followers: (account) => unblocked(account, followers),
+    following: (account) => unblocked(account, following, 'accepted'),
+    isFollower: async (account, id) => (await has(account, followers, id)) && !(await isBlocked(account, id)),
+    isFollowing: async (account, id) => (await records(account).get(following, id))?.state === 'accepted',
+    isSubscribed: (account, id) => has(account, following, id),
+    isTrusted: async (account, id) =>
+      ((await has(account, following, id)) || (await has(account, trusted, id))) && !(await isBlocked(account, id)),
+    trust: (batch, id) => batch.put(trusted, id, true),
+    async localFollowersOf(id) {
+      const found: Did[] = []
+      for (const { did } of context.accounts()) if (await has(did, following, id)) found.push(did)
+      return found
+    },
+    async trim(account) {
+      await media.trim(account)
+      await requests.trim(account)
+    },
+    fetchMedia: media.fetchMedia,
+    defineRequest: requests.define,
+    follow: (account, id) => records(account).update((batch) => follows.follow(batch, account, id)),
+    befriend: follows.befriend,
+    beforeFollow: (listener) => void followListeners.push(listener),
+    introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
+    onFollower: follows.onFollower,
+    handlers: {
+      ...profile.handlers,
+      ...requests.handlers,
+      ...relations,
+      async 'people.follow'(input, call) {
+        for (const listener of followListeners) await listener(call.account, input.who)
+        return await relations['people.follow'](input, call)
+      },
+      ...reportHandlers(deps, directory),
+      'people.avatar': ({ person }, { account }) => media.avatar(account, person),
+    },
+  }
+}

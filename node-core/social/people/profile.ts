@@ -1,0 +1,113 @@
+/** The account's own profile. */
+
+import { Readable } from 'node:stream'
+import { readImage } from '../../base/files/index.ts'
+import type { Records } from '../../base/records/index.ts'
+import { MAX_AVATAR_BYTES, type Profile, type people } from '../../contract/api/social/people.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { followers, following, ownProfile, SELF } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import { createHandles } from './handles.ts'
+import { profileMessage, profileRequest } from './messages.ts'
+import { keepStatement, signRelation } from './recovery.ts'
+import { personOf, publicProfile } from './rules.ts'
+import type { OwnProfile } from './types.ts'
+
+const PROFILE_STATEMENTS_PER_HOUR = 10
+
+const ownProfileIn = (records: Records): Promise<OwnProfile | undefined> =>
+  records.cached([ownProfile], SELF, () => records.get(ownProfile, SELF))
+
+export async function requireProfile(records: Records): Promise<OwnProfile> {
+  const profile = await ownProfileIn(records)
+  if (!profile) throw new VivimError('profile-needed')
+  return profile
+}
+
+export function createProfile(deps: PeopleDeps) {
+  const { records, clock, blobs } = deps.context
+  const { delivery } = deps
+  const accountByHandle = createHandles(deps)
+  const exclusive = createLocks()
+  const profileOf = (account: Did) => ownProfileIn(records(account))
+  const counts = async (account: Did) => ({
+    followers: await records(account).count(followers),
+    following: await records(account).count(following, 'accepted'),
+  })
+
+  async function view(account: Did, profile: OwnProfile): Promise<Profile> {
+    const { handle: username, bio, approveFollowers, discoverable = false, indexable = false } = profile
+    const person = personOf(account, publicProfile(profile, delivery.publicUrl()))
+    return { ...person, username, bio, approveFollowers, discoverable, indexable, ...(await counts(account)) }
+  }
+
+  async function save(account: Did, change: (before: OwnProfile) => OwnProfile): Promise<Profile> {
+    const saved = await records(account).update(async (batch) => {
+      const empty = { handle: '', name: '', bio: '', approveFollowers: false, created: clock.now(), updated: 0 }
+      const before = (await batch.get(ownProfile, SELF)) ?? empty
+      const profile = { ...change(before), updated: Math.max(clock.now(), before.updated + 1) }
+      if (!profile.handle) throw new VivimError('bad-request', 'A new profile needs a handle.')
+      batch.put(ownProfile, SELF, profile)
+      await delivery.activate(batch, account)
+      const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
+      const to = [...new Set(contacts.map(({ key }) => key))]
+      if (to.length === 0) return profile
+      const shown = publicProfile(profile, delivery.publicUrl())
+      const proof = await signRelation(deps, account, { relation: 'profile', who: account, profile: shown })
+      delivery.send(batch, account, profileMessage, { ...shown, proof }, to)
+      return profile
+    })
+    return await view(account, saved)
+  }
+
+  const mayKeep = createRateLimiter(clock, PROFILE_STATEMENTS_PER_HOUR)
+  delivery.on(profileMessage, async ({ account, from, body: { proof } }) => {
+    if (proof && (await records(account).get(following, from)) && mayKeep(account, from))
+      await records(account).update((batch) => keepStatement(batch, 'profile', from, proof))
+  })
+
+  delivery.answer(profileRequest, async ({ account }) =>
+    publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
+  )
+
+  const handlers = {
+    async 'profile.get'(_, { account }) {
+      const profile = await profileOf(account)
+      return { profile: profile ? await view(account, profile) : null }
+    },
+    'profile.set': ({ handle, name, bio, approveFollowers, discoverable, indexable }, { account }) =>
+      exclusive(handle?.toLowerCase() ?? account, async () => {
+        const holder = handle && (await accountByHandle(handle))
+        if (holder && holder !== account) throw new VivimError('already-there', 'Another account on this node has that handle.')
+        const saved = await save(account, (before) => ({
+          ...before,
+          handle: handle?.toLowerCase() ?? before.handle,
+          name: name ?? before.name,
+          bio: bio ?? before.bio,
+          approveFollowers: approveFollowers ?? before.approveFollowers,
+          discoverable: discoverable ?? before.discoverable,
+          indexable: indexable ?? before.indexable,
+        }))
+        // The look-up records the claim.
+        if (handle) await accountByHandle(handle)
+        return saved
+      }),
+    async 'profile.set-avatar'(_, { account, body }) {
+      await requireProfile(records(account))
+      const image = await readImage(body.bytes, MAX_AVATAR_BYTES, 'A profile picture can be at most 512 KiB.')
+      const { id: blob } = await blobs.put(account, Readable.from([image.bytes]))
+      return await save(account, (before) => ({ ...before, avatar: { blob, mediaType: image.mime } }))
+    },
+    async 'profile.remove-avatar'(_, { account }) {
+      await requireProfile(records(account))
+      return await save(account, (before) => ({ ...before, avatar: undefined }))
+    },
+  } satisfies Partial<Handlers<typeof people>>
+
+  return { profileOf, accountByHandle, counts, handlers }
+}

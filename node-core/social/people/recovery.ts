@@ -1,0 +1,103 @@
+/**
+ * Contacts keep an account's signed statements about its follows and profile, and return them after it has lost its data.
+ * The signatures keep a stranger from claiming to be followed.
+ */
+import { z } from 'zod'
+import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { handle } from '../../contract/social/person.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { blocked, followers, following, ownProfile, SELF } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import type { Directory } from './directory.ts'
+import { createHandles } from './handles.ts'
+import { relationStatement, relationsRequest } from './messages.ts'
+
+type Statement = z.output<typeof relationStatement.schema>
+
+/** By relation and signer. */
+const keptStatements = defineCollection({
+  name: 'people.statement',
+  schema: z.custom<Uint8Array>((value) => value instanceof Uint8Array),
+})
+
+export function keepStatement(
+  batch: RecordBatch,
+  relation: Statement['relation'],
+  signer: string,
+  proof: Uint8Array | undefined,
+): void {
+  if (proof) batch.put(keptStatements, `${relation} ${signer}`, proof)
+}
+/** Only VIVIM accounts can keep one. */
+export const signRelation = async (
+  { delivery }: PeopleDeps,
+  account: Did,
+  statement: Statement,
+): Promise<Uint8Array | undefined> =>
+  isDid(statement.who) ? await delivery.sign(account, relationStatement, statement) : undefined
+
+export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
+  const { delivery, reconcile, notifications } = deps
+  const { records } = deps.context
+  const accountByHandle = createHandles(deps)
+
+  delivery.answer(relationsRequest, async ({ account, from }) => {
+    const { get } = records(account)
+    const [theirs, ours] = [await get(followers, from), await get(following, from)]
+    const held = { following: theirs, follower: ours?.state === 'accepted' ? ours : undefined, profile: theirs ?? ours }
+    const found = []
+    for (const [relation, current] of Object.entries(held)) {
+      const proof = current && (await get(keptStatements, `${relation} ${from}`))
+      if (current && proof) found.push({ proof, follow: current.follow })
+    }
+    return found
+  })
+
+  async function takeBack(
+    account: Did,
+    peer: Did,
+    { relation, profile }: Statement,
+    follow: string,
+    time: number,
+  ): Promise<void> {
+    const isFree = handle.safeParse(profile.handle).success && ((await accountByHandle(profile.handle)) ?? account) === account
+    await records(account).update(async (batch) => {
+      const own = await batch.get(ownProfile, SELF)
+      if (isFree && (own?.updated ?? 0) < profile.updated) {
+        // Whether followers needed approval is not known, so they do.
+        const { name, bio, updated } = profile
+        batch.put(ownProfile, SELF, { approveFollowers: true, created: time, ...own, handle: profile.handle, name, bio, updated })
+      }
+      if (relation === 'profile' || (await batch.get(blocked, peer))) return
+      if (relation === 'following') batch.put(following, peer, { state: 'accepted', follow })
+      else batch.put(followers, peer, { follow })
+      await directory.keep(batch, account, peer)
+    })
+    notifications.refresh(account, 'people')
+  }
+
+  reconcile.addTopic({
+    name: 'people',
+    peers: async (account) =>
+      // Followers pull on their own schedule, so only a restored node needs to ask them.
+      [
+        ...(await records(account).all(following)),
+        ...(reconcile.restoredFrom(account) === undefined ? [] : await records(account).all(followers)),
+      ].map(({ key }) => key),
+    async update(account, peer, _theirs, signal) {
+      const backup = reconcile.restoredFrom(account)
+      // Once only, so that a contact cannot undo a later unfollow.
+      const once = `relations ${peer}`
+      if (backup === undefined || !reconcile.isHeld(account, once)) return
+      const returned = await delivery.request(account, peer, relationsRequest, {}, signal)
+      for (const { proof, follow } of returned) {
+        const { from, time, body } = await delivery.verify(account, relationStatement, proof)
+        if (from !== account || (body.relation !== 'profile' && body.who !== peer)) throw new VivimError('proof-invalid')
+        if (time > backup) await takeBack(account, peer, body, follow, time)
+      }
+      if (returned.length > 0) await reconcile.exempt(account, once)
+    },
+  })
+}

@@ -1,0 +1,88 @@
+/** Handlers that list and change relationships. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import type { PersonDetails, people } from '../../contract/api/social/people.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { blocked, followers, following, muted, trusted } from './collections.ts'
+import type { PeopleDeps } from './deps.ts'
+import type { Directory } from './directory.ts'
+import type { Follows } from './follows.ts'
+import { blockMessage } from './messages.ts'
+import { requireProfile } from './profile.ts'
+import type { Requests } from './requests.ts'
+import { personOf } from './rules.ts'
+
+export function relationHandlers(
+  { context: { records }, delivery, notifications }: PeopleDeps,
+  directory: Directory,
+  follows: Follows,
+  requests: Requests,
+) {
+  async function details(account: Did, id: string): Promise<PersonDetails> {
+    const profile = await directory.profile(account, id)
+    const { get } = records(account)
+    return {
+      ...personOf(id, profile),
+      bio: profile?.bio ?? '',
+      url: profile?.url ?? null,
+      vivim: isDid(id),
+      self: id === account,
+      following: (await get(following, id))?.state ?? 'none',
+      follower: (await get(followers, id)) ? 'accepted' : (await follows.isWaiting(account, id)) ? 'pending' : 'none',
+      muted: (await get(muted, id)) ?? false,
+      blocked: (await get(blocked, id)) ?? false,
+    }
+  }
+
+  const change =
+    (apply: (batch: RecordBatch, account: Did, id: string) => void | Promise<void>, find = directory.other) =>
+    async ({ who }: { who: string }, { account }: { account: Did }): Promise<PersonDetails> => {
+      await requireProfile(records(account))
+      const id = await find(account, who)
+      await records(account).update((batch) => apply(batch, account, id))
+      if (await records(account).get(blocked, id)) await requests.dropFrom(account, id)
+      const result = await details(account, id)
+      if (result.blocked || result.muted) await notifications.retractAll(account, id)
+      return result
+    }
+
+  return {
+    async 'people.list'({ relation, ...page }, { account }) {
+      const { items, next } = await records(account).list<unknown>({ following, followers, muted, blocked }[relation], page)
+      return { items: await Promise.all(items.map(({ key }) => details(account, key))), next: next as Cursor | null }
+    },
+    'people.get': ({ person }, { account }) => details(account, person),
+    async 'people.lookup'({ who }, { account }) {
+      await requireProfile(records(account))
+      return await details(account, await directory.resolve(account, who, true))
+    },
+    'people.follow': change(async (batch, account, id) => {
+      // The request would stay pending for ever, because the other server could neither check nor answer it.
+      if (!isDid(id) && !delivery.publicUrl() && (await delivery.isHome(account)))
+        throw new VivimError('conflict', 'Following a Fediverse account needs a public address. Give this node one first.')
+      await follows.follow(batch, account, id)
+    }, directory.resolve),
+    'people.unfollow': change(follows.unfollow),
+    'people.remove-follower': change(follows.removeFollower),
+    'people.mute': change(async (batch, account, id) => {
+      batch.put(muted, id, true)
+      await directory.keep(batch, account, id)
+    }),
+    'people.unmute': change((batch, _, id) => batch.delete(muted, id)),
+    'people.block': change(async (batch, account, id) => {
+      await follows.unfollow(batch, account, id)
+      await follows.removeFollower(batch, account, id)
+      await directory.keep(batch, account, id)
+      batch.delete(trusted, id)
+      batch.put(blocked, id, true)
+      if (!isDid(id)) delivery.send(batch, account, blockMessage, { active: true }, [id])
+    }),
+    'people.unblock': change(async (batch, account, id) => {
+      if (!isDid(id) && (await batch.get(blocked, id))) delivery.send(batch, account, blockMessage, { active: false }, [id])
+      batch.delete(blocked, id)
+    }),
+  } satisfies Partial<Handlers<typeof people>>
+}

@@ -1,0 +1,45 @@
+/** A document's words as one string, which is quick to scan, and the test of a query against it. */
+import { type Clause, type Query, Tokenizer } from '../../library/search/index.ts'
+
+const tokenizer = new Tokenizer()
+const decoder = new TextDecoder()
+
+/** The distinct folded words of `text`, with a space before and after each. */
+export function termsOf(text: string): string {
+  const terms = new Set<string>()
+  tokenizer.open(text)
+  for (let count = tokenizer.fill(); count > 0; count = tokenizer.fill())
+    for (let at = 0; at < count; at++) terms.add(decoder.decode(tokenizer.bytes.subarray(tokenizer.from[at], tokenizer.to[at])))
+  return ` ${[...terms].join(' ')} `
+}
+
+const EXACT = 1
+const LOOSE = 0.5
+
+function clauseScorer(clause: Clause): (terms: string) => number {
+  const parts = clause.kind === 'word' ? [clause] : clause.parts
+  const needles = parts.map(({ term, prefix }) => (prefix ? ` ${term}` : ` ${term} `))
+  const whole = parts.map(({ term }) => ` ${term} `)
+  const forms = clause.forms?.map((form) => ` ${form} `) ?? []
+  const alternatives = clause.or?.map(clauseScorer) ?? []
+  return (terms) => {
+    const has = (needle: string): boolean => terms.includes(needle)
+    const own = needles.every(has) ? (whole.every(has) ? EXACT : LOOSE) : forms.some(has) ? LOOSE : 0
+    return alternatives.reduce((best, score) => Math.max(best, score(terms)), own)
+  }
+}
+
+/** Scores a document's terms; 0 is no match. The order of a phrase's words is not known here, so check the text afterwards. */
+export function scorerOf({ required, excluded }: Query): (terms: string) => number {
+  const wanted = required.map(clauseScorer)
+  const unwanted = excluded.filter(({ kind }) => kind === 'word').map(clauseScorer)
+  return (terms) => {
+    let total = 0
+    for (const scorer of wanted) {
+      const score = scorer(terms)
+      if (score === 0) return 0
+      total += score
+    }
+    return unwanted.some((scorer) => scorer(terms) > 0) ? 0 : total
+  }
+}

@@ -1,0 +1,153 @@
+/** Gathers the facts about an own share that `decide` needs. Every way of reaching a share goes through here. */
+
+import { withAllowance } from '../../base/allowance.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type ConsentAnswer, type Permissions, rolePermissions } from '../../contract/social/policy.ts'
+import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Roster } from '../circles/index.ts'
+import type { SharingDeps } from './deps.ts'
+import { canonicalPolicy, decide, hasConsent, type ShareFacts, type Viewer } from './rules.ts'
+import { consentHistories, type Progress, progresses, type Snapshot, type StoredShare, shares, viewCounts } from './store.ts'
+
+export interface Access {
+  account: Did
+  share: StoredShare
+  progress: Progress
+  facts: ShareFacts
+  /** The audience's circles that the author may still share to. */
+  rosters: Roster[]
+  /** In the order of `share.stakeholders`. */
+  answers: (ConsentAnswer | null)[]
+}
+
+const noProgress: Progress = { revision: 0, edition: '', isPublic: false, circles: [], messages: [], asked: [] }
+
+/** Identifies what stakeholders are asked to agree to. */
+export const termsOf = ({ snapshot, askedPolicy, rule }: StoredShare): string =>
+  scopedId('consent-terms', snapshot?.package.blob ?? '', JSON.stringify(canonicalPolicy(askedPolicy)), rule)
+
+export const mayShareTo = (roster: Roster, who: string): boolean =>
+  rolePermissions[roster.members.get(who)?.role ?? 'viewer'].includes('share')
+
+export async function loadAccess(deps: SharingDeps, account: Did, id: string): Promise<Access | undefined> {
+  const records = deps.context.records(account)
+  // A partly rebuilt index may have the share, but not yet an objection or the view count.
+  await records.assertIndexed()
+  const share = await records.get(shares, id)
+  return share && (await accessOf(deps, account, share, await records.get(progresses, id)))
+}
+
+export async function accessOf(deps: SharingDeps, account: Did, share: StoredShare, progress = noProgress): Promise<Access> {
+  const records = deps.context.records(account)
+  const { id, policy } = share
+  const answers = await Promise.all(
+    share.stakeholders.map(async (stakeholder) => {
+      const last = (await records.get(consentHistories, `${id}/${stakeholder.id}`))?.answers.at(-1)
+      // Consent lapses when the terms change. An objection stands until the stakeholder lifts it.
+      return !last || (last.answer === 'granted' && last.terms !== termsOf(share)) ? null : last.answer
+    }),
+  )
+  const confirmed = hasConsent(share.rule, answers) ? 'published' : 'awaiting-consent'
+  const rosters = await Promise.all(policy.circles.map((circle) => deps.circles.roster(account, circle)))
+  return {
+    account,
+    share,
+    answers,
+    progress,
+    rosters: rosters.flatMap((roster) => (roster && mayShareTo(roster, account) ? roster : [])),
+    facts: {
+      policy,
+      stage: share.snapshot ? (share.draft ? 'draft' : confirmed) : 'revoked',
+      views: policy.maxViews === null ? 0 : ((await records.get(viewCounts, id)) ?? 0),
+      now: deps.context.clock.now(),
+    },
+  }
+}
+
+export const viewerOf = async ({ people }: SharingDeps, access: Access, id: string | undefined): Promise<Viewer> =>
+  id === undefined ? {} : knownViewer(access, id, await people.isBlocked(access.account, id))
+
+export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
+  const memberships = rosters.flatMap(({ id: circle, members, history }) => {
+    const member = members.get(id)
+    return member ? { circle, role: member.role, joinedLater: !history && member.since > (share.epochs[circle] ?? 0) } : []
+  })
+  return { id, memberships, isOwner: id === account, isBlocked }
+}
+
+/** For whatever does not use up a view: the notice of a limited post, and ciphertext without its key. */
+export const ignoringViews = ({ facts }: Access): ShareFacts => ({ ...facts, views: 0 })
+
+export function stateOf({
+  facts: { stage, now },
+  share: { policy },
+}: Access): 'draft' | 'revoked' | 'expired' | 'pending' | 'scheduled' | 'active' {
+  if (stage === 'draft' || stage === 'revoked') return stage
+  if (now >= (policy.expires ?? Infinity)) return 'expired'
+  if (stage === 'awaiting-consent') return 'pending'
+  return now < (policy.starts ?? 0) ? 'scheduled' : 'active'
+}
+
+/** The stakeholders who are shown the content. An exception or a block outweighs being mentioned. */
+export async function reviewersOf({ people }: SharingDeps, access: Access): Promise<StoredShare['stakeholders']> {
+  const { account, share } = access
+  const reviewers: StoredShare['stakeholders'] = []
+  if (['draft', 'revoked', 'expired'].includes(stateOf(access))) return reviewers
+  for (const one of share.stakeholders)
+    if (!share.policy.except.includes(one.id) && !(await people.isBlocked(account, one.id))) reviewers.push(one)
+  return reviewers
+}
+
+/** The post as one recipient gets it. Under a view limit, only the author's copy has content and a key. */
+export function postOf(
+  { account, share, progress }: Access,
+  snapshot: Snapshot,
+  permissions: Permissions,
+  forAuthor = false,
+): StoredPost {
+  const { id, key, policy, mentions } = share
+  const { content, truncated } = snapshot
+  const published = progress.published ?? share.created
+  return {
+    id,
+    key,
+    author: account,
+    published,
+    permissions,
+    revision: progress.revision,
+    audience: policy.public ? 'public' : 'direct',
+    ...(snapshot.time > published && { updated: snapshot.time }),
+    ...(policy.expires !== null && { expires: policy.expires }),
+    ...(policy.maxViews === null || forAuthor
+      ? { content, truncated, mentions, package: snapshot.package }
+      : { limited: true, content: { units: [], attachments: [], ...(content.warning && { warning: content.warning }) } }),
+  }
+}
+
+/** Releases the package key to a person, or to a link holder, and counts the view. Every denial is `not-found`. */
+export async function takeView(
+  deps: SharingDeps,
+  account: Did,
+  id: string,
+  who: { id: string } | 'link',
+): Promise<{ share: StoredShare; ref: PackageRef; views: number }> {
+  async function check() {
+    const access = await loadAccess(deps, account, id)
+    if (!access?.share.snapshot || (who === 'link' && !access.share.policy.link)) throw new VivimError('not-found')
+    const viewer = who === 'link' ? { hasLink: true } : await viewerOf(deps, access, who.id)
+    if (!decide(access.facts, viewer, 'view').allowed) throw new VivimError('not-found')
+    return { share: access.share, ref: access.share.snapshot.package, views: access.facts.views }
+  }
+  const granted = await check()
+  if (granted.share.policy.maxViews === null) return granted
+  // Updates run one at a time, so simultaneous viewers cannot share the last view.
+  return withAllowance('control', () =>
+    deps.context.records(account).update(async (batch) => {
+      const counted = await check()
+      batch.put(viewCounts, id, counted.views + 1)
+      return counted
+    }),
+  )
+}

@@ -1,0 +1,186 @@
+/** Reads the chosen units from the library as the reader shows them, with the user's edits. */
+import { setImmediate } from 'node:timers/promises'
+import type { z } from 'zod'
+import type { Api } from '../../../contract/api/index.ts'
+import type { unit } from '../../../contract/api/library/conversations.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
+import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
+import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
+import { type Call, decoded, type Encoded, type Handlers, type Output } from '../../../contract/method.ts'
+import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
+import { requiredChoices } from '../../../contract/social/share-choices.ts'
+import { rolledBack, separate } from './own-words.ts'
+
+export type Unit = z.output<typeof unit> & Pick<PostUnit, 'step'>
+export type LibraryReads = Pick<
+  Handlers<Api>,
+  'conversations.get' | 'conversations.messages' | 'conversations.tree' | 'conversations.units' | 'units.get' | 'notes.list'
+>
+export type AccountCall = Call<Api['units.get']>
+type Note = Output<Api['notes.list']>['items'][number]
+
+const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId
+
+async function* pages<T>(
+  read: (cursor: Cursor | undefined) => Promise<{ items: T[]; next: Cursor | null } | Encoded>,
+): AsyncIterable<T> {
+  let cursor: Cursor | undefined
+  do {
+    const page = decoded(await read(cursor))
+    yield* page.items
+    cursor = page.next ?? undefined
+    // SQLite reads never wait, so a long conversation would otherwise block every other request.
+    if (cursor) await setImmediate()
+  } while (cursor)
+}
+
+/** Sub-agents' steps are left out once a share would have more characters than this. */
+const MAX_TEXT_WITH_STEPS = postLimits.text
+const lengthOf = (units: readonly Unit[]): number =>
+  units.reduce((sum, { text, data }) => sum + (text || JSON.stringify(data ?? '')).length, 0)
+
+/** The steps of the sub-agents that `calls` started, by the call's id. Their files and models are left out. */
+async function stepsOf(
+  library: LibraryReads,
+  call: AccountCall,
+  calls: readonly Unit[],
+  include: NonNullable<ShareSource['include']>,
+): Promise<Map<string, Unit[]>> {
+  const steps = new Map<string, Unit[]>()
+  const isWanted = (one: Unit, head: Unit): boolean =>
+    !one.file && requiredChoices(one, head).every((choice) => include.includes(choice))
+  for (const [conversation, own] of Map.groupBy(calls, ({ id }) => conversationOf(id))) {
+    const nodes: TreeNode[] = []
+    for await (const node of pages((cursor) => library['conversations.tree']({ conversation, cursor, limit: 5000 }, call)))
+      nodes.push(node)
+    const starts = branchStarts(nodes)
+    const branch = (start: MessageId): AsyncIterable<Unit> =>
+      pages((cursor) => library['conversations.units']({ conversation, leaf: start, start, cursor, limit: 200 }, call))
+    for (const one of own) {
+      const messages = await subagentSteps(one, starts.get(one.message) ?? [], branch)
+      const units = messages.flatMap((parts) => parts.filter((part) => isWanted(part, parts[0] ?? part)))
+      if (units.length > 0)
+        steps.set(
+          one.id,
+          units.map((part) => ({ ...part, model: undefined, step: true })),
+        )
+    }
+  }
+  return steps
+}
+
+/** The text to share in place of each unit, once the text that programs added is separated. */
+function separated(units: readonly Unit[], include: NonNullable<ShareSource['include']>): Map<Unit, Unit[]> {
+  const replaced = new Map<Unit, Unit[]>()
+  for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
+    for (const [index, own] of separate(part, include).entries()) if (part[index]) replaced.set(part[index], own)
+  return replaced
+}
+
+interface Selection {
+  units: Unit[]
+  /** The units that `omit` names. */
+  removed: Unit[]
+  /** The shared text for each of `units`: nothing, if a program wrote it or the user took it back. */
+  shared: Unit[][]
+  /** For each of `units`: the steps of the sub-agent that it started. */
+  steps: Unit[][]
+  omitted: number
+  /** The number of units on the branches that were selected from. */
+  total: number
+  title: string | undefined
+}
+
+/** Errors: `not-found`, `too-large`. */
+export async function selectUnits(
+  library: LibraryReads,
+  call: AccountCall,
+  { items = [], omit, leaf, include = [] }: ShareSource,
+): Promise<Selection> {
+  const chosen = new Map<string, Unit>()
+  const takenBack = new Set<string>()
+  const leafIn = (conversation: ConversationId): MessageId | undefined => (leaf?.startsWith(conversation) ? leaf : undefined)
+  const describe = async (conversation: ConversationId) => decoded(await library['conversations.get']({ conversation }, call))
+  let omitted = 0
+  const add = (one: Unit, { model }: Unit): void => {
+    chosen.set(one.id, { ...one, model })
+    if (chosen.size > postLimits.units) throw new VivimError('too-large', `A share can hold ${postLimits.units} units.`)
+  }
+  const getUnit = async (id: string): Promise<Unit> => decoded(await library['units.get']({ unit: id as UnitId }, call))
+
+  async function addPath(conversation: ConversationId, message: MessageId | undefined): Promise<void> {
+    const path = {
+      conversation,
+      limit: 200,
+      start: message,
+      leaf: message ?? leafIn(conversation),
+    }
+    if (!message && !include.includes('hidden') && (await describe(conversation)).source === 'codex')
+      for (const id of await rolledBack(pages((cursor) => library['conversations.messages']({ ...path, cursor }, call))))
+        takenBack.add(id)
+    let head: Unit | undefined
+    for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
+      if (message && one.message !== message) return
+      if (head?.message !== one.message) head = one
+      if (requiredChoices(one, head).every((choice) => include.includes(choice))) add(one, head)
+      else omitted++
+    }
+  }
+
+  for (const item of new Set(items)) {
+    const [conversation, message, index] = item.split('-')
+    if (index) add(await getUnit(item), await getUnit(`${conversation}-${message}-0`))
+    else await addPath(conversationOf(item), message ? (item as MessageId) : undefined)
+  }
+  const conversations = [...new Set(items.map(conversationOf))]
+  const notes: Note[] = []
+  for (const target of conversations)
+    for await (const note of pages((cursor) => library['notes.list']({ target, cursor, limit: 200 }, call)))
+      if (note.edits) notes.push(note)
+  const edits = Map.groupBy(notes, ({ target }) => target)
+  const edited = (one: Unit): Unit => {
+    const version = versionOf(one.text, edits.get(one.id) ?? [])
+    if (!version) return one
+    // `code` still holds the original. An edited block is rendered from its Markdown, fences included.
+    const code = one.code === one.text ? version.text : undefined
+    return {
+      ...one,
+      text: withTrailingSpaceOf(one.text, version.text),
+      code,
+      kind: one.kind === 'code' && !code ? 'prose' : one.kind,
+    }
+  }
+  const all = [...chosen.values()].map(edited)
+  const unwanted = new Set<string>(omit)
+  const isRemoved = ({ id, message }: Unit): boolean => unwanted.has(id) || unwanted.has(message)
+  const units = all.filter((one) => !isRemoved(one))
+  const named = new Set<string>(items)
+  // Injected text can span units, so it is found before any is removed.
+  const replaced = separated(all, include)
+  const shared = units.map((one) => {
+    const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
+    // A unit that the user picked individually is shared, whoever wrote it.
+    return own.length === 0 && named.has(one.id) ? [one] : own
+  })
+  const calls = shared.flat().filter(({ id, kind }) => kind === 'tool-call' && !named.has(id))
+  const found = await stepsOf(library, call, calls, include)
+  const room = { units: postLimits.units - shared.flat().length, text: MAX_TEXT_WITH_STEPS - lengthOf(shared.flat()) }
+  const steps = units.map(({ id }) => {
+    const own = [...separated(found.get(id)?.map(edited) ?? [], include).values()].flat()
+    if (own.length <= room.units && lengthOf(own) <= room.text) {
+      room.units -= own.length
+      room.text -= lengthOf(own)
+      return own
+    }
+    omitted += own.length
+    return []
+  })
+  let total = 0
+  for (const conversation of conversations)
+    total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
+  const title = conversations[0] && (await describe(conversations[0])).title
+  omitted += shared.filter((own) => own.length === 0).length
+  return { units, removed: all.filter(isRemoved), shared, steps, omitted, total, title: title ?? undefined }
+}

@@ -1,0 +1,52 @@
+import type { ContextWith } from '../../base/feature.ts'
+import type { Api } from '../../contract/api/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import type { BlobTransfer } from '../../network/p2p/index.ts'
+import type { Circles } from '../circles/index.ts'
+import type { Notifications } from '../notifications/index.ts'
+import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
+import type { LibraryReads } from './content/select.ts'
+import type { Announcer } from './events.ts'
+import type { Readers } from './readers.ts'
+import type { StoredPosts } from './types.ts'
+
+export interface SharingServices {
+  delivery: Pick<
+    Delivery,
+    | 'answer'
+    | 'cancel'
+    | 'card'
+    | 'isHome'
+    | 'on'
+    | 'onCard'
+    | 'onContact'
+    | 'claimedSigner'
+    | 'outstanding'
+    | 'contact'
+    | 'unpark'
+    | 'publicUrl'
+    | 'request'
+    | 'send'
+    | 'sign'
+    | 'verify'
+  >
+  hosting: { isActive(account: Did): Promise<boolean> }
+  people: People
+  notifications: Notifications
+  reconcile: Reconcile
+  circles: Circles
+  transfer: BlobTransfer
+  library: LibraryReads
+  posts: StoredPosts
+  invite: Handlers<Api>['delivery.invite']
+}
+
+/** Shared by the modules of this feature. */
+export interface SharingDeps extends SharingServices {
+  context: ContextWith<'accounts' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>
+  announce: Announcer
+  readers: Readers
+}

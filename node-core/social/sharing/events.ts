@@ -1,0 +1,36 @@
+/** Tells the features above sharing about posts that appear or are withdrawn. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { PostEvents, Withdrawal } from './types.ts'
+
+export interface Announcer {
+  post(account: Did, post: StoredPost): Promise<void>
+  /** Returns false if the post must still be announced with `post`. */
+  newPost(batch: RecordBatch, account: Did, post: StoredPost): Promise<boolean>
+  withdrawal(account: Did, withdrawal: Withdrawal): Promise<void>
+}
+
+export function createPostEvents(): PostEvents & { announce: Announcer } {
+  const postListeners: Parameters<PostEvents['onPost']>[0][] = []
+  const withdrawalListeners: Parameters<PostEvents['onWithdrawal']>[0][] = []
+  const newPostListeners: Parameters<PostEvents['onNewPost']>[0][] = []
+  return {
+    onNewPost: (listener) => void newPostListeners.push(listener),
+    onPost: (listener) => void postListeners.push(listener),
+    onWithdrawal: (listener) => void withdrawalListeners.push(listener),
+    announce: {
+      async post(account, post) {
+        for (const listener of postListeners) await listener(account, post)
+      },
+      async newPost(batch, account, post) {
+        const taken = await Promise.all(newPostListeners.map((listener) => listener(batch, account, post)))
+        return taken.every(Boolean)
+      },
+      async withdrawal(account, withdrawal) {
+        for (const listener of withdrawalListeners) await listener(account, withdrawal)
+      },
+    },
+  }
+}

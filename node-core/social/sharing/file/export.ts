@@ -1,0 +1,54 @@
+/** `shares.file`: the previewed content as one HTML file. It stores and sends nothing. */
+import type { z } from 'zod'
+import type { shares } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { Output } from '../../../contract/method.ts'
+import { decoded } from '../../../contract/method.ts'
+import { MAX_FILE_BYTES } from '../../../contract/social/share-file.ts'
+import type { FileSigner } from '../../../library/share-file/index.ts'
+import { createCredentials } from '../../../network/delivery/index.ts'
+import type { AccountCall } from '../content/select.ts'
+import type { SharingDeps } from '../deps.ts'
+import { prepare } from '../editor.ts'
+import { encryptShareFile } from './encrypted.ts'
+import { writeShareFile } from './plain.ts'
+
+type Method = (typeof shares)['shares.file']
+
+async function signerFor({ context }: SharingDeps, account: Did): Promise<FileSigner> {
+  const { chain } = await createCredentials(context)(account)
+  if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
+  return { ...chain, account, key: context.accountOf(account).deviceKey }
+}
+
+export async function exportShare(
+  deps: SharingDeps,
+  { digest, passphrase, withName, withInvite, language = 'en', ...source }: z.output<Method['input']>,
+  call: AccountCall,
+): Promise<Output<Method>> {
+  if (source.stakeholders?.length) throw new VivimError('bad-request', 'A file cannot wait for consent. Ask before you save it.')
+  const { content, bodies, digest: actual } = await prepare(deps, call, source)
+  if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
+  if (digest && digest !== actual) throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
+  const profile = withName || withInvite ? await deps.people.requireProfile(call.account) : undefined
+  const plain = await writeShareFile(
+    {
+      content,
+      files: bodies,
+      author: profile && { name: profile.name, handle: profile.handle },
+      published: deps.context.clock.now(),
+    },
+    {
+      language,
+      signer: profile && (await signerFor(deps, call.account)),
+      invite: withInvite ? decoded(await deps.invite({}, call)).link : undefined,
+    },
+  )
+  if (Buffer.byteLength(plain) > MAX_FILE_BYTES) throw new VivimError('too-large', 'A shared file can have 128 MiB.')
+  const html = passphrase ? await encryptShareFile(plain, passphrase, language, deps.context.random) : plain
+  // The name of an encrypted file must not give its title away.
+  const title = passphrase || content.warning ? '' : (content.title ?? '')
+  const stem = [...(title.match(/[\p{L}\p{M}\p{N}]+/gu) ?? ['conversation']).join('-')].slice(0, 60).join('')
+  return { name: `${stem}.html`, html }
+}

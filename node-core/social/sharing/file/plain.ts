@@ -1,0 +1,46 @@
+/**
+ * A share as one HTML file: the rendered page, then a data block that no browser runs. The block's manifest holds the content
+ * and the hash of the page, so a signature covers what a reader sees as well as what an import stores.
+ */
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
+import { VivimError } from '../../../contract/errors.ts'
+import { postLimits } from '../../../contract/social/post.ts'
+import type { SharePackage } from '../../../contract/social/share-package.ts'
+import { DATA_BLOCK, type FileSigner, pageHash, signManifest } from '../../../library/share-file/index.ts'
+import { isImage } from '../../../render/job.ts'
+import { type PageLanguage, pageMessages } from '../../../render/language.ts'
+import { renderPage } from '../../../render/render-page.ts'
+import { fileHead } from './document.ts'
+
+interface FileOptions {
+  language: PageLanguage
+  signer?: FileSigner | undefined
+  invite?: string | undefined
+}
+
+/** Error: `too-large`. */
+export async function writeShareFile(
+  { files, ...share }: SharePackage,
+  { language, signer, invite }: FileOptions,
+): Promise<string> {
+  const { content, author, published } = share
+  if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
+    throw new VivimError('too-large', 'A share can hold 32 MiB.')
+  const urls = content.attachments.map(
+    ({ mime }, index) =>
+      `data:${isImage(mime) ? mime : 'application/octet-stream'};base64,${Buffer.from(files[index] ?? []).toString('base64')}`,
+  )
+  const name = author && (author.name || author.handle)
+  const body = await renderPage({
+    language,
+    invite: name && invite ? { name, link: invite } : undefined,
+    blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
+  })
+  const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
+  // Control characters can drive a terminal that prints the file.
+  const page = (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
+  const manifest = JSON.stringify({ version: 1, ...share, page: pageHash(page) })
+  const data = (await promisify(gzip)(manifest)).toString('base64')
+  return `${page}${DATA_BLOCK} data-signature="${signer ? signManifest(manifest, signer) : ''}">${data}</script></body></html>\n`
+}

@@ -1,0 +1,167 @@
+/** Handlers for the account's own shares. */
+import { Readable } from 'node:stream'
+import { withAllowance } from '../../base/allowance.ts'
+import { readImage } from '../../base/files/index.ts'
+import type { shares as methods, Share } from '../../contract/api/social/shares.ts'
+import { MAX_PICTURE_BYTES } from '../../contract/api/social/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { type PostContent, textOf } from '../../contract/social/post.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
+import { findStakeholders } from './audience.ts'
+import { clip } from './content/excerpt.ts'
+import type { AccountCall } from './content/select.ts'
+import type { SharingDeps } from './deps.ts'
+import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
+import { deliveryOf, notToldOf } from './fan-out.ts'
+import type { OpenPackage } from './packages.ts'
+import type { Publish } from './publisher.ts'
+import { decide, mapActions } from './rules.ts'
+import { consentHistories, type StoredShare, shares } from './store.ts'
+import { setWords, wordsOf } from './words.ts'
+
+type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
+
+export function shareHandlers(
+  deps: SharingDeps,
+  open: OpenPackage,
+  publish: Publish,
+): Pick<Handlers<typeof methods>, ShareMethod> {
+  const { delivery, people } = deps
+
+  async function find(account: Did, id: string): Promise<Access> {
+    const access = await loadAccess(deps, account, id)
+    if (!access) throw new VivimError('not-found')
+    return access
+  }
+  async function editable(account: Did, id: string): Promise<StoredShare> {
+    const { share } = await find(account, id)
+    if (!share.snapshot) throw new VivimError('conflict', 'The share was revoked.')
+    return share
+  }
+  async function contentOf({ account, share: { id, snapshot } }: Access): Promise<PostContent | null> {
+    if (!snapshot) return null
+    return (snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot).content
+  }
+  const homeUrl = async (account: Did): Promise<string | undefined> =>
+    (await delivery.isHome(account)) ? delivery.publicUrl() : (await delivery.card(account)).urls[0]
+
+  async function viewOf(access: Access): Promise<Share> {
+    const { account, share, facts, rosters, answers, progress } = access
+    const { id, created, policy, rule, snapshot } = share
+    const state = stateOf(access)
+    const sent = state !== 'draft' && state !== 'revoked'
+    const origin = sent && (policy.link || policy.public) ? await homeUrl(account) : undefined
+    return {
+      id,
+      created,
+      policy,
+      rule,
+      views: facts.views,
+      state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
+      delivery: await deliveryOf(deps, access),
+      notTold: await notToldOf(deps, access),
+      title: snapshot?.content.title ?? share.revokedTitle ?? null,
+      summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
+      updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,
+      circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
+      people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
+      link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,
+      url: origin && policy.public ? `${origin}/acu/${id}` : null,
+      stakeholders: await Promise.all(
+        share.stakeholders.map(async (one, index) => ({
+          person: await people.person(account, one.id),
+          reason: one.reason,
+          answer: answers[index] ?? null,
+        })),
+      ),
+    }
+  }
+
+  async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
+    const { id, published } = await saveShare(deps, open, call, change, existing)
+    if (published) return viewOf(published)
+    await publish(call.account)
+    return viewOf(await find(call.account, id))
+  }
+
+  return {
+    async 'shares.preview'({ share, ...given }, call) {
+      const old = share ? await editable(call.account, share) : undefined
+      const { content, digest, redactions, uncertain, files, omitted, parts, source } = await previewOf(
+        deps,
+        open,
+        call,
+        given,
+        old,
+      )
+      const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
+      const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
+      return { content, digest, redactions, uncertain, files, omitted, parts, privateQuote, stakeholders }
+    },
+    async 'shares.of-conversations'({ conversations }, { account }) {
+      const wanted = new Set<string>(conversations)
+      const items: Share[] = []
+      for (const { key, value } of await deps.context.records(account).all(shares))
+        if (value.snapshot?.source.items?.some((item) => wanted.has(item.slice(0, 26))))
+          items.push(await viewOf(await find(account, key)))
+      return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
+    },
+    'shares.get-words': async (_, { account }) => ({ words: await wordsOf(deps, account) }),
+    async 'shares.set-words'({ words }, { account }) {
+      await setWords(deps, account, words)
+      return { words: await wordsOf(deps, account) }
+    },
+    'shares.file': async (input, call) => (await import('./file/export.ts')).exportShare(deps, input, call),
+    'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
+    async 'shares.edit'({ share, ...change }, call) {
+      const old = await editable(call.account, share)
+      const addsContent = change.items || change.leaf || change.include || change.attachments || change.pictures || old.draft
+      return withAllowance(addsContent ? 'own' : 'protective', () => save(call, { ...change, draft: old.draft }, old))
+    },
+    'shares.confirm': async ({ share, ...change }, call) =>
+      save(call, { ...change, draft: false }, await editable(call.account, share)),
+    async 'shares.add-picture'(_, { account, body }) {
+      const image = await readImage(body.bytes, MAX_PICTURE_BYTES, 'A picture can be at most 7 MiB.')
+      return { blob: (await deps.context.blobs.put(account, Readable.from([image.bytes]))).id }
+    },
+    async 'shares.revoke'({ share }, { account }) {
+      await revokeShare(deps, account, share)
+      await publish(account)
+      return {}
+    },
+    async 'shares.list'({ drafts, cursor, limit }, { account }) {
+      const { items, next } = await deps.context
+        .records(account)
+        .list(shares, { group: drafts ? 'draft' : undefined, cursor, limit })
+      const found = await Promise.all(items.map(({ key }) => loadAccess(deps, account, key)))
+      return { items: await Promise.all(found.flatMap((access) => (access ? viewOf(access) : []))), next: next as Cursor | null }
+    },
+    async 'shares.get'({ share }, { account }) {
+      const access = await find(account, share)
+      const { source = {}, digest = '' } = access.share.snapshot ?? {}
+      const histories = await Promise.all(
+        (await deps.context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
+          const person = await people.person(account, from)
+          return answers.map(({ answer, time, statement }) => ({
+            person,
+            answer,
+            time,
+            statement: Buffer.from(statement).toString('base64url'),
+          }))
+        }),
+      )
+      const history = histories.flat().sort((a, b) => a.time - b.time)
+      return { ...(await viewOf(access)), source, digest, content: await contentOf(access), history }
+    },
+    async 'shares.view-as'({ share, who, link }, { account }) {
+      const access = await find(account, share)
+      const id = who === undefined || isDid(who) ? who : await people.resolve(account, who)
+      const viewer = { ...(await viewerOf(deps, access, id)), hasLink: link }
+      const decisions = mapActions((action) => decide(access.facts, viewer, action))
+      return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
+    },
+  }
+}

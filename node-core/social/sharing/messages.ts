@@ -1,0 +1,92 @@
+/** The messages that carry posts between accounts. */
+import { z } from 'zod'
+import { blobId, count, did } from '../../contract/api/fields.ts'
+import { consentRequest } from '../../contract/api/social/shares.ts'
+import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
+import { packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+
+export const postIdOf = (author: string, key: string): string => scopedId('post', author, key)
+
+/** Everything about one post is a stream, named by the post's id. */
+const byKey = ({ key }: { key: string }, author: string): string => postIdOf(author, key)
+
+/** The receiver takes the author from the verified sender, and derives the id from the author and `key`. */
+export const wirePost = storedPost.omit({ id: true, author: true, circle: true })
+
+export const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
+
+/** An author's statement about one edition of a post within one scope. Signed, it lets others pass the post on or hand it back. */
+const claim = z.object({
+  key: postKey,
+  /** A circle's id means that its members may pass the post on. */
+  scope: z.union([z.enum(['public', 'direct']), circleId]),
+  /** The revision at which the edition began. */
+  version: count,
+  /** For a circle, its epoch when the post was shared to it. For a public post, the day of publication. */
+  epoch: count,
+  /** `removed`: no longer for this scope. `revoked`: no longer for anyone. */
+  state: z.enum(['live', 'removed', 'revoked']),
+  live: z.object({ digest: postId, permissions }).optional(),
+  /** The recipient of a live, direct claim. Nobody else can return it to the author. */
+  to: did.optional(),
+})
+export type Claim = z.output<typeof claim>
+export const postStatement = defineMessage('post.statement', claim)
+/** The claim is repeated in the clear, so that a message from its author needs no second signature check. */
+export const postProof = z.object({ claim, signed: bytes.refine(({ length }) => length <= 40 * 1024) })
+export type PostProof = z.output<typeof postProof>
+export const MAX_PROOFS = 16
+const proofs = z.array(postProof).max(MAX_PROOFS).optional()
+
+/** A public post, or any post of a Fediverse account. */
+export const postPublish = defineMessage('post.publish', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
+/** A new revision for someone who was sent the post before. */
+export const postUpdate = defineMessage('post.update', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
+export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count, proofs }), {
+  allowance: 'protective',
+  stream: byKey,
+  urgent: true,
+  tracked: true,
+})
+
+/** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */
+export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional(), proofs }), {
+  tracked: true,
+})
+/** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. */
+export const postGroup = defineMessage(
+  'post.group',
+  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional(), proofs }),
+  { tracked: true },
+)
+export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`
+
+export const postFetch = defineRequest('post.fetch', z.object({ id: postId }), wirePost)
+/** Uses up one view, in exchange for the package key. */
+export const postView = defineRequest('post.view', z.object({ id: postId }), packageRef)
+export const postPiece = defineRequest('post.piece', z.object({ id: postId, blob: blobId, offset: count }), z.object({ bytes }), {
+  storable: true,
+})
+/** Asks for a ticket to download the whole package over a libp2p stream. */
+export const postTicket = defineRequest('post.ticket', z.object({ id: postId, blob: blobId }), z.string().max(64))
+
+export const consentAskBody = consentRequest
+  .pick({ reason: true, rule: true, audience: true, content: true, truncated: true })
+  .extend({ key: postKey, terms: postId, revision: count, package: packageRef })
+export const consentAsk = defineMessage('consent.ask', consentAskBody, { stream: byKey })
+export const consentCancel = defineMessage('consent.cancel', z.object({ key: postKey, revision: count }), {
+  allowance: 'protective',
+  stream: byKey,
+})
+/** Signed by the stakeholder, so that the author can show it to others. */
+export const consentStatement = defineMessage(
+  'consent.statement',
+  z.object({ share: postId, terms: postId, answer: consentAnswer }),
+)
+export const consentReply = defineMessage(
+  'consent.reply',
+  z.object({ statement: bytes.refine(({ length }) => length <= 16_384) }),
+  { urgent: true },
+)

@@ -1,0 +1,150 @@
+/** Stores, fetches and opens packages. A fetched package is an unreferenced blob, which is swept after a day unless it is kept. */
+
+import { hash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { LRUCache } from 'lru-cache'
+import { smallBlob } from '../../base/files/index.ts'
+import { inertTypes } from '../../contract/api/store.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Download } from '../../contract/method.ts'
+import { type PackageRef, postLimits, type StoredPost } from '../../contract/social/post.ts'
+import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/social/share-package.ts'
+import { blobIdOf } from '../../crypto/blob-id.ts'
+import { encryptGcm } from '../../crypto/gcm.ts'
+import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
+import type { Query } from '../../ports/storage.ts'
+import { createLocks } from '../../util/lock.ts'
+import type { SharingDeps } from './deps.ts'
+import { postPiece, postTicket } from './messages.ts'
+
+export const PIECE_BYTES = 512 * 1024
+
+const MEMBERS_ASKED = 5
+
+export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
+  !!truncated || content.attachments.length > 0
+/** The requests for a package, if it is small enough to go to a mailbox with its post. */
+export const piecesOf = (id: string, { blob, size }: PackageRef): NonNullable<SendOptions['answers']> =>
+  Array.from({ length: size > MAX_MAILED_FILE_BYTES ? 0 : Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
+    kind: postPiece,
+    body: { id, blob, offset: piece * PIECE_BYTES },
+  }))
+export const newKey = ({ context: { random } }: SharingDeps): string => Buffer.from(random(32)).toString('base64url')
+
+/** Error: `too-large` for a blob that no share could hold. */
+export async function readBlob({ context: { blobs } }: SharingDeps, account: Did, id: BlobId): Promise<Buffer | undefined> {
+  const size = await blobs.size(account, id)
+  if (size === undefined) return undefined
+  if (size > postLimits.packageBytes) throw new VivimError('too-large', 'A share can hold 32 MiB. Leave out the attachments.')
+  return buffer(blobs.read(account, id))
+}
+
+export async function storePackage(deps: SharingDeps, account: Did, id: string, contents: SharePackage): Promise<PackageRef> {
+  const key = newKey(deps)
+  const stored = await deps.context.blobs.put(
+    account,
+    Readable.from([await sealPackage(id, key, contents, deps.context.random(NONCE_BYTES))]),
+  )
+  return { blob: stored.id, size: stored.size, key }
+}
+
+/** Like `storePackage`, for a short post without files. It is stored once `queries` have run. */
+export async function smallPackage(
+  deps: SharingDeps,
+  account: Did,
+  id: string,
+  contents: SharePackage,
+): Promise<{ ref: PackageRef; queries: Query[] }> {
+  const { accountOf, keysOf, random, clock } = deps.context
+  const key = newKey(deps)
+  const bytes = await sealPackage(id, key, contents, random(NONCE_BYTES), encryptGcm)
+  const { id: local } = accountOf(account)
+  const { id: blob, queries } = smallBlob(local, keysOf(local), bytes, clock.now())
+  return { ref: { blob, size: bytes.length, key }, queries }
+}
+
+export const downloadOf = (bytes: Uint8Array, mime: string, filename: string): Download => ({
+  mediaType: inertTypes.find((type) => type === mime) ?? 'application/octet-stream',
+  size: bytes.length,
+  filename,
+  open: (range) => Readable.from([bytes.subarray(range?.start, range?.end)]),
+})
+
+export function fileOf({ content, files }: Pick<SharePackage, 'content' | 'files'>, index: number): Download | undefined {
+  const [attachment, bytes] = [content.attachments[index], files[index]]
+  return attachment && bytes && downloadOf(bytes, attachment.mime, attachment.name)
+}
+
+/** Errors: `package-invalid`, `blob-awaited`, and those of a request to the author. */
+export type OpenPackage = (
+  account: Did,
+  post: { id: string; author: string },
+  ref: PackageRef,
+  inline?: Uint8Array,
+) => Promise<SharePackage>
+
+export function createPackageReader(deps: SharingDeps, signal: AbortSignal): OpenPackage {
+  // Spares decrypting a whole package for each of its images.
+  const recent = new LRUCache<string, SharePackage>({ maxSize: postLimits.packageBytes, ttl: 60_000, ttlAutopurge: true })
+  const exclusive = createLocks()
+
+  async function download(account: Did, author: string, id: string, { blob, size }: PackageRef): Promise<Uint8Array> {
+    if (author === account) throw new VivimError('blob-awaited')
+    const getTicket = (): Promise<string> => deps.delivery.request(account, author, postTicket, { id, blob }, signal)
+    const streamed = size > PIECE_BYTES && (await deps.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
+    if (streamed) return streamed
+    const pieces: Uint8Array[] = []
+    for (let offset = 0; offset < size; offset += PIECE_BYTES) {
+      const { bytes } = await deps.delivery.request(account, author, postPiece, { id, blob, offset }, signal)
+      if (bytes.length !== Math.min(PIECE_BYTES, size - offset)) throw new VivimError('package-invalid')
+      pieces.push(bytes)
+    }
+    return Buffer.concat(pieces)
+  }
+
+  /** While the author is offline, other members of the post's circle may have the package. */
+  async function downloadFromAnyone(account: Did, author: string, id: string, ref: PackageRef): Promise<Uint8Array> {
+    try {
+      return await download(account, author, id, ref)
+    } catch (error) {
+      const circle = isVivimError(error, 'peer-unreachable', 'not-home') && (await deps.posts.find(account, id))?.circle
+      const members = (circle && (await deps.circles.roster(account, circle.id))?.members.keys()) || []
+      const others = [...members].filter((who) => who !== account && who !== author)
+      const start = (deps.context.random(1)[0] ?? 0) % Math.max(1, others.length)
+      for (const member of [...others.slice(start), ...others.slice(0, start)].slice(0, MEMBERS_ASKED))
+        try {
+          const bytes = await download(account, member, id, ref)
+          if (blobIdOf(hash('sha256', bytes, 'buffer')) === ref.blob) return bytes
+        } catch (cause) {
+          if (!isVivimError(cause)) throw cause
+        }
+      throw error
+    }
+  }
+
+  const load: OpenPackage = async (account, { id, author }, ref, inline) => {
+    try {
+      const local = await readBlob(deps, account, ref.blob)
+      if (local?.length === ref.size) return await openPackage(id, ref.key, local)
+    } catch (error) {
+      // The sender chose the blob id. Not fetching would reveal that this account holds that file.
+      if (!isVivimError(error, 'package-invalid', 'too-large')) throw error
+    }
+    const bytes = inline ?? (await downloadFromAnyone(account, author, id, ref))
+    const opened = await openPackage(id, ref.key, bytes)
+    const stored = await deps.context.blobs.put(account, Readable.from([bytes]))
+    if (stored.id !== ref.blob || stored.size !== ref.size) throw new VivimError('package-invalid')
+    return opened
+  }
+
+  return (account, post, ref, inline) => {
+    const name = [account, post.id, ref.blob, ref.key].join()
+    return exclusive(name, async () => {
+      const opened = recent.get(name) ?? (await load(account, post, ref, inline))
+      if (!recent.has(name)) recent.set(name, opened, { size: ref.size })
+      return opened
+    })
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * Acts on changed shares. Only the home node does, after merging: a wider policy from an offline device sends nothing that a
+ * concurrent stricter one forbids.
+ */
+
+import { withAllowance } from '../../base/allowance.ts'
+import type { RecordBatch } from '../../base/records/index.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import { createLocks } from '../../util/lock.ts'
+import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
+import type { SharingDeps } from './deps.ts'
+import { fanOut } from './fan-out.ts'
+import { consentAsk, consentCancel } from './messages.ts'
+import { dueShares, type Progress, progresses, type StoredShare, seenEpochs } from './store.ts'
+
+const RETRY_DELAY = 60_000
+
+/** Brings everything due up to date, if this is the home node. Returns when the next share is due. */
+export type Publish = (account: Did) => Promise<number>
+
+/** Asks the home node to look at a share. Each request has its own record, so one from another device is never overwritten. */
+export function markDue({ context: { random } }: SharingDeps, batch: RecordBatch, share: string): void {
+  batch.put(dueShares, toBase32(random(16)), { share, at: 0 })
+}
+
+async function askStakeholders(
+  deps: SharingDeps,
+  batch: RecordBatch,
+  access: Access,
+  revision: number,
+): Promise<Progress['asked']> {
+  const { delivery } = deps
+  const { account, share, progress } = access
+  const { key, rule, snapshot, askedPolicy } = share
+  const terms = termsOf(share)
+  const reviewers = await reviewersOf(deps, access)
+  const asked: Progress['asked'] = []
+  for (const earlier of progress.asked) {
+    const stays = reviewers.some(({ id }) => id === earlier.id)
+    if (stays && earlier.terms === terms) asked.push(earlier)
+    else await delivery.cancel(batch, earlier.message)
+    if (!stays) delivery.send(batch, account, consentCancel, { key, revision }, [earlier.id])
+  }
+  const audience = {
+    public: askedPolicy.public,
+    link: askedPolicy.link,
+    circles: askedPolicy.circles.length,
+    people: askedPolicy.people.length,
+  }
+  for (const { id, reason } of reviewers) {
+    if (!snapshot || asked.some((earlier) => earlier.id === id)) continue
+    const { content, truncated } = snapshot
+    const body = { key, terms, revision, reason, rule, audience, content, truncated, package: snapshot.package }
+    asked.push({ id, terms, message: delivery.send(batch, account, consentAsk, body, [id]) })
+  }
+  return asked
+}
+
+/** Undefined unless the share is live. */
+function ownPost(access: Access): StoredPost | undefined {
+  const { policy, snapshot } = access.share
+  if (!snapshot || stateOf(access) !== 'active') return undefined
+  const post = postOf(access, snapshot, policy.permissions, true)
+  if (policy.circles.length > 0) post.audience = 'circle'
+  else if (policy.link && !policy.public && policy.people.length === 0) post.audience = 'link'
+  const [roster] = access.rosters
+  return { ...post, ...(roster && { circle: { id: roster.id, name: roster.name } }) }
+}
+
+export async function showInOwnFeed({ announce }: SharingDeps, access: Access): Promise<void> {
+  const { account, share, progress } = access
+  if (progress.published === undefined) return
+  const post = ownPost(access)
+  if (post) await announce.post(account, post)
+  else await announce.withdrawal(account, { id: share.id, author: account, revision: progress.revision })
+}
+
+/** Queues whatever the share's state calls for, and returns the share with its new progress. */
+async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Promise<Access> {
+  const revision = Math.max(found.facts.now, found.progress.revision + 1)
+  const progress = { ...(await fanOut(deps, batch, found, revision)), asked: await askStakeholders(deps, batch, found, revision) }
+  return JSON.stringify(progress) === JSON.stringify(found.progress) ? found : { ...found, progress: { ...progress, revision } }
+}
+
+/** The time of the share's next scheduled change of state. */
+function nextChange({ share: { snapshot, policy }, facts }: Access): number {
+  return snapshot ? Math.min(...[policy.starts ?? 0, policy.expires ?? 0].filter((time) => time > facts.now)) : Infinity
+}
+
+/**
+ * On the home node, stores a new share, queues its messages and adds it to the own feed in one commit, which other new shares
+ * may join. No other device knows the share yet, so there is nothing to merge. Undefined, with nothing stored, if the share
+ * cannot be sent now.
+ */
+export async function publishNew(
+  deps: SharingDeps,
+  account: Did,
+  share: StoredShare,
+  store: (batch: RecordBatch) => void,
+): Promise<{ access: Access; isDone: boolean } | undefined> {
+  const { id } = share
+  let isPrepared = false
+  async function prepare(batch: RecordBatch) {
+    store(batch)
+    const found = await accessOf(deps, account, share)
+    const access = await advance(deps, batch, found)
+    if (access !== found) batch.add(progresses, id, access.progress)
+    const post = ownPost(access)
+    const isDone = !post || (await deps.announce.newPost(batch, account, post))
+    const at = nextChange(access)
+    if (!isDone) markDue(deps, batch, id)
+    else if (at < Infinity) batch.add(dueShares, id, { share: id, at })
+    isPrepared = true
+    return { access, isDone }
+  }
+  try {
+    return await deps.context.records(account).update(prepare, { subject: id })
+  } catch (error) {
+    if (isPrepared) throw error
+    // The publisher meets the same error, logs it and retries.
+    return undefined
+  }
+}
+
+/** On another node, the own feed shows a change at once. The home node's later revision replaces it. */
+async function showUnpublished(deps: SharingDeps, account: Did): Promise<void> {
+  for (const { value } of (await deps.context.records(account).list(dueShares, { ascending: true, limit: 200 })).items) {
+    const access = value.at === 0 ? await loadAccess(deps, account, value.share) : undefined
+    if (!access || (access.progress.published === undefined && stateOf(access) === 'scheduled')) continue
+    const published = access.progress.published ?? access.share.created
+    await showInOwnFeed(deps, { ...access, progress: { ...access.progress, published } })
+  }
+}
+
+export function createPublisher(deps: SharingDeps): Publish {
+  /** Returns the next time at which the share's state changes without user action. */
+  async function reconcile(account: Did, id: string): Promise<number> {
+    const access = await deps.context.records(account).update(async (batch) => {
+      const found = await loadAccess(deps, account, id)
+      const advanced = found && (await advance(deps, batch, found))
+      if (advanced && advanced !== found) batch.put(progresses, id, advanced.progress)
+      return advanced
+    })
+    if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
+    if (access) await showInOwnFeed(deps, access)
+    return access ? nextChange(access) : Infinity
+  }
+
+  async function markChangedCircles(account: Did): Promise<void> {
+    const records = deps.context.records(account)
+    const current = new Map(
+      (await deps.circles.rosters(account)).map(({ id, epoch, version }) => [id, epoch ?? `awaiting ${version}`]),
+    )
+    const seen = new Map((await records.all(seenEpochs)).map(({ key, value }) => [key, value]))
+    const changed = new Set([...current.keys(), ...seen.keys()].filter((id) => current.get(id) !== seen.get(id)))
+    if (changed.size === 0) return
+    await records.update(async (batch) => {
+      for (const { key, value } of await batch.all(progresses, 'circle'))
+        if (value.circles.some((id) => changed.has(id))) markDue(deps, batch, key)
+      for (const id of changed) {
+        const epoch = current.get(id)
+        if (epoch === undefined) batch.delete(seenEpochs, id)
+        else batch.put(seenEpochs, id, epoch)
+      }
+    })
+  }
+
+  async function publish(account: Did): Promise<number> {
+    if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
+    await markChangedCircles(account)
+    const records = deps.context.records(account)
+    for (;;) {
+      const [due] = (await records.list(dueShares, { ascending: true, limit: 1 })).items
+      if (!due || due.value.at > deps.context.clock.now()) return due?.value.at ?? Infinity
+      const { share } = due.value
+      // One failing share must not hold up the revocation of another.
+      const at = await reconcile(account, share).catch((error: unknown) => {
+        deps.context.failed('publishing a share')(error)
+        return deps.context.clock.now() + RETRY_DELAY
+      })
+      await records.update((batch) => {
+        batch.delete(dueShares, due.key)
+        if (at < Infinity) batch.put(dueShares, share, { share, at })
+        else batch.delete(dueShares, share)
+      })
+    }
+  }
+
+  // A stored share was within the quota, and its withdrawal must never wait for room.
+  const exclusive = createLocks()
+  return (account) => exclusive(account, () => withAllowance('protective', () => publish(account)))
+}

@@ -1,0 +1,142 @@
+/** Takes back the shares, edits and revocations that the account made after its backup, as recipients return them. */
+import type { z } from 'zod'
+import type { RecordBatch } from '../../base/records/index.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Policy } from '../../contract/social/policy.ts'
+import { loadAccess } from './access.ts'
+import { ownerOnly } from './audience.ts'
+import type { SharingDeps } from './deps.ts'
+import { audienceOf, editionOf, saveSent, scopesOf, sentTo } from './fan-out.ts'
+import { type Claim, postIdOf, type wirePost } from './messages.ts'
+import { needsPackage, newKey, type OpenPackage, storePackage } from './packages.ts'
+import { markDue, type Publish, showInOwnFeed } from './publisher.ts'
+import { canonicalPolicy } from './rules.ts'
+import { asRevoked, type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
+
+type WirePost = z.output<typeof wirePost>
+/** `claim` is verified as the account's own and, if live and direct, as addressed to `from`. `post` comes with a live one. */
+export type TakeBack = (account: Did, from: Did, claim: Claim, post: WirePost | undefined) => Promise<void>
+
+function widened(policy: Policy, scope: string, from: Did): Policy {
+  if (scope === 'public') return { ...policy, public: true, circles: [], people: [] }
+  const added = scope === 'direct' ? { people: [...policy.people, from] } : { circles: [...policy.circles, scope] }
+  // The claim is later than the backup, so a share that was public then is no longer.
+  return { ...policy, ...added, public: false }
+}
+
+export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Publish): TakeBack {
+  const { records } = deps.context
+
+  const blank = (id: string, key: string, created: number): StoredShare => ({
+    id,
+    key,
+    created,
+    draft: false,
+    linkKey: newKey(deps),
+    policy: ownerOnly,
+    askedPolicy: ownerOnly,
+    epochs: {},
+    rule: 'author',
+    stakeholders: [],
+    mentions: [],
+  })
+
+  /** Without its package, a share keeps its excerpt, so that it can at least be seen and revoked. */
+  async function snapshotOf(account: Did, from: Did, id: string, post: WirePost): Promise<Snapshot | undefined> {
+    if (!post.package) return undefined
+    const common = { time: post.updated ?? post.published, source: {}, selection: { count: 0, hash: '' }, digest: '' }
+    try {
+      if (needsPackage(post)) {
+        await open(account, { id, author: from }, post.package)
+        return { ...common, content: post.content, truncated: post.truncated ?? false, package: post.package }
+      }
+    } catch (error) {
+      if (!isVivimError(error)) throw error
+    }
+    const content = { ...post.content, attachments: [] }
+    const ref = await storePackage(deps, account, id, { content, files: [], published: post.published })
+    return { ...common, content, truncated: false, package: ref }
+  }
+
+  async function narrowed(account: Did, { policy }: StoredShare, scope: string, from: Did): Promise<Policy> {
+    if (scope === 'public') return { ...policy, public: false }
+    if (scope !== 'direct') return { ...policy, circles: policy.circles.filter((id) => id !== scope) }
+    const rosters = await Promise.all(policy.circles.map((id) => deps.circles.roster(account, id)))
+    const except = rosters.some((roster) => roster?.members.has(from)) ? [...policy.except, from] : policy.except
+    return { ...policy, except, people: policy.people.filter((id) => id !== from) }
+  }
+
+  /** Stores the share as if this node had sent the edition, so that nothing is sent again. */
+  async function adopt(account: Did, share: StoredShare, { version }: Claim, post: WirePost, batch: RecordBatch): Promise<void> {
+    const before = await batch.get(progresses, share.id)
+    const { policy } = share
+    const rosters = (await Promise.all(policy.circles.map((id) => deps.circles.roster(account, id)))).flatMap((one) => one ?? [])
+    const progress: Progress = {
+      ...before,
+      published: post.published,
+      revision: Math.max(version, before?.revision ?? 0),
+      version,
+      returned: true,
+      edition: editionOf(share),
+      isPublic: policy.public,
+      circles: policy.circles,
+      messages: [],
+      asked: before?.asked ?? [],
+    }
+    const facts = { policy, stage: 'published', views: 0, now: deps.context.clock.now() } as const
+    const access = { account, share, progress, rosters, facts, answers: [] }
+    const sent = await sentTo(batch, share.id)
+    for (const { id, variant } of await audienceOf(deps, access, sent.keys())) sent.set(id, variant)
+    batch.put(shares, share.id, share)
+    batch.put(progresses, share.id, { ...progress, scopes: await scopesOf(deps, access, post.published) })
+    await saveSent(batch, share.id, sent)
+  }
+
+  /** Makes the publisher send `from` a deletion, later than the copy that they hold. */
+  async function withdrawFrom(batch: RecordBatch, share: StoredShare, from: Did, claim: Claim): Promise<void> {
+    const before = await batch.get(progresses, share.id)
+    const revision = Math.max(claim.version, before?.revision ?? 0)
+    const scopes =
+      claim.state === 'live' && claim.scope !== 'direct' ? { ...before?.scopes, [claim.scope]: claim.epoch } : before?.scopes
+    const progress = { isPublic: false, circles: [], messages: [], asked: [], published: share.created, ...before }
+    batch.put(shares, share.id, asRevoked(share))
+    batch.put(progresses, share.id, { ...progress, revision, scopes, edition: before?.edition || 'returned' })
+    if (claim.state === 'live') await saveSent(batch, share.id, (await sentTo(batch, share.id)).set(from, ''))
+    markDue(deps, batch, share.id)
+  }
+
+  return async (account, from, claim, post) => {
+    const backup = deps.reconcile.restoredFrom(account)
+    const { key, scope, version, state, live } = claim
+    const id = postIdOf(account, key)
+    // A revocation is final. For anything else, the account's own records are the truth up to its backup.
+    if (state !== 'revoked' && (backup === undefined || version <= backup)) return
+    const snapshot = post && state === 'live' ? await snapshotOf(account, from, id, post) : undefined
+    await records(account).update(async (batch) => {
+      const known = await batch.get(shares, id)
+      const { version: knownVersion = 0, returned } = (await batch.get(progresses, id)) ?? {}
+      const share = known ?? blank(id, key, post?.published ?? version)
+      const isRevoked = known !== undefined && !known.snapshot
+      if (state === 'revoked') return isRevoked ? undefined : await withdrawFrom(batch, share, from, claim)
+      if (state === 'removed') {
+        if (!known?.snapshot || (knownVersion > version && !returned)) return
+        batch.put(shares, id, { ...known, policy: canonicalPolicy(await narrowed(account, known, scope, from)) })
+        return markDue(deps, batch, id)
+      }
+      // A post with a view limit has no content to take back.
+      if (isRevoked || (!snapshot && !known)) return await withdrawFrom(batch, share, from, claim)
+      if (!snapshot || !post || !live || version < knownVersion || (version === knownVersion && !returned)) return
+      // The backup's audience may be wider than that of new content, so only those who return it stay.
+      const isSame = version === knownVersion || known?.snapshot?.package.blob === post.package?.blob
+      const audience = widened(isSame ? share.policy : { ...ownerOnly, except: share.policy.except }, scope, from)
+      const policy = canonicalPolicy({ ...audience, permissions: live.permissions, expires: post.expires ?? null })
+      const epochs = scope === 'public' || scope === 'direct' ? share.epochs : { ...share.epochs, [scope]: claim.epoch }
+      const taken = { ...share, policy, askedPolicy: policy, epochs, draft: false, mentions: post.mentions ?? [] }
+      await adopt(account, { ...taken, snapshot: (isSame && known?.snapshot) || snapshot }, claim, post, batch)
+    })
+    await publish(account)
+    const access = await loadAccess(deps, account, id)
+    if (access) await showInOwnFeed(deps, access)
+  }
+}

@@ -1,0 +1,100 @@
+/** Assembles the sharing feature. See docs/sharing.md. */
+
+import type { Feature } from '../../base/feature.ts'
+import { createHomeTask } from '../../base/home-task.ts'
+import type { shares as methods } from '../../contract/api/social/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { createOffers } from '../circles/index.ts'
+import { ignoringViews, loadAccess, viewerOf } from './access.ts'
+import { consentHandlers, receiveAnswers } from './consent.ts'
+import type { SharingDeps, SharingServices } from './deps.ts'
+import { createDownloads } from './downloads.ts'
+import { signEarlierShares } from './earlier-shares.ts'
+import { createPostEvents } from './events.ts'
+import { sentTo } from './fan-out.ts'
+import { reconcilePosts } from './forwarding.ts'
+import { shareHandlers } from './handlers.ts'
+import { postFetch } from './messages.ts'
+import { createPackageReader, fileOf } from './packages.ts'
+import { createPublisher, markDue } from './publisher.ts'
+import { withQuoteRemoval } from './quotes.ts'
+import { createPostReader } from './reader.ts'
+import { createReaders } from './readers.ts'
+import { receivedPost, receivePosts } from './receive.ts'
+import { createTakeBack } from './returned.ts'
+import { decide } from './rules.ts'
+import { answerRequests, linkRoutes } from './serve.ts'
+import { consentRequests, progresses } from './store.ts'
+import type { Sharing } from './types.ts'
+import { visiblePost } from './visible.ts'
+
+export function createSharing(context: SharingDeps['context'], services: SharingServices): Sharing & Feature<typeof methods> {
+  const { delivery, circles, people } = services
+  const { announce, ...events } = createPostEvents()
+  const base: SharingDeps = { context, ...services, announce, readers: createReaders(context) }
+  const stopping = new AbortController()
+  const openPackage = createPackageReader(base, stopping.signal)
+  const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }
+  const publish = createPublisher(deps)
+  const requests = createOffers(context, people, consentRequests)
+  const reader = createPostReader(deps, openPackage, requests)
+  const task = createHomeTask(context, {
+    name: 'publishing shares',
+    isHome: (account) => delivery.isHome(account),
+    watches: ['sharing.due', 'circles.', 'delivery.home'],
+    run: publish,
+  })
+  const downloads = createDownloads(deps, openPackage, stopping.signal)
+  reconcilePosts(deps, receivePosts(deps, downloads), createTakeBack(deps, openPackage, publish))
+  receiveAnswers(deps, publish)
+  answerRequests(deps)
+  circles.onChange(publish)
+  // A new VIVIM follower gets the latest public posts. Other servers would show old posts as new.
+  people.onFollower(async (account, follower) => {
+    if (!isDid(follower)) return
+    await context.records(account).update(async (batch) => {
+      for (const { key } of (await batch.list(progresses, { group: 'public', limit: 10 })).items) markDue(deps, batch, key)
+    })
+    await publish(account)
+  })
+
+  return {
+    // Tasks stop in reverse order, so waits are aborted first.
+    tasks: [task, downloads.task, signEarlierShares(deps), { stop: () => stopping.abort() }],
+    ...events,
+    ...reader,
+    keepPackage: downloads.keepPackage,
+    releasePackage: downloads.releasePackage,
+    handlers: { ...shareHandlers(deps, openPackage, publish), ...consentHandlers(deps, requests), ...reader.handlers },
+    routes: linkRoutes(deps),
+    async authorize(account, id, actor, action) {
+      const access = await loadAccess(deps, account, id)
+      return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }
+    },
+    async recipients(account, id) {
+      const access = await loadAccess(deps, account, id)
+      if (!access) return []
+      const allowed: string[] = []
+      for (const who of (await sentTo(context.records(account), id)).keys())
+        if (decide(ignoringViews(access), await viewerOf(deps, access, who), 'view').allowed) allowed.push(who)
+      return allowed
+    },
+    async fetchPost(account, author, id) {
+      const post = receivedPost(author, await delivery.request(account, author, postFetch, { id }, stopping.signal))
+      if (post.id !== id) throw new VivimError('not-found')
+      return post
+    },
+    async publicPosts(account, page) {
+      const records = context.records(account)
+      const { items, next } = await records.list(progresses, { ...page, group: 'public' })
+      const posts = await Promise.all(items.map(({ key }) => visiblePost(deps, account, key)))
+      return { items: posts.flatMap((post) => post ?? []), next, total: await records.count(progresses, 'public') }
+    },
+    publicPost: (account, id) => visiblePost(deps, account, id),
+    async publicFile(account, id, index) {
+      const post = await visiblePost(deps, account, id)
+      return post && fileOf(await reader.open(account, post), index)
+    },
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * The records of sharing. Any device writes `shares`, the user's intent. Only the home node writes what follows from it, so
+ * its bookkeeping never conflicts with an edit on another device.
+ */
+import { z } from 'zod'
+import { defineCollection } from '../../base/records/index.ts'
+import { blobId, count, did, time } from '../../contract/api/fields.ts'
+import { shareSource, stakeholderReason } from '../../contract/api/social/shares.ts'
+import { actorId } from '../../contract/social/person.ts'
+import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
+import { packageRef, postContent, postId, symmetricKey } from '../../contract/social/post.ts'
+import { bytes, consentAskBody } from './messages.ts'
+import { mergePolicies, mergeRules } from './rules.ts'
+
+const stakeholder = z.object({ id: did, reason: stakeholderReason })
+
+const snapshot = z.object({
+  time,
+  source: shareSource,
+  /** The number and hash of the selected units, so that a later edit cannot pick up other text unnoticed. */
+  selection: z.object({ count, hash: z.string(), title: z.string().optional(), steps: z.string().optional() }),
+  digest: z.string(),
+  content: postContent,
+  truncated: z.boolean(),
+  package: packageRef,
+})
+export type Snapshot = z.output<typeof snapshot>
+
+const storedShare = z.object({
+  id: postId,
+  key: postId,
+  created: time,
+  draft: z.boolean(),
+  /** Absent once revoked. */
+  snapshot: snapshot.optional(),
+  /** A revoked share's title in the author's own list. */
+  revokedTitle: z.string().optional(),
+  policy,
+  linkKey: symmetricKey,
+  /** Each circle's epoch number when it was added to the audience. */
+  epochs: z.record(circleId, count),
+  rule: consentRule,
+  stakeholders: z.array(stakeholder),
+  mentions: z.array(actorId),
+  /** The policy that the stakeholders were asked about. `policy` is always within it. */
+  askedPolicy: policy,
+})
+export type StoredShare = z.output<typeof storedShare>
+
+/** Erases the content and its key, and keeps a title for the author's list. */
+export function asRevoked(share: StoredShare): StoredShare {
+  const { title, comment } = share.snapshot?.content ?? {}
+  const revokedTitle = share.revokedTitle ?? title ?? comment?.split('\n')[0]?.slice(0, 60).toWellFormed()
+  return { ...share, snapshot: undefined, revokedTitle }
+}
+
+function mergeShares(older: StoredShare, newer: StoredShare): StoredShare {
+  // Content that was edited in a draft was never confirmed, so it must not replace what another device sent.
+  const olderWins = older.draft === newer.draft ? (older.snapshot?.time ?? 0) > (newer.snapshot?.time ?? 0) : newer.draft
+  const winner = olderWins ? older : newer
+  const epochs = { ...older.epochs }
+  for (const [circle, number] of Object.entries(newer.epochs)) epochs[circle] = Math.min(number, epochs[circle] ?? number)
+  return {
+    ...winner,
+    snapshot: older.snapshot && newer.snapshot && winner.snapshot,
+    revokedTitle: older.revokedTitle ?? newer.revokedTitle,
+    policy: mergePolicies(older.policy, newer.policy),
+    epochs,
+    rule: mergeRules(older.rule, newer.rule),
+    stakeholders: [...new Map([...older.stakeholders, ...newer.stakeholders].map((one) => [one.id, one])).values()],
+  }
+}
+
+export const quoteGroup = (post: string): string => `quote ${post}`
+
+export const shares = defineCollection<StoredShare>({
+  name: 'sharing.share',
+  schema: storedShare,
+  sort: ({ created }) => created,
+  group: ({ draft, snapshot }) => (draft ? 'draft' : snapshot?.content.quote && quoteGroup(snapshot.content.quote.id)),
+  blobs: (share) =>
+    share.snapshot ? [share.snapshot.package.blob, ...(share.snapshot.source.pictures ?? []).map(({ blob }) => blob)] : [],
+  merge: mergeShares,
+})
+
+/** Shares that the home node must look at, and when. */
+export const dueShares = defineCollection({
+  name: 'sharing.due',
+  schema: z.object({ share: postId, at: time }),
+  sort: ({ at }) => at,
+})
+
+const progress = z.object({
+  published: time.optional(),
+  revision: count,
+  /** A hash of the content and policy that were sent; empty while the share is not live. */
+  edition: z.string(),
+  isPublic: z.boolean(),
+  circles: z.array(circleId),
+  /** The revision at which this edition began, and the scopes in which others may pass it on, each with its epoch. */
+  version: count.optional(),
+  scopes: z.record(z.string(), count).optional(),
+  /** Recipients handed this edition back after a restore, so who else has it is unknown. */
+  returned: z.boolean().optional(),
+  /** Ids of messages with this edition that may still be queued. */
+  messages: z.array(z.string()),
+  /** Ids of the latest messages that told recipients to delete the share. */
+  deletions: z.array(z.string()).optional(),
+  asked: z.array(z.object({ id: did, terms: z.string(), message: z.string() })),
+})
+export type Progress = z.output<typeof progress>
+export const progresses = defineCollection<Progress>({
+  name: 'sharing.progress',
+  schema: progress,
+  sort: ({ published }) => published ?? 0,
+  group: ({ isPublic, circles }) => (isPublic ? 'public' : circles.length > 0 ? 'circle' : undefined),
+})
+
+/** One page of a share's recipients, each with the variant of the post that they were sent. */
+export const sentPages = defineCollection({
+  name: 'sharing.sent',
+  schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),
+  group: ({ share }) => share,
+})
+
+/** By circle id: the epoch that shares were last brought up to date with. */
+export const seenEpochs = defineCollection({ name: 'sharing.epoch', schema: z.string() })
+export const viewCounts = defineCollection<number>({ name: 'sharing.views', schema: count, merge: Math.max })
+
+/** One stakeholder's signed answers about one share, oldest first. */
+export const consentHistories = defineCollection({
+  name: 'sharing.consent',
+  schema: z.object({
+    share: postId,
+    from: did,
+    answers: z.array(z.object({ answer: consentAnswer, terms: z.string(), time, statement: bytes })),
+  }),
+  group: ({ share }) => share,
+})
+
+const receivedRequest = consentAskBody.extend({ id: postId, from: did, time, answer: consentAnswer.nullable() })
+export type ReceivedRequest = z.output<typeof receivedRequest>
+export const consentRequests = defineCollection({ name: 'sharing.request', schema: receivedRequest })
+
+/** Keeps the package of an accepted private post, by post id. */
+export const keptPackages = defineCollection({ name: 'sharing.package', schema: blobId, blobs: (blob) => [blob] })

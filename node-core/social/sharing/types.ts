@@ -1,0 +1,56 @@
+/** The interfaces between sharing and the features above it. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Download } from '../../contract/method.ts'
+import type { Action, Decision } from '../../contract/social/policy.ts'
+import type { PostContent, StoredPost } from '../../contract/social/post.ts'
+import type { ActorId } from '../../network/delivery/index.ts'
+
+/** The account's own and received posts, as the feed has stored them. Safe inside a batch. */
+export interface StoredPosts {
+  /** A post that has not expired. */
+  find(account: Did, id: string): Promise<StoredPost | undefined>
+  /** A post, even if it has expired. */
+  get(account: Did, id: string): Promise<{ post: StoredPost } | undefined>
+}
+
+/** Revisions up to `revision` are withdrawn. A higher revision may bring the post back. */
+export interface Withdrawal {
+  id: string
+  author: ActorId
+  revision: number
+}
+
+/** Apart from `onNewPost`, listeners run outside record batches, at least once, and not in the order of revisions. */
+export interface PostEvents {
+  /** Calls `listener` with each own post, and with each received one once it is verified and decrypted. */
+  onPost(listener: (account: Did, post: StoredPost) => Promise<unknown>): void
+  /** Offers a new own post inside the batch that publishes it. Unless `listener` returns true, `onPost` follows. */
+  onNewPost(listener: (batch: RecordBatch, account: Did, post: StoredPost) => Promise<boolean>): void
+  onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
+}
+
+export interface Sharing extends PostEvents {
+  /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
+  authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
+  /** The people who were sent an own share and may still view it. Safe inside a batch. */
+  recipients(account: Did, id: string): Promise<ActorId[]>
+  /** A post's whole content and files, fetched from the author if necessary. */
+  open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
+  /** Downloads the package of a stored private post in the background, and keeps it. */
+  keepPackage(account: Did, post: StoredPost): void
+  /** Lets the package of a received post be swept. */
+  releasePackage(account: Did, id: string): Promise<void>
+  /** Asks a VIVIM author for a post that the account may view. Error: `not-found`. */
+  fetchPost(account: Did, author: Did, id: string): Promise<StoredPost>
+  /** Active public shares, newest first, with excerpts of at most 20 KB. */
+  publicPosts(
+    account: Did,
+    page: { cursor?: string | undefined; limit?: number | undefined },
+  ): Promise<{ items: StoredPost[]; next: string | null; total: number }>
+  /** An active public share with its excerpt. `open` returns the rest. */
+  publicPost(account: Did, id: string): Promise<StoredPost | undefined>
+  /** An attachment of an active public share, with a media type that is safe to serve. */
+  publicFile(account: Did, id: string, index: number): Promise<Download | undefined>
+}

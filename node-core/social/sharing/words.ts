@@ -1,0 +1,19 @@
+/** The words that an account redacts from every share. */
+import { z } from 'zod'
+import { defineCollection } from '../../base/records/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { SharingDeps } from './deps.ts'
+
+const redactedWords = defineCollection<string[]>({
+  name: 'sharing.words',
+  schema: z.array(z.string()),
+  merge: (older, newer) => [...new Set([...older, ...newer])],
+})
+
+export async function wordsOf({ context }: SharingDeps, account: Did): Promise<string[]> {
+  const { cached, get } = context.records(account)
+  return [...((await cached([redactedWords], 'self', () => get(redactedWords, 'self'))) ?? [])]
+}
+
+export const setWords = ({ context }: SharingDeps, account: Did, words: readonly string[]): Promise<void> =>
+  context.records(account).update((batch) => batch.put(redactedWords, 'self', [...new Set(words)]))
