@@ -81,6 +81,12 @@ const download = async (path: string): Promise<Uint8Array> => {
 await save('share-package.bin', await download(`/s/${made.linkPost}/package`))
 await save('openapi.json.gz', gzipSync(await download('/api/v1/openapi.json')))
 await save('invite.txt', `${await ada.invite()}\n`)
+await save('short-invite.txt', `${(await ada.call('delivery.invite', {})).shortLink}\n`)
+await save('one-time-invite.txt', `${(await ada.call('invites.create', { circle: made.circle })).link}\n`)
+await save(
+  'share-file.html.gz',
+  gzipSync((await ada.call('shares.file', { items: [id], withName: true, withInvite: true })).html),
+)
 await save('phrase.txt', `${(await ada.call('account.phrase', {})).phrase}\n`)
 await save('content.json', `${JSON.stringify(await snapshot(machine), null, 2)}\n`)
 

@@ -1,5 +1,5 @@
 /**
- * Loaded with `--import` into a built node. Appends every message body, reply and envelope that the node encodes to
+ * Loaded with `--import` into a built node. Appends every message body, statement, reply and envelope that the node encodes to
  * `wire.jsonl` in its working directory. It wraps four functions of the bundle, which is not minified.
  */
 import { appendFileSync } from 'node:fs'
@@ -7,18 +7,24 @@ import { registerHooks } from 'node:module'
 
 const record = (part: string, type: string, bytes: Uint8Array): void =>
   appendFileSync('wire.jsonl', `${JSON.stringify({ part, type, bytes: Buffer.from(bytes).toString('base64') })}\n`)
-Object.assign(globalThis, { wire: { record, names: new Map() } })
+Object.assign(globalThis, { wire: { record, parsed: undefined } })
 
 const wrappers = {
-  // Kinds share schemas, so each gets a copy by which `encodeBody` can name it.
+  // Kinds share schemas, so each gets a copy that notes what it parsed. A body is parsed just before it is encoded.
   'var defineMessage =': `{
-    const named = (schema, part, type) => { const copy = schema.clone(); wire.names.set(copy, [part, type]); return copy }
-    defineMessage = (type, schema) => ({ type, schema: named(schema, 'body', type) })
-    defineRequest = (type, schema, reply) => ({ ...defineMessage(type, schema), reply: named(reply, 'reply', type) })
+    const named = (schema, part, type) => Object.defineProperty(schema.clone(), 'parse', {
+      value(input) { const value = schema.parse(input); wire.parsed = { part, type, value }; return value },
+    })
+    defineMessage = (type, schema, options) => ({ ...options, type, schema: named(schema, 'body', type) })
+    defineRequest = (type, schema, reply, options) => ({ ...defineMessage(type, schema, options), reply: named(reply, 'reply', type) })
   }`,
-  'function encodeBody(': `{
-    const encode = encodeBody
-    encodeBody = (schema, ...rest) => { const bytes = encode(schema, ...rest); wire.record(...wire.names.get(schema), bytes); return bytes }
+  'var toCbor =': `{
+    const encode = toCbor
+    toCbor = (value) => {
+      const [bytes, { parsed }] = [encode(value), wire]
+      if (parsed && parsed.value === value) wire.record(parsed.part, parsed.type, bytes)
+      return bytes
+    }
   }`,
   'function sealEnvelope(': `{
     const seal = sealEnvelope

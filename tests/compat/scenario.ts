@@ -51,6 +51,8 @@ export type Made = Awaited<ReturnType<typeof fillStores>>
 export async function sendOtherKinds(ada: ProcessNode, bo: ProcessNode, { circle, chat, publicPost }: Made): Promise<void> {
   const done = <T>(action: Promise<T>): Promise<T> => delivered([ada, bo], action)
   await done(ada.call('profile.set', { name: 'Ada' }))
+  await done(bo.call('invites.accept', { text: (await ada.call('invites.create', {})).link }))
+  await done(bo.call('reconcile.run', {}))
   await bo.download('people.avatar', { person: ada.did })
   await done(bo.call('feed.reshare', { id: publicPost }))
   const reply = await done(bo.call('feed.reply', { id: publicPost, text: 'Soon deleted' }))
@@ -84,8 +86,8 @@ export async function sendOtherKinds(ada: ProcessNode, bo: ProcessNode, { circle
 }
 
 /**
- * Bodies and replies that two nodes do not exchange in the steps above: signed statements, and messages that need a third
- * account, a relay, a Fediverse server, a large file or lost data. `sent` looks up a recorded body.
+ * Bodies and replies that two nodes do not exchange in the steps above. They need a third account, a relay, a Fediverse server,
+ * a large file or lost data. `sent` looks up a recorded body.
  */
 export function constructedSamples(
   { circle, chat, circlePost }: Made,
@@ -95,31 +97,37 @@ export function constructedSamples(
   const bytes = (length: number): Uint8Array => new Uint8Array(length).fill(7)
   const { nonce } = sent('circle.invite')
   const { epoch } = sent('post.group')
-  const { terms, package: ref } = sent('consent.ask')
+  const { package: ref } = sent('consent.ask')
   const { blob } = ref as { blob: string }
+  const { mls: sealed, ...header } = sent('chats.data')
+  const { key, members, signed = bytes(200) } = sent('circle.update')
+  const signedEpoch = { signed, key, members, joined: bytes(200) }
   const actor = 'https://social.example/users/ada'
   return {
-    'calls.fingerprints': {
-      body: {
-        id: chat,
-        to: (sent('feed.like')['post'] as { author: string }).author,
-        type: 'offer',
-        fingerprints: ['sha-256 AA'],
-      },
-    },
-    'chats.leaf': { body: { chat, key: bytes(32) } },
+    'chats.first': { body: { ...header, roster: sent('chats.roster'), sealed } },
+    'chats.get-roster': { body: { chat }, reply: bytes(200) },
     'chats.resend': { body: { chat, after: 0, at: sent('chats.data')['at'] } },
     'circle.anonymous-post': { body: { nonce, id: circle, time: 1_750_000_000_000, text: 'From a member' } },
     'circle.cards': { body: { nonce, cards: [card] } },
     'circle.credential': { body: { nonce, epoch, number: 1, publicKey: bytes(96), signature: bytes(80) } },
+    'circle.get-roster': { body: { circle }, reply: { epoch: signedEpoch, cards: [card] } },
+    'circle.key': { body: signedEpoch },
+    'circle.key-wanted': { body: { circle, epoch } },
     'circle.refresh': { body: { circle } },
-    'consent.statement': { body: { share: circlePost, terms, answer: 'granted' } },
+    'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },
     'delivery.card': { body: {} },
+    'delivery.receipt': { body: { results: [{ id: chat }, { id: circle, error: 'forbidden' }] } },
     'federation.moved': { body: { from: 'https://old.example' } },
-    'feed.reply-statement': { body: sent('feed.reply') },
+    'federation.quote-answer': { body: { post: circlePost, actor, quote: `${actor}/1`, request: `${actor}/2`, allowed: true } },
     'people.block': { body: { active: true } },
+    'people.get-relations': { body: {}, reply: [{ proof: bytes(200), follow: chat }] },
     'people.move': { body: { target: actor } },
     'post.fetch': { body: { id: circlePost }, reply: sent('post.publish') },
     'post.ticket': { body: { id: circlePost, blob }, reply: 'ticket' },
+    'reconcile.compare': { body: { scope: circle, nodes: [{ prefix: 'a', children: bytes(96) }] }, reply: [5] },
+    'reconcile.fetch': {
+      body: { scope: circle, prefixes: ['a'], have: bytes(12), after: '' },
+      reply: { items: [{ id: circlePost, version: 1, removed: false, body: bytes(200) }], more: false },
+    },
   }
 }

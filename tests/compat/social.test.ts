@@ -1,6 +1,6 @@
 /** The social data and wire formats of every release that recorded them. */
 import { execFileSync } from 'node:child_process'
-import { globSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
@@ -8,6 +8,7 @@ import { decode } from '@ipld/dag-cbor'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
 import { openLinkPackage } from '../../node-core/contract/social/share-package.ts'
+import { readShareFile } from '../../node-core/library/share-file/index.ts'
 import { outboxMessages } from '../../node-core/network/delivery/outbound/outbox-records.ts'
 import { cardInInvite, verifyCard } from '../../node-core/network/delivery/wire/card.ts'
 import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
@@ -116,6 +117,24 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       const card = verifyCard(cardInInvite(invite).bytes, Date.now())
       expect(card).toMatchObject({ account: made.ada.did, urls: [made.ada.origin] })
     })
+
+    if (existsSync(fixture('short-invite.txt'))) {
+      it.each(['short-invite.txt', 'one-time-invite.txt'])('connects a new user from the release’s %s', async (name) => {
+        await using ada = await upgradedNodes()('ada')
+        const dial: typeof directDialer = (target, signal) =>
+          directDialer({ ...target, port: Number(new URL(ada.url).port) }, signal)
+        await using cy = await socialNode({ handle: 'cy', outbound: { dial } })
+        const text = readFileSync(fixture(name), 'utf8')
+        await cy.call('invites.accept', { text })
+        await expect.poll(() => ada.call('people.get', { person: cy.did })).toMatchObject({ follower: 'accepted' })
+      })
+
+      it('reads a share file that the release wrote, and verifies its signature', () => {
+        const share = readShareFile(unzipped('share-file.html.gz').toString())
+        expect(share).toMatchObject({ content: { title: 'Flat bread' }, signer: made.ada.did })
+        expect(share?.files.map((file) => Buffer.from(file))).toEqual([image])
+      })
+    }
 
     it('decrypts a link share’s content that the release wrote, both from a file and as served after the upgrade', async () => {
       await using ada = await upgradedNodes()('ada')

@@ -57,26 +57,16 @@ async function chatInGroup(owner: ProcessNode, member: ProcessNode) {
   return chat
 }
 
-async function showFallbacks(current: ProcessNode, old: ProcessNode, chat: string) {
-  const { id: theirs } = await old.call('chats.send', { chat, text: 'Lunch?' })
-  await expect.poll(async () => (await messagesOf(current))[0]?.id).toBe(theirs)
-  const { id: message } = await current.call('chats.send', { chat, text: 'At one', replyTo: theirs })
-  await current.call('chats.react', { chat, message: theirs, emoji: '👍' })
-  await current.call('chats.edit', { chat, message, text: 'At two' })
-  await current.call('chats.delete-message', { chat, message, everyone: true })
-  await expect
-    .poll(async () =>
-      (await messagesOf(old))
-        .slice(0, 4)
-        .map(({ text }) => text)
-        .sort(),
-    )
-    .toEqual([
-      '> Lunch?\nAt one',
-      expect.stringMatching(/^Deleted a message/),
-      'Edited a message: At two',
-      'Reacted 👍 to “Lunch?”',
-    ])
+async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string) {
+  const { id: question } = await other.call('chats.send', { chat, text: 'Lunch?' })
+  await expect.poll(async () => (await messagesOf(one))[0]?.id).toBe(question)
+  const { id: message } = await one.call('chats.send', { chat, text: 'At one', replyTo: question })
+  await one.call('chats.react', { chat, message: question, emoji: '👍' })
+  await one.call('chats.edit', { chat, message, text: 'At two' })
+  const latest = async () => (await messagesOf(other)).slice(0, 2)
+  await expect.poll(latest).toMatchObject([{ id: message, text: 'At two' }, { reactions: [{ emoji: '👍' }] }])
+  await one.call('chats.delete-message', { chat, message, everyone: true })
+  await expect.poll(latest).toMatchObject([{ id: message, text: '' }, { id: question }])
 }
 
 it.for(Object.entries(transports))(
@@ -100,9 +90,8 @@ it.for(Object.entries(transports))(
     }
     for (const [one, other] of pairs) {
       await shareInCircle(one, other)
-      await showFallbacks(current, old, await chatInGroup(one, other))
+      await changeMessages(one, other, await chatInGroup(one, other))
     }
-    // The release cannot reconcile, which is no fault. Its acknowledgements count as receipts.
     expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
     expect((await current.call('reconcile.status', {})).problems).toEqual([])
     await expect
