@@ -6,8 +6,8 @@ import { defaultPermissions, type Policy } from '../../contract/social/policy.ts
 import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
+import { mentionAddress } from '../redaction/index.ts'
 import { mayShareTo } from './access.ts'
-import { mentionAddress } from './content/mentions.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, mapActions } from './rules.ts'
 

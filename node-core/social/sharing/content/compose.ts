@@ -6,10 +6,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
-import { prepareFile, stripEmbeddedImages } from './attachments.ts'
-import { isJson } from './is-json.ts'
-import type { Field } from './redact.ts'
-import { redactFields } from './redactor.ts'
+import { type Field, isJson, prepareFile, redactFields, stripEmbeddedImages } from '../../redaction/index.ts'
 import type { Unit } from './select.ts'
 
 export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'uncertain' | 'files'> {

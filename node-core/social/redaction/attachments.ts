@@ -1,6 +1,6 @@
 /** Prepares files for sharing. The bytes decide how a file is treated, because its name and type may be wrong. */
 import { isUtf8 } from 'node:buffer'
-import { stripImage } from '../../../base/files/index.ts'
+import { stripImage } from '../../base/files/index.ts'
 
 export type PreparedFile =
   | { status: 'stripped' | 'unchecked'; bytes: Uint8Array; mime: string }

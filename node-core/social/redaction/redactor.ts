@@ -1,9 +1,9 @@
 /** Runs redaction in a thread, which starts on demand and ends when it has been idle. */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
-import { postLimits } from '../../../contract/social/post.ts'
-import { createLock } from '../../../util/lock.ts'
+import { type ErrorCode, VivimError } from '../../contract/errors.ts'
+import { postLimits } from '../../contract/social/post.ts'
+import { createLock } from '../../util/lock.ts'
 import type { Field, Redacted, RedactOptions } from './redact.ts'
 
 export interface Job {

@@ -1,6 +1,6 @@
 /** Redacts all texts of a share together, so that a secret is found even if it spans units or recurs without context. */
-import type { Redaction, SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
-import { scopedId } from '../../../crypto/scoped-id.ts'
+import type { Redaction, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
 import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { disjoint, type Span } from './detect/spans.ts'

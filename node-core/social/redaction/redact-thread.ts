@@ -1,6 +1,6 @@
 /** Worker thread that redacts one share at a time. */
 import { parentPort } from 'node:worker_threads'
-import { isVivimError } from '../../../contract/errors.ts'
+import { isVivimError } from '../../contract/errors.ts'
 import { redact } from './redact.ts'
 import type { Answer, Job } from './redactor.ts'
 

@@ -1,6 +1,6 @@
 /** Runs every rule on what a reader would see, and returns spans of the original text. */
 import { isSupportedCountry } from 'libphonenumber-js'
-import { VivimError } from '../../../../contract/errors.ts'
+import { VivimError } from '../../../contract/errors.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
 import { decodeEscapes, decodeJson, type Range } from './decode.ts'

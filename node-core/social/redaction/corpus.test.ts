@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { score } from '../../../../tests/kit/redaction/corpus.ts'
+import { score } from '../../../tests/kit/redaction/corpus.ts'
 
 it.each([
   ['secrets.txt', 300],

@@ -1,0 +1,7 @@
+/** Finds and removes secrets and personal details from whatever leaves the library. See docs/redaction.md. */
+
+export { prepareFile, stripEmbeddedImages } from './attachments.ts'
+export { isJson } from './is-json.ts'
+export { mentionAddress } from './mentions.ts'
+export type { Field } from './redact.ts'
+export { redactFields } from './redactor.ts'
