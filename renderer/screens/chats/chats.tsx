@@ -57,7 +57,7 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
         </nav>
         {!!accepted.items?.length && !host.offers('notifications.get') && canPush() && Notification.permission === 'default' && (
           <p className={css.offer}>
-            <Link href="/settings/privacy">{text('push.offer')}</Link>
+            <Link href="/settings/notifications">{text('push.offer')}</Link>
           </p>
         )}
       </div>

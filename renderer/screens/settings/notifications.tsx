@@ -2,7 +2,7 @@ import { useMutation } from '@tanstack/react-query'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { HelpText, PageSection } from '../../components/parts.tsx'
+import { HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useReload } from '../../queries/api.ts'
 import { useHostRead } from '../../queries/host.ts'
 import { Choice } from './choice.tsx'
@@ -15,9 +15,10 @@ const settingsOf = {
 }
 
 /** The desktop app's system notifications, or a browser's Web Push. */
-export function NotificationSettings() {
+export function NotificationsSection() {
+  const text = useText()
   const host = useHost()
-  return host.offers('notifications.get') ? <NotificationForm /> : <PushSettings />
+  return <Page title={text('social.nav.notifications')}>{host.offers('notifications.get') ? <NotificationForm /> : <PushSettings />}</Page>
 }
 
 function NotificationForm() {

@@ -5,7 +5,6 @@ import { useSession } from '../../app/session/session-context.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
-import { NotificationSettings } from './notifications.tsx'
 import css from './privacy.module.css'
 import { RedactedWords } from './redacted-words.tsx'
 
@@ -20,7 +19,6 @@ export function PrivacySection() {
   return (
     <Page title={text('settings.privacy')} lead={text('settings.privacy.lead')}>
       <RedactedWords />
-      <NotificationSettings />
       <PageSection title={text('settings.privacy.leaves')}>
         {others === 0 && <p>{text('settings.privacy.leaves.text')}</p>}
         {others !== undefined && others > 0 && (

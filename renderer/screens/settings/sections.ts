@@ -1,68 +1,30 @@
-/** Settings sections in display order, used by navigation, the palette and routes. */
-import {
-  Archive,
-  CloudOff,
-  Flag,
-  HardDrive,
-  HeartPulse,
-  KeyRound,
-  Languages,
-  Laptop,
-  LogIn,
-  type LucideIcon,
-  MonitorSmartphone,
-  Network,
-  Phone,
-  Plug,
-  Server,
-  ShieldCheck,
-  SlidersHorizontal,
-  SunMoon,
-} from 'lucide-react'
+/** The pages of Settings, used by navigation, the palette and routes. Each has the URL `/settings/ID`. */
 import type { Host } from '../../app/host.ts'
 import type { MessageId } from '../../messages/shape.ts'
 
-export const sectionIds = [
-  'status',
-  'storage',
-  'backup',
-  'keys',
-  'devices',
-  'network',
-  'sessions',
-  'api',
-  'offline',
-  'privacy',
-  'presence',
-  'moderation',
-  'hosting',
-  'appearance',
-  'language',
-  'computer',
-  'advanced',
-] as const
-export type SectionId = (typeof sectionIds)[number]
-
-/** Each section's label and icon. */
-export const sections: Readonly<Record<SectionId, { name: MessageId; icon: LucideIcon }>> = {
-  status: { name: 'settings.status', icon: HeartPulse },
-  storage: { name: 'settings.storage', icon: HardDrive },
-  backup: { name: 'settings.backup', icon: Archive },
-  keys: { name: 'settings.keys', icon: KeyRound },
-  devices: { name: 'settings.devices', icon: MonitorSmartphone },
-  network: { name: 'social.nav.network', icon: Network },
-  sessions: { name: 'settings.sessions', icon: LogIn },
-  api: { name: 'tokens.title', icon: Plug },
-  offline: { name: 'settings.offline', icon: CloudOff },
-  privacy: { name: 'settings.privacy', icon: ShieldCheck },
-  presence: { name: 'realtime.settings', icon: Phone },
-  moderation: { name: 'social.moderation', icon: Flag },
-  hosting: { name: 'hosting.title', icon: Server },
-  appearance: { name: 'settings.appearance', icon: SunMoon },
-  language: { name: 'settings.language', icon: Languages },
-  computer: { name: 'computer.title', icon: Laptop },
-  advanced: { name: 'settings.advanced', icon: SlidersHorizontal },
-}
+export const sections = {
+  profile: { name: 'settings.profile' },
+  appearance: { name: 'settings.appearance' },
+  language: { name: 'settings.language' },
+  notifications: { name: 'social.nav.notifications' },
+  presence: { name: 'realtime.settings' },
+  network: { name: 'social.nav.network' },
+  devices: { name: 'settings.devices' },
+  sessions: { name: 'settings.sessions' },
+  offline: { name: 'settings.offline' },
+  computer: { name: 'computer.title' },
+  privacy: { name: 'settings.privacy' },
+  moderation: { name: 'social.moderation' },
+  backup: { name: 'settings.backup' },
+  keys: { name: 'settings.keys' },
+  storage: { name: 'settings.storage' },
+  status: { name: 'settings.status' },
+  api: { name: 'tokens.title' },
+  hosting: { name: 'hosting.title' },
+  advanced: { name: 'settings.advanced' },
+} as const satisfies Record<string, { name: MessageId }>
+export type SectionId = keyof typeof sections
+export const sectionIds = Object.keys(sections) as readonly SectionId[]
 
 /** The sections available on this host. */
 export const sectionIdsFor = ({ offers }: Pick<Host, 'offers'>): readonly SectionId[] =>

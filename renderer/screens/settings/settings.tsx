@@ -1,4 +1,5 @@
 import { type ComponentType, lazy } from 'react'
+import { Link } from 'wouter'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
@@ -13,6 +14,10 @@ import { ComputerSection } from './desktop/computer.tsx'
 import { DevicesSection } from './devices/devices.tsx'
 import { SessionsSection } from './devices/sessions.tsx'
 import { TokensSection } from './devices/tokens.tsx'
+import { groups } from './groups.ts'
+import { NotificationsSection } from './notifications.tsx'
+import { ProfileSection } from './profile.tsx'
+import css from './settings.module.css'
 import { HostingSection } from './hosting.tsx'
 import { KeysSection } from './keys/keys.tsx'
 import { LanguageSection } from './language.tsx'
@@ -23,6 +28,8 @@ import { isSection, type SectionId, sectionIdsFor, sections } from './sections.t
 import { StatusSection } from './status.tsx'
 
 const screens: Readonly<Record<SectionId, ComponentType>> = {
+  profile: ProfileSection,
+  notifications: NotificationsSection,
   status: StatusSection,
   storage: StorageSection,
   backup: BackupSection,
@@ -42,21 +49,23 @@ const screens: Readonly<Record<SectionId, ComponentType>> = {
   advanced: AdvancedSection,
 }
 
-/** The settings screen. Phones show either the list or one section. */
+/** The settings screen. Phones show either the list or one group. */
 export default function Settings({ section }: { section: string | undefined }) {
   const text = useText()
   const host = useHost()
   const narrow = useMedia('(max-width: 44rem)')
   const chosen = isSection(section) ? section : undefined
-  const shown = chosen ?? 'status'
+  const shown = chosen ?? 'profile'
+  const group = groups.find(({ pages }) => pages.includes(shown))
+  const tabs = sectionIdsFor(host).filter((id) => group?.pages.includes(id))
   const list = (
     <SectionList
       name={text('settings.sections')}
-      links={sectionIdsFor(host).map((id) => ({
-        to: `/settings/${id}`,
-        name: text(sections[id].name),
-        icon: sections[id].icon,
-        current: id === shown && !narrow,
+      links={groups.map((one) => ({
+        to: `/settings/${one.pages[0]}`,
+        name: text(one.name),
+        icon: one.icon,
+        current: one === group && !narrow,
       }))}
     />
   )
@@ -71,8 +80,19 @@ export default function Settings({ section }: { section: string | undefined }) {
   return (
     <Sections>
       {narrow ? <BackLink to="/settings" name={text('app.settings')} /> : list}
-      {/* The key resets form state between sections. */}
-      <Section key={shown} />
+      <div className={css.group}>
+        {group && tabs.length > 1 && (
+          <nav className={css.tabs} aria-label={text(group.name)}>
+            {tabs.map((id) => (
+              <Link key={id} href={`/settings/${id}`} aria-current={id === shown ? 'page' : undefined}>
+                {text(sections[id].name)}
+              </Link>
+            ))}
+          </nav>
+        )}
+        {/* The key resets form state between sections. */}
+        <Section key={shown} />
+      </div>
     </Sections>
   )
 }

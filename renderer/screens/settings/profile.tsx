@@ -1,0 +1,14 @@
+import { useText } from '../../app/language/language.tsx'
+import { Page } from '../../components/parts.tsx'
+import { NeedsProfile, ProfileForm } from '../../components/social/profile-form.tsx'
+import { useProfile } from '../../queries/social.ts'
+
+export function ProfileSection() {
+  const text = useText()
+  const profile = useProfile().data?.profile
+  return (
+    <Page title={text('settings.profile')} lead={text('settings.profile.lead')}>
+      <NeedsProfile>{profile && <ProfileForm profile={profile} />}</NeedsProfile>
+    </Page>
+  )
+}
