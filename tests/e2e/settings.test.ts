@@ -88,7 +88,9 @@ describe('the settings screens', () => {
 
   it('let the user open a section and change the text size with the keyboard alone', async () => {
     await open('status')
-    const entry = page.getByRole('navigation', { name: 'Settings sections' }).getByRole('link', { name: 'Profile and appearance' })
+    const entry = page
+      .getByRole('navigation', { name: 'Settings sections' })
+      .getByRole('link', { name: 'Profile and appearance' })
     await entry.focus()
     await page.keyboard.press('Enter')
     await heading('Appearance').waitFor()

@@ -1,4 +1,13 @@
-import { Archive, Bell, type LucideIcon, MonitorSmartphone, Network, ShieldCheck, SlidersHorizontal, UserRound } from 'lucide-react'
+import {
+  Archive,
+  Bell,
+  type LucideIcon,
+  MonitorSmartphone,
+  Network,
+  ShieldCheck,
+  SlidersHorizontal,
+  UserRound,
+} from 'lucide-react'
 import type { MessageId } from '../../messages/shape.ts'
 import type { SectionId } from './sections.ts'
 

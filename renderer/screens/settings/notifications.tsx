@@ -18,7 +18,11 @@ const settingsOf = {
 export function NotificationsSection() {
   const text = useText()
   const host = useHost()
-  return <Page title={text('social.nav.notifications')}>{host.offers('notifications.get') ? <NotificationForm /> : <PushSettings />}</Page>
+  return (
+    <Page title={text('social.nav.notifications')}>
+      {host.offers('notifications.get') ? <NotificationForm /> : <PushSettings />}
+    </Page>
+  )
 }
 
 function NotificationForm() {
