@@ -10,11 +10,11 @@ import type { Did } from '../../contract/ids.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
-import { forwardRosters } from './forwarding.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
+import { passOnRosters } from './passing-on.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
 import {
   type CirclesDeps,
@@ -73,7 +73,7 @@ export function createCircles(
       }),
     ],
     handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
-    ...forwardRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
+    ...passOnRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
       const circle = await joinedCircle(context.records(account), account, id)

@@ -8,7 +8,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { loadAccess, postOf, stateOf } from './access.ts'
 import { createSigner, digestOf, itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
-import { audienceOf, editionOf, scopesOf, sentTo } from './fan-out.ts'
+import { audienceOf, editionOf, scopesOf, sentTo } from './recipients.ts'
 import { progresses } from './store.ts'
 
 const SHARES_PER_PAGE = 50

@@ -7,10 +7,10 @@ import type { Policy } from '../../contract/social/policy.ts'
 import { loadAccess } from './access.ts'
 import { ownerOnly } from './audience.ts'
 import type { SharingDeps } from './deps.ts'
-import { audienceOf, editionOf, saveSent, scopesOf, sentTo } from './fan-out.ts'
 import { type Claim, postIdOf, type wirePost } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, storePackage } from './packages.ts'
 import { markDue, type Publish, showInOwnFeed } from './publisher.ts'
+import { audienceOf, editionOf, rightsOf, saveSent, scopesOf, sentTo } from './recipients.ts'
 import { canonicalPolicy } from './rules.ts'
 import { asRevoked, type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 
@@ -87,7 +87,7 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     const facts = { policy, stage: 'published', views: 0, now: deps.context.clock.now() } as const
     const access = { account, share, progress, rosters, facts, answers: [] }
     const sent = await sentTo(batch, share.id)
-    for (const { id, variant } of await audienceOf(deps, access, sent.keys())) sent.set(id, variant)
+    for (const one of await audienceOf(deps, access, sent.keys())) sent.set(one.id, rightsOf(one))
     batch.put(shares, share.id, share)
     batch.put(progresses, share.id, { ...progress, scopes: await scopesOf(deps, access, post.published) })
     await saveSent(batch, share.id, sent)

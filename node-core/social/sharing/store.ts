@@ -116,7 +116,7 @@ export const progresses = defineCollection<Progress>({
   group: ({ isPublic, circles }) => (isPublic ? 'public' : circles.length > 0 ? 'circle' : undefined),
 })
 
-/** One page of a share's recipients, each with the variant of the post that they were sent. */
+/** One page of a share's recipients, each with the circle and permissions of their copy (`rightsOf`). */
 export const sentPages = defineCollection({
   name: 'sharing.sent',
   schema: z.object({ share: postId, recipients: z.array(z.tuple([z.string(), z.string()])) }),

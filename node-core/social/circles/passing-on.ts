@@ -49,7 +49,7 @@ const CARD_BYTES_PER_ANSWER = 300 * 1024
 /** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
 const HELD = 'held'
 
-interface ForwardingDeps extends CirclesDeps {
+interface PassingOnDeps extends CirclesDeps {
   offers: Offers<Invitation>
   changed(account: Did): Promise<void>
   rotateDue(account: Did): Promise<unknown>
@@ -57,7 +57,7 @@ interface ForwardingDeps extends CirclesDeps {
 const othersIn = (circle: StoredCircle, account: Did): Did[] =>
   activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
 
-export function forwardRosters(context: ContextWith<'clock' | 'records'>, deps: ForwardingDeps): Pick<Circles, 'askForKey'> {
+export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps): Pick<Circles, 'askForKey'> {
   const { records, clock } = context
   const { delivery, reconcile, offers, changed } = deps
   const isFirstAsk = createRateLimiter(clock, 1)

@@ -1,5 +1,5 @@
 /**
- * Posts in reconciliation. An author gives whatever the asker may view. Anyone else gives a post only with its author's
+ * Passes posts on in reconciliation. An author gives whatever the asker may view. Anyone else gives a post only with its author's
  * signature: to a member of the circle that it names, or back to the author.
  */
 import { z } from 'zod'
@@ -23,7 +23,7 @@ import { visiblePost } from './visible.ts'
 const passedOn = z.object({ proof: postProof, post: wirePost.optional(), circle: circleId.optional() })
 
 /** The first epoch whose posts both members may have. */
-export const floorOf = ({ members, history }: Pick<Roster, 'members' | 'history'>, a: string, b: string): number =>
+export const firstSharedEpoch = ({ members, history }: Pick<Roster, 'members' | 'history'>, a: string, b: string): number =>
   history ? 0 : Math.max(members.get(a)?.since ?? Infinity, members.get(b)?.since ?? Infinity)
 const isShared = (roster: Roster, peer: string): boolean => roster.epoch !== undefined && roster.members.has(peer)
 
@@ -33,7 +33,7 @@ export async function mayPassOn(deps: SharingDeps, account: Did, peer: string, p
   const roster = post.circle && (await deps.circles.roster(account, post.circle.id))
   if (!roster || !isShared(roster, peer)) return false
   const item = await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id))
-  if (!item?.proof || item.removed || item.epoch < floorOf(roster, account, peer)) return false
+  if (!item?.proof || item.removed || item.epoch < firstSharedEpoch(roster, account, peer)) return false
   return fromBytes(postProof, item.proof).claim.live?.digest === digestOf(post)
 }
 
@@ -43,7 +43,7 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
   async function scopes(account: Did, peer: Did): Promise<Map<string, number>> {
     const shared = new Map<string, number>()
     for (const roster of await circles.rosters(account))
-      if (isShared(roster, peer)) shared.set(circleScope(roster.id), floorOf(roster, account, peer))
+      if (isShared(roster, peer)) shared.set(circleScope(roster.id), firstSharedEpoch(roster, account, peer))
     shared.set(pairScope('direct', account, peer), 0)
     const firstDay = dayOf(context.clock.now()) - PUBLIC_DAYS
     if (await people.isFollower(account, peer)) shared.set(`public ${account}`, firstDay)
@@ -88,17 +88,17 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     if (!post || !claim.live || claim.state !== 'live')
       return await receiver.withdraw(account, author, claim.key, claim.version, [proof])
 
-    const isForwardable = claim.scope !== 'public' && claim.scope !== 'direct'
-    const roster = await circles.roster(account, isForwardable ? claim.scope : (circle ?? ''))
+    const isCircleScope = claim.scope !== 'public' && claim.scope !== 'direct'
+    const roster = await circles.roster(account, isCircleScope ? claim.scope : (circle ?? ''))
     const role = roster && mayShareTo(roster, author) ? roster.members.get(account)?.role : undefined
-    if (isForwardable && (!roster || !role || claim.epoch < floorOf(roster, account, account))) return
+    if (isCircleScope && (!roster || !role || claim.epoch < firstSharedEpoch(roster, account, account))) return
     // A stranger's share waits for approval when it is sent, and must not return once declined.
     if (!role && !(await people.isTrusted(account, author))) return
     const stored = await deps.posts.find(account, postIdOf(author, claim.key))
     if ((stored?.revision ?? -1) >= claim.version || (await people.isBlocked(account, author)))
       return noteProof(deps, account, author, account, proof)
     const audience = claim.scope === 'public' ? 'public' : 'direct'
-    const permissions = role && isForwardable ? permissionsInRole(claim.live.permissions, role) : post.permissions
+    const permissions = role && isCircleScope ? permissionsInRole(claim.live.permissions, role) : post.permissions
     const received = receivedPost(author, { ...post, audience, permissions, revision: claim.version })
     const badge = roster && role && ({ audience: 'circle', circle: { id: roster.id, name: roster.name } } as const)
     await receiver.store(account, { ...received, ...badge }, [proof])

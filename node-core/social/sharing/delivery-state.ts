@@ -1,0 +1,35 @@
+/** What the author is shown about the delivery of a share, and of its revocation. */
+
+import { MAX_OUTSTANDING_LISTED, type ShareDelivery } from '../../contract/api/social/delivery.ts'
+import type { Share } from '../../contract/api/social/shares.ts'
+import { deliveryStateOf } from '../people/index.ts'
+import { type Access, stateOf } from './access.ts'
+import type { SharingDeps } from './deps.ts'
+import { audienceOf, editionOf, sentTo } from './recipients.ts'
+
+/** Who has the share's current edition. People whom it was not queued for yet, for example on another node, are waiting. */
+export async function deliveryOf(deps: SharingDeps, access: Access): Promise<ShareDelivery | null> {
+  const { account, share, progress } = access
+  if (stateOf(access) !== 'active' || progress.returned) return null
+  const sent = await sentTo(deps.context.records(account), share.id)
+  const outstanding = await deps.delivery.outstanding(account, progress.messages)
+  const isCurrent = progress.edition === editionOf(share)
+  const isSettled = isCurrent && share.policy.circles.length === 0
+  const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
+  for (const id of recipients) if (!isCurrent || !sent.get(id)) outstanding.set(id, { state: 'waiting', error: null })
+  const state = await deliveryStateOf(deps.people, account, recipients, outstanding)
+  const received = recipients.filter((id) => !outstanding.has(id)).slice(0, MAX_OUTSTANDING_LISTED)
+  return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
+}
+
+/** Recipients yet to confirm a revocation. That includes everyone who still counts as sent to, until the home node has acted. */
+export async function notToldOf(deps: SharingDeps, access: Access): Promise<Share['notTold']> {
+  const { account, share, progress } = access
+  if (stateOf(access) !== 'revoked') return undefined
+  const sent = await sentTo(deps.context.records(account), share.id)
+  const outstanding = await deps.delivery.outstanding(account, progress.deletions ?? [])
+  const ids = [...new Set([...sent.keys(), ...outstanding.keys()])]
+  if (ids.length === 0) return undefined
+  const people = await Promise.all(ids.slice(0, MAX_OUTSTANDING_LISTED).map((id) => deps.people.person(account, id)))
+  return { total: ids.length, people }
+}

@@ -1,0 +1,150 @@
+/**
+ * Compares who should have a share with who was sent it, and decides what to send. It reads and writes nothing.
+ * The glossary defines edition, revision, scope and claim.
+ */
+
+import { isDid } from '../../network/delivery/index.ts'
+import { type Claim, MAX_PROOFS } from './messages.ts'
+import { type Recipient, rightsOf } from './recipients.ts'
+import type { Progress } from './store.ts'
+
+/** What should have been sent. */
+export interface Target {
+  /** Empty while the share is not live. */
+  edition: string
+  isPublic: boolean
+  isRevoked: boolean
+  /** The scopes in which others may pass the share on, each with its epoch. */
+  scopes: Record<string, number>
+}
+
+export interface Situation extends Target {
+  before: Pick<Progress, 'edition' | 'isPublic' | 'revision' | 'version' | 'scopes'>
+  /** Higher than any revision so far. */
+  revision: number
+  /** See `sentTo`. */
+  sent: ReadonlyMap<string, string>
+  audience: readonly Recipient[]
+  /** The members of each circle in `before.scopes` that is no longer in `scopes`. */
+  formerCircles: ReadonlyMap<string, { has(id: string): boolean }>
+}
+
+export type PlannedClaim = Omit<Claim, 'key' | 'live'>
+
+interface PlannedMessage {
+  to: string[]
+  claims: PlannedClaim[]
+}
+
+export interface PlannedPost extends PlannedMessage, Omit<Recipient, 'id'> {
+  /** Whether the recipients were sent the public post before. */
+  isUpdate: boolean
+}
+
+export interface Plan {
+  isNewEdition: boolean
+  /** The revision at which the current edition began. */
+  version: number
+  /** Whose queued messages are out of date. */
+  cancel: 'all' | string[]
+  /** Claims about circles and the public. They are kept for reconciliation, even if nobody is sent them. */
+  claims: PlannedClaim[]
+  deletions: PlannedMessage[]
+  posts: PlannedPost[]
+  sent: Map<string, string>
+}
+
+const namesOf = (scopes: Record<string, number>): string => Object.keys(scopes).sort().join()
+
+/** A change of scopes counts, because only a new version outdoes the tombstone in a scope that the share returns to. */
+export const isNewEdition = (before: Situation['before'], { edition, scopes }: Target): boolean =>
+  edition !== before.edition || (before.scopes !== undefined && namesOf(scopes) !== namesOf(before.scopes))
+
+const endState = ({ isRevoked }: Target): Claim['state'] => (isRevoked ? 'revoked' : 'removed')
+
+/** The tombstones for the scopes that the share has left. */
+function endedClaims(situation: Situation): PlannedClaim[] {
+  const { before, scopes, edition, revision } = situation
+  // One revision lower, so that it does not withdraw the new edition from those who stay.
+  const version = edition ? revision - 1 : revision
+  return Object.entries(before.scopes ?? {}).flatMap(([scope, epoch]) =>
+    scope in scopes ? [] : { scope, epoch, state: endState(situation), version },
+  )
+}
+
+/** Groups recipients who may see the same tombstones. Each person learns only of the circles that they are in. */
+function byTombstones(situation: Situation, ids: readonly string[]): PlannedMessage[] {
+  const ended = endedClaims(situation)
+  const groups = new Map<string, PlannedMessage>()
+  for (const id of ids) {
+    const claims = ended
+      .filter(({ scope }) => scope === 'public' || situation.formerCircles.get(scope)?.has(id))
+      .slice(0, MAX_PROOFS - 1)
+    const name = claims.map(({ scope }) => scope).join()
+    const group = groups.get(name) ?? { to: [], claims }
+    group.to.push(id)
+    groups.set(name, group)
+  }
+  return [...groups.values()]
+}
+
+function planDeletions(situation: Situation, dropped: readonly string[]): PlannedMessage[] {
+  const direct = { scope: 'direct', epoch: 0, state: endState(situation), version: situation.revision }
+  return byTombstones(situation, dropped).map(({ to, claims }) => ({
+    to,
+    claims: claims.length > 0 || situation.before.isPublic ? claims : [direct],
+  }))
+}
+
+function planPosts(situation: Situation, due: readonly Recipient[], version: number): PlannedPost[] {
+  const { isPublic, scopes, sent, before, revision } = situation
+  const scopeOf = ({ roster }: Recipient): string => (isPublic ? 'public' : roster && roster.id in scopes ? roster.id : 'direct')
+  // A direct claim names its recipient, and recipients must not learn of each other, so each gets a message of their own.
+  const groups = Map.groupBy(due, (one) => (scopeOf(one) === 'direct' ? one.id : `${rightsOf(one)} ${sent.has(one.id)}`))
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group
+    if (!first) return []
+    const { id, roster, permissions } = first
+    const scope = scopeOf(first)
+    // Someone who was dropped and is back holds a direct tombstone that is later than the edition.
+    const claim: PlannedClaim =
+      scope === 'direct'
+        ? { scope, epoch: 0, state: 'live', version: revision, ...(isDid(id) && { to: id }) }
+        : { scope, epoch: scopes[scope] ?? 0, state: 'live', version }
+    const isUpdate = isPublic && before.isPublic && sent.has(id)
+    const ids = group.map((one) => one.id)
+    return byTombstones(situation, ids).map(({ to, claims }) => ({
+      to,
+      claims: [claim, ...claims],
+      roster,
+      permissions,
+      isUpdate,
+    }))
+  })
+}
+
+/** Undefined if there is nothing to do. */
+export function planFanOut(situation: Situation): Plan | undefined {
+  const { before, audience, scopes } = situation
+  const isNew = isNewEdition(before, situation)
+  const staying = new Set(audience.map(({ id }) => id))
+  const dropped = [...situation.sent.keys()].filter((id) => !staying.has(id))
+  const sent = new Map([...situation.sent].flatMap(([id, rights]) => (staying.has(id) ? [[id, isNew ? '' : rights]] : [])))
+  // A circle without a current key waits: its member list may lack a removal.
+  const due = audience.filter((one) => sent.get(one.id) !== rightsOf(one) && (!one.roster || one.roster.epoch))
+  if (!isNew && dropped.length + due.length === 0) return undefined
+
+  for (const one of due) sent.set(one.id, rightsOf(one))
+  const version = isNew ? situation.revision : (before.version ?? before.revision)
+  const live = Object.entries(isNew ? scopes : {}).map(([scope, epoch]) => ({ scope, epoch, state: 'live' as const, version }))
+  return {
+    isNewEdition: isNew,
+    version,
+    // Fediverse servers ignore an update to a post that they never got, so a public post's first message stays queued.
+    cancel: isNew && !(situation.isPublic && before.isPublic) ? 'all' : dropped,
+    claims: [...endedClaims(situation), ...live],
+    deletions: planDeletions(situation, dropped),
+    posts: planPosts(situation, due, version),
+    sent,
+  }
+}

@@ -1,0 +1,78 @@
+/** Who should have a share, and who was sent it. */
+
+import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
+import { actions, type Permissions } from '../../contract/social/policy.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Roster } from '../circles/index.ts'
+import { type Access, ignoringViews, knownViewer, stateOf } from './access.ts'
+import { dayOf } from './claims.ts'
+import type { SharingDeps } from './deps.ts'
+import { canonicalPolicy, permissionsOf } from './rules.ts'
+import { type StoredShare, sentPages } from './store.ts'
+
+/** Fits a record even if every recipient has the longest possible id. */
+const RECIPIENTS_PER_PAGE = 100
+
+export interface Recipient {
+  id: string
+  /** The circle through which the recipient gets the post, if any. */
+  roster: Pick<Roster, 'id' | 'epoch' | 'version'> | undefined
+  permissions: Permissions
+}
+
+/** The recipient's circle and permissions as a string. Recipients with the same one get the same copy of the post. */
+export const rightsOf = ({ roster, permissions }: Recipient): string =>
+  `${roster?.id ?? ''}:${actions.map((action) => Number(permissions[action])).join('')}`
+
+/** Each recipient's `rightsOf` when the current edition was sent to them. Empty if they have only an earlier edition. */
+export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
+  new Map((await records.all(sentPages, share)).flatMap(({ value }) => value.recipients))
+
+export const editionOf = ({ snapshot, policy }: StoredShare): string =>
+  scopedId('edition', snapshot?.package.blob ?? '', JSON.stringify(canonicalPolicy(policy)))
+
+export async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
+  for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)
+  addSent(batch, share, sent)
+}
+
+export function addSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): void {
+  const entries = [...sent]
+  for (let at = 0; at < entries.length; at += RECIPIENTS_PER_PAGE)
+    batch.put(sentPages, `${share}/${at}`, { share, recipients: entries.slice(at, at + RECIPIENTS_PER_PAGE) })
+}
+
+export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterable<string>): Promise<Recipient[]> {
+  const { account, share, rosters } = access
+  const candidates = new Set<string>(
+    share.policy.public
+      ? [...(await deps.people.followers(account)), ...share.mentions, ...sent]
+      : [...share.policy.people, ...rosters.flatMap(({ members }) => [...members.keys()])],
+  )
+  candidates.delete(account)
+  const audience: Recipient[] = []
+  const blocked = new Set(candidates.size > 0 ? await deps.people.blocked(account) : [])
+  const facts = ignoringViews(access)
+  for (const id of candidates) {
+    const permissions = permissionsOf(facts, knownViewer(access, id, blocked.has(id)))
+    const roster = rosters.find(({ members }) => members.has(id))
+    if (permissions.view) audience.push({ id, roster, permissions })
+  }
+  return audience
+}
+
+/**
+ * The scopes in which others may pass the share on, each with its epoch. A member knows only the member list, so a circle
+ * is left out if an exception, a view limit or a block narrows it.
+ */
+export async function scopesOf(deps: SharingDeps, access: Access, published: number): Promise<Record<string, number>> {
+  const { account, share, rosters } = access
+  const { policy } = share
+  if (stateOf(access) !== 'active' || !policy.permissions.view) return {}
+  if (policy.public) return { public: dayOf(published) }
+  const scopes: Record<string, number> = {}
+  if (policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
+  const blocked = await deps.people.blocked(account)
+  for (const { id, members } of rosters) if (!blocked.some((who) => members.has(who))) scopes[id] = share.epochs[id] ?? 0
+  return scopes
+}

@@ -1,0 +1,55 @@
+/** Queues one message with a post, for recipients who get the same copy. */
+
+import type { RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { NONCE_BYTES, sealBox } from '../../contract/social/share-package.ts'
+import { type Access, postOf } from './access.ts'
+import type { SharingDeps } from './deps.ts'
+import type { PlannedPost } from './fan-out-plan.ts'
+import { groupPurpose, type PostProof, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
+import { needsPackage, piecesOf, readBlob } from './packages.ts'
+import type { Snapshot } from './store.ts'
+
+interface Sending extends Omit<PlannedPost, 'claims'> {
+  proofs: PostProof[]
+  /** The largest package that may be part of the message. */
+  inlineBytes: number
+}
+
+/** Returns the message's id. */
+export async function sendPost(
+  deps: SharingDeps,
+  batch: RecordBatch,
+  access: Access,
+  snapshot: Snapshot,
+  { roster, permissions, to, isUpdate, proofs, inlineBytes }: Sending,
+): Promise<string> {
+  const { delivery } = deps
+  const { account } = access
+  const post = wirePost.parse(postOf(access, snapshot, permissions))
+  const stream = access.share.id
+  const answers = needsPackage(post) && post.package ? piecesOf(stream, post.package) : []
+  if (post.audience === 'public')
+    return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, { ...post, proofs }, to, { answers })
+  const fits = post.package && needsPackage(post) && post.package.size <= inlineBytes
+  const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
+  const options = { stream, answers: inline ? [] : answers }
+  if (!roster) return delivery.send(batch, account, postDirect, { post, proofs, ...(inline && { inline }) }, to, options)
+  const { id: circle, epoch, version: epochNumber } = roster
+  const key = epoch && (await deps.circles.epochKey(account, circle, epoch))
+  if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
+  const sealed = await sealBox(
+    key,
+    groupPurpose(circle, account),
+    Buffer.from(JSON.stringify(post)),
+    deps.context.random(NONCE_BYTES),
+  )
+  return delivery.send(
+    batch,
+    account,
+    postGroup,
+    { circle, epoch, epochNumber, sealed, proofs, ...(inline && { inline }) },
+    to,
+    options,
+  )
+}
