@@ -6,6 +6,12 @@ import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
+import { createAnswerMailer } from './answers/mailer.ts'
+import { createParcelReceiver } from './answers/parcels.ts'
+import { createRequests } from './answers/requests.ts'
+import { answerMailedRequests } from './answers/responder.ts'
+import { createStoredAnswers } from './answers/stored.ts'
+import { answerMessage } from './answers/wire.ts'
 import { createContacts } from './contacts.ts'
 import { createCryptography } from './cryptography.ts'
 import { diagnose } from './diagnose.ts'
@@ -22,7 +28,6 @@ import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
 import { queueStatus } from './outbound/status.ts'
-import { answerMessage, createStoredAnswers } from './outbound/stored-answers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
@@ -107,6 +112,7 @@ export async function createDelivery(
   }
   async function tidy(account: Did): Promise<void> {
     await answers.trim(account)
+    await mailer.trim(account)
     await inbox.parking.trim(account)
     if (await identities.isHome(account)) inbox.parking.unpark(account)
   }
@@ -139,25 +145,27 @@ export async function createDelivery(
   const transports = [httpsTransport(http, handshake)]
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, confirm, clocks, tasks, stopping })
+  const cryptography = createCryptography(clock, identities, contacts)
+  const mailer = createAnswerMailer(context, { identities, contacts, gate, answerFor: inbox.answerFor, sign: cryptography.sign })
   const sender: Sender = createSender(context, {
     identities,
     contacts,
     discovery,
     gate,
     inbox,
-    answers,
+    mailer,
     metrics,
     transports,
     bridges,
-    stopping,
   })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
   const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
+  answerMailedRequests(context, { inbox, contacts, gate, mailer, sender, tasks })
   inbox.on(receiptMessage, async ({ account, from, body }) => {
     if (!isDid(from)) return
-    answers.collected(account, from)
+    mailer.collected(account, from)
     await outbox.settle(
       account,
       from,
@@ -186,7 +194,8 @@ export async function createDelivery(
     })
 
   return {
-    ...createCryptography(clock, identities, contacts),
+    ...cryptography,
+    ...createRequests(context, { identities, answers, sender, tasks }),
     http,
     publicUrl,
     allowsHost,
@@ -198,13 +207,13 @@ export async function createDelivery(
     send: outbox.send,
     cancel: outbox.cancel,
     outstanding: outbox.outstanding,
-    request: sender.request,
     unpark: inbox.parking.unpark,
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
     on: inbox.on,
     answer: inbox.answer,
     receive: inbox.receive,
+    receiveParcel: createParcelReceiver({ identities, contacts, gate, inbox, verify: cryptography.verify, heardFrom }),
     accept: inbox.accept,
     resolve: discovery.resolve,
     verifiedHost: discovery.verifiedHost,

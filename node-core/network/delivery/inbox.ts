@@ -26,7 +26,7 @@ import {
   sealReply,
   verifyEnvelope,
 } from './wire/envelope.ts'
-import { type Incoming, isDid, type MessageKind } from './wire/message.ts'
+import { type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
 
 const MAX_IN_FLIGHT = 512
 
@@ -48,6 +48,7 @@ export interface Inbox extends Pick<Delivery, 'on' | 'answer' | 'receive' | 'acc
   readonly parking: ReturnType<typeof createParking>
   /** The reply that `from` would get to a request. */
   answerFor(account: Did, from: Did, type: string, body: Uint8Array): Promise<Uint8Array>
+  storableKind(type: string): RequestKind<unknown, unknown> | undefined
   /** The local transport: both accounts are on this node, so the payload needs no envelope. */
   receiveLocal(account: Did, from: Did, payload: Payload): Promise<Uint8Array | undefined>
 }
@@ -74,6 +75,7 @@ export function createInbox(
   const { identities, contacts, gate } = deps
   const handlers = new Map<string, ((message: Incoming<unknown>) => void | Promise<void>)[]>()
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
+  const storable = new Map<string, RequestKind<unknown, unknown>>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
   const locked = createLocks()
   const parking = createParking(context, {
@@ -247,7 +249,9 @@ export function createInbox(
         withAllowance(kind.allowance ?? 'incoming', () => handler(validated(kind, message)))
       handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), listener])
     },
+    storableKind: (type) => storable.get(type),
     answer(kind, handler) {
+      if (kind.storable) storable.set(kind.type, kind)
       responders.set(kind.type, async (request) =>
         encodeBody(kind.reply, await handler(validated(kind, request)), MAX_REQUEST_BYTES),
       )

@@ -1,8 +1,10 @@
 /** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
 
+export { MAX_MAILED_FILE_BYTES } from './answers/mailer.ts'
+export { requestOrAsk } from './answers/request-or-ask.ts'
+export { answerMessage } from './answers/wire.ts'
 export { createCredentials } from './credentials.ts'
 export { responseError } from './outbound/failures.ts'
-export { MAX_MAILED_FILE_BYTES } from './outbound/stored-answers.ts'
 export { Parked } from './parking.ts'
 export type { Bridge, Contact, Delivery, Outgoing, Outstanding, SendOptions } from './types.ts'
 export { compareCards, verifyCard } from './wire/card.ts'

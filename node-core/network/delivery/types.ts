@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import type { ActorId, Incoming, MessageKind, RequestKind } from './wire/message.ts'
+import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
 export interface Addresses {
   /** HTTPS origins. At most 4. */
@@ -44,6 +44,11 @@ export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
    * A 4xx error that is not retryable rejects the message permanently. After any other error the next transport is tried.
    */
   send(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>
+  /**
+   * For a mailbox with room for large files. Uploads the parcel once, encrypted to all recipients, who must not learn of each
+   * other. Each of their nodes passes it to `receiveParcel`. A parcel holds one piece of a file, and has at most 640 KiB.
+   */
+  sendToMany?(account: Did, to: readonly Contact[], parcel: Uint8Array, signal: AbortSignal): Promise<void>
 }
 /** Looks up a contact card, which the caller verifies. `home` is where an invite link says that the account lives. */
 export type Resolver = (
@@ -108,7 +113,7 @@ export interface SendOptions {
   /** Overrides the kind's stream, for a body that does not name it. */
   readonly stream?: string
   /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
-  readonly answers?: readonly { kind: Pick<RequestKind<unknown, unknown>, 'type'>; body: unknown }[]
+  readonly answers?: readonly ExpectedRequest[]
 }
 /** A recipient who has not confirmed a message. `on-its-way`: it is in a mailbox, or parked on their node. */
 export interface Outstanding {
@@ -146,6 +151,19 @@ export interface Messaging {
     body: Body,
     signal?: AbortSignal,
   ): Promise<Reply>
+  /** Like `request`, for the pieces of one file. Pieces that came through a mailbox are kept until the loop ends without a retryable error. */
+  requestEach<Body, Reply>(
+    account: Did,
+    to: ActorId,
+    kind: RequestKind<Body, Reply>,
+    bodies: readonly Body[],
+    signal?: AbortSignal,
+  ): AsyncIterable<Reply>
+  /**
+   * Leaves `storable` requests in the mailbox of someone who is unreachable. Their replies arrive as `answerMessage`, and the next
+   * `request` or `requestEach` returns them. Repeated calls send nothing for hours. False unless both accounts have a mailbox.
+   */
+  requestLater<Body>(account: Did, to: ActorId, kind: RequestKind<Body, unknown>, bodies: readonly Body[]): Promise<boolean>
   answer<Body, Reply>(kind: RequestKind<Body, Reply>, handler: (request: Incoming<Body>) => Reply | Promise<Reply>): void
   /**
    * Resolves `handle@host[:port]`, a DID, an invite link or an actor URL, and remembers the contact card. Never call it
@@ -210,6 +228,8 @@ export interface Network {
   retryNow(instance?: Did): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>
+  /** Takes what `Transport.sendToMany` uploaded. Errors count as for `receive`. */
+  receiveParcel(account: Did, parcel: Uint8Array): Promise<void>
   /** Notes the time on another node's clock. */
   noteTime(source: string, time: number): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. */

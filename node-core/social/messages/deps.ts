@@ -19,6 +19,8 @@ export interface MessagesDeps {
     | 'isHome'
     | 'on'
     | 'request'
+    | 'requestEach'
+    | 'requestLater'
     | 'send'
     | 'sign'
     | 'outstanding'

@@ -14,7 +14,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/social/share-package.ts'
-import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
+import type { SendOptions } from '../../network/delivery/index.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
@@ -26,15 +26,15 @@ const RETRY_DELAYS = { first: 2000, most: 30 * 60_000 }
 const GIVE_UP_MS = 30 * 86_400_000
 const FETCHES_PER_RUN = 200
 
-/** The requests for a message's files, if those are small enough to go to a mailbox with it. */
-export function piecesOf({ id: message, chat, files }: StoredMessage): NonNullable<SendOptions['answers']> {
-  if (files.reduce((sum, { size }) => sum + size, 0) > MAX_MAILED_FILE_BYTES) return []
-  return files.flatMap(({ size }, index) =>
-    Array.from({ length: Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
-      kind: pieceRequest,
-      body: { chat, message, index, piece },
-    })),
-  )
+const requestsFor = ({ id: message, chat }: StoredMessage, index: number, size: number) =>
+  Array.from({ length: Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({ chat, message, index, piece }))
+
+/** The requests for a message's files, unless they are larger together than one file may be. Recipients ask for those. */
+export function piecesOf(message: StoredMessage): NonNullable<SendOptions['answers']> {
+  if (message.files.reduce((sum, { size }) => sum + size, 0) > chatLimits.fileBytes) return []
+  return message.files
+    .flatMap(({ size }, index) => requestsFor(message, index, size))
+    .map((body) => ({ kind: pieceRequest, body }))
 }
 
 export type Files = ReturnType<typeof createFiles>
@@ -60,17 +60,20 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     return { box: await sealBox(file.key, purposeOf(key, index, piece), plain, random(NONCE_BYTES)) }
   })
 
-  async function* pieces(
-    account: Did,
-    { id, chat, from }: StoredMessage,
-    index: number,
-    { key, size }: { key: string; size: number },
-  ) {
-    for (let piece = 0; piece * PIECE_BYTES < size; piece++) {
-      const { box } = await delivery.request(account, from, pieceRequest, { chat, message: id, index, piece }, stopping)
-      const plain = await openBox(key, purposeOf(id, index, piece), box)
-      if (plain.length !== Math.min(PIECE_BYTES, size - piece * PIECE_BYTES)) throw new VivimError('package-invalid')
-      yield plain
+  async function* pieces(account: Did, message: StoredMessage, index: number, { key, size }: { key: string; size: number }) {
+    const requests = requestsFor(message, index, size)
+    let piece = 0
+    try {
+      for await (const { box } of delivery.requestEach(account, message.from, pieceRequest, requests, stopping)) {
+        const plain = await openBox(key, purposeOf(message.id, index, piece), box)
+        if (plain.length !== Math.min(PIECE_BYTES, size - piece++ * PIECE_BYTES)) throw new VivimError('package-invalid')
+        yield plain
+      }
+    } catch (error) {
+      // All files are asked for now, because each round through the mailboxes can take days.
+      for (const [at, file] of isVivimError(error, 'peer-unreachable') ? message.files.entries() : [])
+        if (!file.blob) await delivery.requestLater(account, message.from, pieceRequest, requestsFor(message, at, file.size))
+      throw error
     }
   }
 

@@ -107,5 +107,5 @@ export const pieceRequest = defineRequest(
   'chats.piece',
   z.object({ chat: chatId, message: chatId, index: count, piece: count }),
   z.object({ box: bytes }),
-  { storable: true },
+  { storable: 'ahead' },
 )

@@ -9,7 +9,18 @@ export interface PeopleDeps {
   >
   delivery: Pick<
     Delivery,
-    'activate' | 'extend' | 'answer' | 'http' | 'isHome' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+    | 'activate'
+    | 'extend'
+    | 'answer'
+    | 'http'
+    | 'isHome'
+    | 'on'
+    | 'publicUrl'
+    | 'request'
+    | 'requestLater'
+    | 'send'
+    | 'sign'
+    | 'verify'
   >
   notifications: Notifications
   reconcile: Reconcile

@@ -7,7 +7,7 @@ import { MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
-import { type Delivery, inviterIn, isDid } from '../../network/delivery/index.ts'
+import { answerMessage, type Delivery, inviterIn, isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { publishRefresh } from '../notifications/index.ts'
@@ -33,7 +33,7 @@ interface Stored {
   checked: number
 }
 export interface DirectoryDeps {
-  delivery: Pick<Delivery, 'on' | 'request' | 'resolve' | 'isHome' | 'publicUrl'>
+  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'isHome' | 'publicUrl'>
   fediverse: {
     profile(account: Did, actor: string): Promise<RemoteProfile>
     identify(account: Did, url: string): Promise<string>
@@ -90,7 +90,13 @@ export function createDirectory(
   async function download(account: Did, id: string, address?: string): Promise<void> {
     if (!isDid(id)) return await remember(account, id, await fediverse.profile(account, id), { host: hostOf(id) })
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)])
-    const profile = cleanProfile(await delivery.request(account, id, profileRequest, {}, signal))
+    // Only an unknown name is worth a mail. Its owner announces changes to followers.
+    const isKnown = ((await stored(account, id)).profile?.updated ?? 0) > 0
+    const profile = cleanProfile(
+      await (isKnown
+        ? delivery.request(account, id, profileRequest, {}, signal)
+        : requestOrAsk(delivery, account, id, profileRequest, {}, signal)),
+    )
     // The person claims the address, and its host has to agree.
     const host = hostOf(profile.url)
     const claim = `${profile.handle}@${host}`
@@ -170,6 +176,10 @@ export function createDirectory(
   const byAddress = async (account: Did, who: string): Promise<string | undefined> =>
     (await seen.list(account, { group: who.replace(/^@/, '').toLowerCase(), limit: 1 })).items[0]?.id
 
+  delivery.on(answerMessage, async ({ account, from, body }) => {
+    if (body.type === profileRequest.type && mayRefresh(account, `answer ${from}`))
+      await download(account, from).catch(unreachable)
+  })
   delivery.on(profileMessage, ({ account, from, body: { proof: _proof, ...profile } }) => remember(account, from, profile))
 
   return {

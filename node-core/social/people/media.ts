@@ -7,7 +7,7 @@ import { stripImage } from '../../base/files/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
-import { isDid } from '../../network/delivery/index.ts'
+import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { ownProfile, SELF } from './collections.ts'
@@ -70,7 +70,7 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
     return await cached(
       account,
       `${id} ${avatar}`,
-      async (signal) => (await delivery.request(account, id, avatarRequest, {}, signal)).bytes,
+      async (signal) => (await requestOrAsk(delivery, account, id, avatarRequest, {}, signal)).bytes,
     )
   }
 

@@ -50,5 +50,7 @@ export const reportMessage = defineMessage('people.report', z.object(reportField
 /** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. */
 export const moveMessage = defineMessage('people.move', z.object({ target: actorId }))
 
-export const profileRequest = defineRequest('people.get-profile', z.object({}), remoteProfile)
-export const avatarRequest = defineRequest('people.get-avatar', z.object({}), z.object({ bytes: z.instanceof(Uint8Array) }))
+export const profileRequest = defineRequest('people.get-profile', z.object({}), remoteProfile, { storable: 'asked' })
+export const avatarRequest = defineRequest('people.get-avatar', z.object({}), z.object({ bytes: z.instanceof(Uint8Array) }), {
+  storable: 'asked',
+})

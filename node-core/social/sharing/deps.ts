@@ -29,6 +29,8 @@ export interface SharingServices {
     | 'unpark'
     | 'publicUrl'
     | 'request'
+    | 'requestEach'
+    | 'requestLater'
     | 'send'
     | 'sign'
     | 'verify'

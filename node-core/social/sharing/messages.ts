@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { blobId, count, did } from '../../contract/api/fields.ts'
 import { consentRequest } from '../../contract/api/social/shares.ts'
 import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
-import { packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
+import { type PackageRef, packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 
@@ -63,11 +63,21 @@ export const postGroup = defineMessage(
 )
 export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`
 
-export const postFetch = defineRequest('post.fetch', z.object({ id: postId }), wirePost)
-/** Uses up one view, in exchange for the package key. */
-export const postView = defineRequest('post.view', z.object({ id: postId }), packageRef)
+export const postFetch = defineRequest('post.fetch', z.object({ id: postId }), wirePost, { storable: 'asked' })
 export const postPiece = defineRequest('post.piece', z.object({ id: postId, blob: blobId, offset: count }), z.object({ bytes }), {
-  storable: true,
+  storable: 'ahead',
+})
+export const PIECE_BYTES = 512 * 1024
+/** The requests for a whole package. */
+export const piecesOf = (id: string, { blob, size }: PackageRef) =>
+  Array.from({ length: Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
+    kind: postPiece,
+    body: { id, blob, offset: piece * PIECE_BYTES },
+  }))
+/** Uses up one view, in exchange for the package key. */
+export const postView = defineRequest('post.view', z.object({ id: postId }), packageRef, {
+  storable: 'asked',
+  leadsTo: ({ id }, ref) => piecesOf(id, ref),
 })
 /** Asks for a ticket to download the whole package over a libp2p stream. */
 export const postTicket = defineRequest('post.ticket', z.object({ id: postId, blob: blobId }), z.string().max(64))

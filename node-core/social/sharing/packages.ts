@@ -13,24 +13,15 @@ import { type PackageRef, postLimits, type StoredPost } from '../../contract/soc
 import { NONCE_BYTES, openPackage, type SharePackage, sealPackage } from '../../contract/social/share-package.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
 import { encryptGcm } from '../../crypto/gcm.ts'
-import { MAX_MAILED_FILE_BYTES, type SendOptions } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { SharingDeps } from './deps.ts'
-import { postPiece, postTicket } from './messages.ts'
-
-export const PIECE_BYTES = 512 * 1024
+import { PIECE_BYTES, piecesOf, postPiece, postTicket } from './messages.ts'
 
 const MEMBERS_ASKED = 5
 
 export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated' | 'content'>): boolean =>
   !!truncated || content.attachments.length > 0
-/** The requests for a package, if it is small enough to go to a mailbox with its post. */
-export const piecesOf = (id: string, { blob, size }: PackageRef): NonNullable<SendOptions['answers']> =>
-  Array.from({ length: size > MAX_MAILED_FILE_BYTES ? 0 : Math.ceil(size / PIECE_BYTES) }, (_, piece) => ({
-    kind: postPiece,
-    body: { id, blob, offset: piece * PIECE_BYTES },
-  }))
 export const newKey = ({ context: { random } }: SharingDeps): string => Buffer.from(random(32)).toString('base64url')
 
 /** Error: `too-large` for a blob that no share could hold. */
@@ -89,22 +80,23 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
   // Spares decrypting a whole package for each of its images.
   const recent = new LRUCache<string, SharePackage>({ maxSize: postLimits.packageBytes, ttl: 60_000, ttlAutopurge: true })
   const exclusive = createLocks()
+  const requestsFor = (id: string, ref: PackageRef) => piecesOf(id, ref).map(({ body }) => body)
 
-  async function download(account: Did, author: string, id: string, { blob, size }: PackageRef): Promise<Uint8Array> {
+  async function download(account: Did, author: string, id: string, ref: PackageRef): Promise<Uint8Array> {
+    const { blob, size } = ref
     if (author === account) throw new VivimError('blob-awaited')
     const getTicket = (): Promise<string> => deps.delivery.request(account, author, postTicket, { id, blob }, signal)
     const streamed = size > PIECE_BYTES && (await deps.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
     if (streamed) return streamed
     const pieces: Uint8Array[] = []
-    for (let offset = 0; offset < size; offset += PIECE_BYTES) {
-      const { bytes } = await deps.delivery.request(account, author, postPiece, { id, blob, offset }, signal)
-      if (bytes.length !== Math.min(PIECE_BYTES, size - offset)) throw new VivimError('package-invalid')
+    for await (const { bytes } of deps.delivery.requestEach(account, author, postPiece, requestsFor(id, ref), signal)) {
+      if (bytes.length !== Math.min(PIECE_BYTES, size - pieces.length * PIECE_BYTES)) throw new VivimError('package-invalid')
       pieces.push(bytes)
     }
     return Buffer.concat(pieces)
   }
 
-  /** While the author is offline, other members of the post's circle may have the package. */
+  /** While the author is offline, other members of the post's circle may have the package. Otherwise it is asked for by mail. */
   async function downloadFromAnyone(account: Did, author: string, id: string, ref: PackageRef): Promise<Uint8Array> {
     try {
       return await download(account, author, id, ref)
@@ -120,6 +112,8 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
         } catch (cause) {
           if (!isVivimError(cause)) throw cause
         }
+      if (isVivimError(error, 'peer-unreachable'))
+        await deps.delivery.requestLater(account, author, postPiece, requestsFor(id, ref))
       throw error
     }
   }

@@ -5,6 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
+import { requestOrAsk } from '../../network/delivery/index.ts'
 import type { Offers } from '../circles/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { postView } from './messages.ts'
@@ -36,7 +37,7 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
 
   async function open(account: Did, post: Openable): ReturnType<Sharing['open']> {
     if (post.limited) {
-      const ref = await deps.delivery.request(account, post.author, postView, { id: post.id })
+      const ref = await requestOrAsk(deps.delivery, account, post.author, postView, { id: post.id })
       viewing.set(`${account}/${post.id}`, ref)
       return openPackage(account, post, ref)
     }

@@ -3,11 +3,12 @@
 import type { RecordBatch } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { NONCE_BYTES, sealBox } from '../../contract/social/share-package.ts'
+import { MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
 import { type Access, postOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import type { PlannedPost } from './fan-out-plan.ts'
-import { groupPurpose, type PostProof, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
-import { needsPackage, piecesOf, readBlob } from './packages.ts'
+import { groupPurpose, type PostProof, piecesOf, postDirect, postGroup, postPublish, postUpdate, wirePost } from './messages.ts'
+import { needsPackage, readBlob } from './packages.ts'
 import type { Snapshot } from './store.ts'
 
 interface Sending extends Omit<PlannedPost, 'claims'> {
@@ -28,7 +29,9 @@ export async function sendPost(
   const { account } = access
   const post = wirePost.parse(postOf(access, snapshot, permissions))
   const stream = access.share.id
-  const answers = needsPackage(post) && post.package ? piecesOf(stream, post.package) : []
+  // Followers fetch a large public package only when they open it.
+  const isWanted = needsPackage(post) && (post.audience !== 'public' || snapshot.package.size <= MAX_MAILED_FILE_BYTES)
+  const answers = isWanted && post.package ? piecesOf(stream, post.package) : []
   if (post.audience === 'public')
     return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, { ...post, proofs }, to, { answers })
   const fits = post.package && needsPackage(post) && post.package.size <= inlineBytes

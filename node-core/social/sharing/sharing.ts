@@ -4,7 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { isDid } from '../../network/delivery/index.ts'
+import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'
 import { ignoringViews, loadAccess, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
@@ -81,7 +81,7 @@ export function createSharing(context: SharingDeps['context'], services: Sharing
       return allowed
     },
     async fetchPost(account, author, id) {
-      const post = receivedPost(author, await delivery.request(account, author, postFetch, { id }, stopping.signal))
+      const post = receivedPost(author, await requestOrAsk(delivery, account, author, postFetch, { id }, stopping.signal))
       if (post.id !== id) throw new VivimError('not-found')
       return post
     },

@@ -97,7 +97,7 @@ export function createOutbox(
     if (!message.to.includes(to)) return 'delivered'
     const { id, type, time, body, answers } = message
     try {
-      const route = { mailbox, answers }
+      const route = { mailbox, ahead: answers && { requests: answers, recipients: message.to } }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
     } catch (error) {

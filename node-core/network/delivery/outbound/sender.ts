@@ -2,20 +2,20 @@
 import { z } from 'zod'
 import type { ContextWith } from '../../../base/feature.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
-import { type Did, toBase32 } from '../../../contract/ids.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { Ahead, AnswerMailer } from '../answers/mailer.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Discovery } from '../discovery.ts'
 import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
-import type { Bridge, Delivery, Transport } from '../types.ts'
+import type { Bridge, Contact, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
-import { encodeBody, fromCbor, toCbor } from '../wire/encoding.ts'
-import { MAX_REQUEST_BYTES, openReply, type Payload, sealEnvelope } from '../wire/envelope.ts'
+import { fromCbor } from '../wire/encoding.ts'
+import { type Payload, sealEnvelope } from '../wire/envelope.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal, remoteError } from './failures.ts'
-import { answerMessage, requestName, type StoredAnswers } from './stored-answers.ts'
 
 interface SenderDeps {
   identities: Identities
@@ -23,26 +23,29 @@ interface SenderDeps {
   discovery: Discovery
   gate: Gate
   inbox: Inbox
-  answers: StoredAnswers
+  mailer: AnswerMailer
   metrics: DeliveryMetrics
   transports: readonly Transport[]
   bridges: readonly Bridge[]
-  stopping: AbortSignal
 }
 interface Route {
   mailbox: boolean
-  answers?: readonly { type: string; body: Uint8Array }[] | undefined
+  ahead?: Ahead | undefined
 }
 interface Sent {
   /** A mailbox took the message, not its recipient. */
   mailed?: boolean | undefined
   reply?: Uint8Array | undefined
 }
-export interface Sender extends Pick<Delivery, 'request'> {
+export interface Sender {
+  /** The mailbox with the most room among those that reach `to`. */
+  mailboxOf(to: Contact): Transport | undefined
+  /** Whether each of the two accounts can leave mail for the other. */
+  sharesMailboxes(account: Did, to: ActorId): Promise<boolean>
   transmit(account: Did, to: ActorId, payload: Payload, signal: AbortSignal, route?: Route): Promise<Sent>
 }
 
-export function createSender({ clock, random }: ContextWith<'clock' | 'random'>, deps: SenderDeps): Sender {
+export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps): Sender {
   const { identities, contacts, discovery, gate } = deps
 
   async function counted<T>(transport: string, attempt: Promise<T>): Promise<T> {
@@ -53,28 +56,6 @@ export function createSender({ clock, random }: ContextWith<'clock' | 'random'>,
     } catch (error) {
       deps.metrics.sent.inc({ transport, result: toProblem(error).code })
       throw error
-    }
-  }
-
-  /** Stores the replies first, so that they are there when the message is handled. A file that does not fit is fetched later. */
-  async function mailAnswers(
-    account: Did,
-    to: Card,
-    mailbox: Transport,
-    { answers = [] }: Route,
-    signal: AbortSignal,
-  ): Promise<void> {
-    try {
-      for (const { type, body } of answers) {
-        if (!deps.answers.hasRoom(account, to.account)) return
-        const reply = await deps.inbox.answerFor(account, to.account, type, body)
-        const answer = toCbor({ request: requestName(type, body), reply })
-        const payload = { id: toBase32(random(16)), type: answerMessage.type, time: clock.now(), body: answer }
-        await mailbox.send(to, await sealEnvelope(await identities.signer(account), to, payload, clock.now()), signal)
-        deps.answers.count(account, to.account, reply.length)
-      }
-    } catch (error) {
-      if (!isVivimError(error)) throw error
     }
   }
 
@@ -90,7 +71,7 @@ export function createSender({ clock, random }: ContextWith<'clock' | 'random'>,
       // The mailbox of a former home node would swallow the message.
       if (transport.mailbox && failure?.code === 'not-home') break
       try {
-        if (transport.mailbox) await mailAnswers(account, to, transport, route, signal)
+        if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
         return { reply: await counted(transport.name, transport.send(to, envelope, signal)), mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
@@ -132,26 +113,18 @@ export function createSender({ clock, random }: ContextWith<'clock' | 'random'>,
     }
   }
 
+  function mailboxOf(to: Contact): Transport | undefined {
+    const mailboxes = deps.transports.filter((transport) => transport.mailbox && transport.reaches(to))
+    return mailboxes.find(({ sendToMany }) => sendToMany) ?? mailboxes[0]
+  }
+
   return {
     transmit,
-    async request(account, to, { type, schema, reply: replySchema, storable }, value, signal = deps.stopping) {
-      await identities.required(account)
-      const replyKey = random(32)
-      const body = encodeBody(schema, value, MAX_REQUEST_BYTES)
-      const stored = storable && (await deps.answers.get(account, to, requestName(type, body)))
-      if (stored) return fromCbor(replySchema, stored)
-      const { reply: sealed } = await transmit(
-        account,
-        to,
-        { id: toBase32(random(16)), type, time: clock.now(), body, replyKey },
-        signal,
-      ).catch((cause: unknown) => {
-        // The first copy arrived but its reply was lost.
-        throw isVivimError(cause, 'envelope-replayed') ? new VivimError('peer-unreachable', undefined, { cause }) : cause
-      })
-      const reply = openReply(replyKey, sealed ?? new Uint8Array())
-      if ('code' in reply) throw remoteError(reply.code, reply.detail)
-      return fromCbor(replySchema, reply.body)
+    mailboxOf,
+    async sharesMailboxes(account, to) {
+      const card = await contacts.get(account, to)
+      if (!card || !mailboxOf(card) || !(await identities.isHome(account))) return false
+      return mailboxOf((await identities.signer(account)).card) !== undefined
     },
   }
 }

@@ -49,14 +49,14 @@ const activitySchema = z.object({
 export const isEnvelope = ({ id }: Record<string, unknown>): boolean => typeof id === 'string' && id.startsWith(ID_PREFIX)
 
 /** Size classes are powers of two from 1 KiB to 64 KiB, then multiples of 64 KiB. */
-function pad(bytes: Uint8Array): Buffer {
+export function pad(bytes: Uint8Array): Buffer {
   const size = bytes.length + 4
   const padded = Buffer.alloc(size > 65_536 ? Math.ceil(size / 65_536) * 65_536 : 2 ** Math.max(10, Math.ceil(Math.log2(size))))
   padded.writeUInt32BE(bytes.length)
   padded.set(bytes, 4)
   return padded
 }
-const unpad = (padded: Uint8Array): Uint8Array =>
+export const unpad = (padded: Uint8Array): Uint8Array =>
   padded.length < 4 ? new Uint8Array() : padded.subarray(4, 4 + Buffer.from(padded.subarray(0, 4)).readUInt32BE())
 
 type Purpose = 'envelope' | 'wrapped-key'

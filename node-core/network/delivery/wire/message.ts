@@ -29,10 +29,19 @@ export interface MessageKind<Body> extends MessageOptions<Body> {
   readonly type: string
   readonly schema: z.ZodType<Body>
 }
+export interface ExpectedRequest {
+  readonly kind: { readonly type: string }
+  readonly body: unknown
+}
 export interface RequestKind<Body, Reply> extends MessageKind<Body> {
   readonly reply: z.ZodType<Reply>
-  /** The reply may have come ahead through a mailbox: see `SendOptions.answers`. */
-  readonly storable?: boolean
+  /**
+   * The reply may come through a mailbox, after `requestLater`. `ahead`: it is usually mailed unasked, with the message that
+   * leads to the request: see `SendOptions.answers`.
+   */
+  readonly storable?: 'asked' | 'ahead'
+  /** The requests that the asker will make next. If the reply is mailed, so are theirs. */
+  leadsTo?(body: Body, reply: Reply): readonly ExpectedRequest[]
 }
 
 /** A queued message of at most 200 KiB, or a statement for `sign`. */
@@ -46,7 +55,7 @@ export const defineRequest = <Body, Reply>(
   type: string,
   schema: z.ZodType<Body>,
   reply: z.ZodType<Reply>,
-  options?: { storable: boolean },
+  options?: Pick<RequestKind<NoInfer<Body>, NoInfer<Reply>>, 'storable' | 'leadsTo'>,
 ): RequestKind<Body, Reply> => ({ type, schema, reply, ...options })
 
 export interface Incoming<Body> {

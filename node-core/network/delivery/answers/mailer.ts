@@ -1,0 +1,145 @@
+/** Puts answers into other people's mailboxes, so that a file can be opened while its sender is offline. */
+import { LRUCache } from 'lru-cache'
+import { createCache } from '../../../base/cache/index.ts'
+import type { ContextWith } from '../../../base/feature.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
+import { type Did, toBase32 } from '../../../contract/ids.ts'
+import { createLocks } from '../../../util/lock.ts'
+import { atMost } from '../../../util/lru-limit.ts'
+import type { Contacts } from '../contacts.ts'
+import type { Gate } from '../gate.ts'
+import type { Identities } from '../identities.ts'
+import type { Inbox } from '../inbox.ts'
+import type { Contact, Cryptography, Transport } from '../types.ts'
+import { DAY, toCbor } from '../wire/encoding.ts'
+import { pad, sealEnvelope } from '../wire/envelope.ts'
+import type { ActorId } from '../wire/message.ts'
+import { type Answer, answerMessage, type EncodedRequest, listName, requestName } from './wire.ts'
+
+/** Files up to this size go ahead to any mailbox. Larger ones need a transport with `sendToMany`, or the recipient asks for them. */
+export const MAX_MAILED_FILE_BYTES = 4 * 1024 * 1024
+/** For the encoding and encryption of each piece. */
+const OVERHEAD_BYTES = 16 * 1024
+/** With its encoding, this leaves room for text in a sender's 16 MiB of a relay's default mailbox. */
+const BYTES_PER_SMALL_MAILBOX = 10 * 1024 * 1024
+/** Mail relays keep large mail for this long. */
+const KEPT_MS = 7 * DAY
+
+interface MailerDeps {
+  identities: Identities
+  contacts: Contacts
+  gate: Gate
+  answerFor: Inbox['answerFor']
+  sign: Cryptography['sign']
+}
+/** The requests whose answers go ahead of a message, and everyone who still lacks that message. */
+export interface Ahead {
+  requests: readonly EncodedRequest[]
+  recipients: readonly ActorId[]
+}
+
+export type AnswerMailer = ReturnType<typeof createAnswerMailer>
+
+export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'storage'>, deps: MailerDeps) {
+  const { clock, random } = context
+  /** The bytes of answers in each recipient's small mailbox, as far as this node knows. */
+  const filled = new LRUCache<string, number>({ ...atMost(10_000), ttl: KEPT_MS })
+  /** When a list of answers was uploaded for a recipient. It spares a second upload after a restart, a retry or an edit. */
+  const uploaded = createCache<number>(context, {
+    name: 'delivery.uploaded',
+    time: (time) => time,
+    limits: () => ({ items: 50_000, bytes: Infinity, age: KEPT_MS }),
+  })
+  /** By account and list: the people whom its next upload is for. Each message with the same files adds its recipients. */
+  const gathering = new Map<string, Set<ActorId>>()
+  const locked = createLocks()
+
+  const answerTo = async (account: Did, who: Did, request: EncodedRequest): Promise<Answer> => ({
+    request: requestName(request),
+    type: request.type,
+    reply: await deps.answerFor(account, who, request.type, request.body),
+  })
+
+  /** Error: `mailbox-full`, and those of the transport. */
+  async function send(account: Did, to: Contact, mailbox: Transport, answer: Answer, signal: AbortSignal): Promise<void> {
+    const bytes = filled.get(account + to.account) ?? 0
+    if (!mailbox.sendToMany && bytes >= BYTES_PER_SMALL_MAILBOX) throw new VivimError('mailbox-full')
+    const payload = { id: toBase32(random(16)), type: answerMessage.type, time: clock.now(), body: toCbor(answer) }
+    await mailbox.send(to, await sealEnvelope(await deps.identities.signer(account), to, payload, clock.now()), signal)
+    if (!mailbox.sendToMany) filled.set(account + to.account, bytes + answer.reply.length)
+  }
+
+  async function sendIfSmall(account: Did, to: Contact, mailbox: Transport, { requests }: Ahead, signal: AbortSignal) {
+    const answers: Answer[] = []
+    let bytes = 0
+    for (const request of requests) {
+      const answer = await answerTo(account, to.account, request)
+      bytes += answer.reply.length
+      if (bytes > MAX_MAILED_FILE_BYTES + OVERHEAD_BYTES) return
+      answers.push(answer)
+    }
+    for (const answer of answers) await send(account, to, mailbox, answer, signal)
+  }
+
+  const wasUploaded = async (account: Did, who: ActorId, list: string): Promise<boolean> =>
+    ((await uploaded.get(account, `${who} ${list}`)) ?? -Infinity) > clock.now() - KEPT_MS
+
+  /** The card of `who`, if the mailbox reaches them and they may have the answer to `request`. */
+  async function entitled(account: Did, who: ActorId, mailbox: Transport, request: EncodedRequest): Promise<Contact | undefined> {
+    const card = await deps.contacts.get(account, who)
+    if (!card || !mailbox.reaches(card) || (await deps.identities.isHome(card.account))) return undefined
+    await deps.gate.filter({ account, peer: who, direction: 'out', type: request.type })
+    await deps.gate.checkHost(card)
+    await answerTo(account, card.account, request)
+    return card
+  }
+
+  async function uploadOnce(account: Did, to: Contact, mailbox: Transport, ahead: Ahead, signal: AbortSignal): Promise<void> {
+    const { requests, recipients } = ahead
+    const last = requests.at(-1)
+    const list = listName(requests)
+    if (!last || (await wasUploaded(account, to.account, list))) return
+    const key = account + list
+    gathering.set(key, new Set([...(gathering.get(key) ?? []), to.account, ...recipients]))
+    await locked(key, async () => {
+      const people = gathering.get(key) ?? []
+      gathering.delete(key)
+      const cards: Contact[] = []
+      for (const who of people) {
+        if (await wasUploaded(account, who, list)) continue
+        const card = await entitled(account, who, mailbox, last).catch(ignoreErrors())
+        if (card) cards.push(card)
+      }
+      const [first] = cards
+      if (!first) return
+      let parcels = 0
+      try {
+        for (const request of requests) {
+          const signed = await deps.sign(account, answerMessage, await answerTo(account, first.account, request))
+          await mailbox.sendToMany?.(account, cards, pad(signed), signal)
+          parcels++
+        }
+      } finally {
+        // After a partial upload the recipients ask for the rest, so each of them does not start it again.
+        if (parcels === requests.length || (parcels > 0 && !signal.aborted))
+          for (const card of cards) await uploaded.put(account, `${card.account} ${list}`, clock.now())
+      }
+    })
+  }
+
+  return {
+    send,
+    answerTo,
+    trim: uploaded.trim,
+    /** Call it before the message itself is mailed. The recipient asks later for whatever could not be sent. */
+    async sendAhead(account: Did, to: Contact, mailbox: Transport, ahead: Ahead, signal: AbortSignal): Promise<void> {
+      try {
+        await (mailbox.sendToMany ? uploadOnce : sendIfSmall)(account, to, mailbox, ahead, signal)
+      } catch (error) {
+        if (!isVivimError(error)) throw error
+      }
+    },
+    /** Call it when `by` has evidently emptied their mailbox. */
+    collected: (account: Did, by: Did): void => void filled.delete(account + by),
+  }
+}

@@ -1,0 +1,66 @@
+/** Keeps the answers that came through a mailbox until their requests use them. */
+import { createCache } from '../../../base/cache/index.ts'
+import type { ContextWith } from '../../../base/feature.ts'
+import type { Did } from '../../../contract/ids.ts'
+import { DAY } from '../wire/encoding.ts'
+import type { Incoming } from '../wire/message.ts'
+import { type Answer, type EncodedRequest, listName, requestName } from './wire.ts'
+
+const ANSWERS_PER_SENDER = 200
+
+interface Stored extends Pick<Answer, 'reply' | 'error'> {
+  from: string
+  /** Absent in what earlier versions stored. */
+  key?: string
+}
+/** How often a list of requests was sent to a mailbox, and when it may be sent again. */
+interface Asked {
+  count: number
+  again: number
+}
+
+export type StoredAnswers = ReturnType<typeof createStoredAnswers>
+
+export function createStoredAnswers(context: ContextWith<'clock' | 'storage'>) {
+  const time = (): number => context.clock.now()
+  const answers = createCache<Stored>(context, {
+    name: 'delivery.answer',
+    time,
+    // The key as a group lets `missing` count an answer without decrypting it.
+    groups: ({ from, key }) => (key ? [from, key] : [from]),
+    limits: () => ({ items: 10_000, bytes: 256 * 1024 * 1024, age: 30 * DAY }),
+  })
+  const asked = createCache<Asked>(context, {
+    name: 'delivery.asked',
+    time,
+    limits: () => ({ items: 10_000, bytes: Infinity, age: 30 * DAY }),
+  })
+  const keyOf = (from: string, request: EncodedRequest): string => `${from} ${requestName(request)}`
+  const askedKey = (from: string, requests: readonly EncodedRequest[]): string => `${from} ${listName(requests)}`
+
+  return {
+    get: (account: Did, from: string, request: EncodedRequest) => answers.get(account, keyOf(from, request)),
+    async put({ account, from, body: { request, reply, error } }: Incoming<Answer>): Promise<void> {
+      if ((await answers.count(account, { group: from })) >= ANSWERS_PER_SENDER) await answers.deleteGroup(account, from)
+      const key = `${from} ${request}`
+      await answers.put(account, key, { from, key, error, reply: new Uint8Array(reply) })
+    },
+    async missing(account: Did, from: string, requests: readonly EncodedRequest[]): Promise<EncodedRequest[]> {
+      const keys = requests.map((request) => keyOf(from, request))
+      const counts = await answers.countMany(account, keys)
+      return requests.filter((_, index) => !counts[index])
+    },
+    /** Deletes the answers in `used`, and lets `requests` be asked again. */
+    async forget(account: Did, from: string, requests: readonly EncodedRequest[], used: Iterable<EncodedRequest>): Promise<void> {
+      for (const request of used) await answers.delete(account, keyOf(from, request))
+      if (await asked.get(account, askedKey(from, requests))) await asked.delete(account, askedKey(from, requests))
+    },
+    lastAsked: (account: Did, from: string, requests: readonly EncodedRequest[]) => asked.get(account, askedKey(from, requests)),
+    noteAsked: (account: Did, from: string, requests: readonly EncodedRequest[], value: Asked) =>
+      asked.put(account, askedKey(from, requests), value),
+    async trim(account: Did): Promise<void> {
+      await answers.trim(account)
+      await asked.trim(account)
+    },
+  }
+}

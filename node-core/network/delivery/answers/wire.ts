@@ -1,0 +1,26 @@
+/** Requests and replies as messages that can wait in a mailbox. An answer is such a reply. */
+import { z } from 'zod'
+import { anyBytes, sha256, toCbor, toText } from '../wire/encoding.ts'
+import { defineMessage } from '../wire/message.ts'
+
+/** Enough for the pieces of the largest share or attachment. */
+export const MAX_REQUESTS = 100
+
+const encodedRequest = z.object({ type: z.string().max(100), body: anyBytes.refine(({ length }) => length <= 1024) })
+export type EncodedRequest = z.output<typeof encodedRequest>
+
+export const askMessage = defineMessage('delivery.ask', z.object({ requests: z.array(encodedRequest).max(MAX_REQUESTS) }))
+/** `request` is the request's name. With `error`, the request was refused and `reply` is empty. */
+export const answerMessage = defineMessage(
+  'delivery.answer',
+  z.object({
+    request: z.string().max(64),
+    reply: anyBytes,
+    type: z.string().max(100).optional(),
+    error: z.string().max(64).optional(),
+  }),
+)
+export type Answer = z.output<typeof answerMessage.schema>
+
+export const requestName = ({ type, body }: EncodedRequest): string => toText(sha256(toCbor([type, body])))
+export const listName = (requests: readonly EncodedRequest[]): string => toText(sha256(requests.map(requestName).join()))

@@ -1,0 +1,184 @@
+/** What friends can do through mailboxes alone. Once the circle exists, no two nodes run at the same time. */
+import { randomBytes } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { expect, it } from 'vitest'
+import { askMessage } from '../../node-core/network/delivery/answers/wire.ts'
+import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
+import { piecesOf } from '../../node-core/social/sharing/messages.ts'
+import { shares } from '../../node-core/social/sharing/store.ts'
+import { image } from '../compat/scenario.ts'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, follow } from '../kit/social/feed.ts'
+import { mailboxesFor } from '../kit/social/mailboxes.ts'
+
+const MB = 1_000_000
+
+async function friends(prepare?: (nodes: Record<'ada' | 'bo' | 'cy', SocialNode>, circle: string) => Promise<unknown>) {
+  const stack = new AsyncDisposableStack()
+  const start = async (handle: string) => stack.use(await socialNode({ handle }))
+  const [ada, bo, cy] = [await start('ada'), await start('bo'), await start('cy')]
+  const circle = await circleOf(ada, 'Friends', [bo, cy])
+  await follow(bo, ada)
+  await prepare?.({ ada, bo, cy }, circle)
+  await settled(ada, bo, cy)
+  const mailboxes = mailboxesFor(ada, bo, cy)
+  for (const node of [ada, bo, cy]) await node.stop()
+  stack.defer(() => expect([ada, bo, cy].flatMap(({ errors }) => errors)).toEqual([]))
+  return { ada, bo, cy, circle, ...mailboxes, [Symbol.asyncDispose]: () => stack.disposeAsync() }
+}
+
+/** A PNG that stays as large when its metadata is removed. */
+function noisyPicture(bytes: number) {
+  const chunk = Buffer.concat([Buffer.alloc(4), Buffer.from('IDAT'), randomBytes(bytes), Buffer.alloc(4)])
+  chunk.writeUInt32BE(bytes)
+  return Buffer.concat([image.subarray(0, -12), chunk, image.subarray(-12)])
+}
+const uploadOf = (bytes: Uint8Array) => Readable.from([bytes])
+
+async function sharePicture(author: SocialNode, picture: Uint8Array, policy: object) {
+  const { blob } = await author.client().upload('shares.add-picture', {}, uploadOf(picture))
+  return (await author.call('shares.create', { comment: 'Look', pictures: [{ blob }], policy })).id
+}
+const fileOf = async (node: SocialNode, post: string) =>
+  buffer((await node.client().download('posts.file', { post, index: 0 })).bytes)
+const storedAnswers = ({ context }: SocialNode) =>
+  context.reader.all("SELECT 1 FROM cached WHERE collection = 'delivery.answer'", [])
+
+it('uploads a circle’s 5 MB share once for all members, and not again after a restart', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, circle, visit, uploads } = world
+  const picture = noisyPicture(5 * MB)
+  const id = await visit(ada, () => sharePicture(ada, picture, { circles: [circle] }))
+  await visit(ada, () => ada.call('delivery.retry', {}))
+  expect(uploads.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(1.25 * picture.length)
+
+  for (const member of [bo, cy])
+    await visit(member, async () => {
+      expect((await fileOf(member, id)).equals(picture)).toBe(true)
+      expect(await storedAnswers(member)).toEqual([])
+    })
+  expect(await visit(ada, () => ada.call('shares.get', { share: id }))).toMatchObject({ delivery: { state: 'delivered' } })
+})
+
+it('uploads nothing for a member who is left out of a share', async () => {
+  await using world = await friends()
+  const { ada, cy, circle, visit, uploads } = world
+  await visit(ada, () => sharePicture(ada, noisyPicture(MB), { circles: [circle], except: [cy.did] }))
+  expect(uploads.filter(({ isParcel }) => isParcel)).toHaveLength(2)
+  expect(uploads.flatMap(({ to }) => to)).not.toContain(cy.did)
+})
+
+it('refuses a parcel that was altered on its way', async () => {
+  await using world = await friends()
+  const { ada, bo, circle, visit, waitingFor } = world
+  await visit(ada, () => sharePicture(ada, noisyPicture(MB), { circles: [circle] }))
+  const parcel = Buffer.from(waitingFor(bo).splice(0)[0]?.bytes ?? [])
+  parcel.writeUInt8(parcel.readUInt8(100_000) ^ 1, 100_000)
+  await visit(bo, async () => {
+    await expect(bo.delivery.receiveParcel(bo.did, parcel)).rejects.toMatchObject({ code: 'proof-invalid' })
+    expect(await storedAnswers(bo)).toEqual([])
+  })
+})
+
+it('asks the author for only the lost piece of a share, and opens the share when it has come', async () => {
+  await using world = await friends()
+  const { ada, bo, visit, waitingFor, uploads } = world
+  const picture = noisyPicture(2 * MB)
+  const id = await visit(ada, () => sharePicture(ada, picture, { people: [bo.did] }))
+  waitingFor(bo).splice(1, 1)
+  await visit(bo, () => expect(fileOf(bo, id)).rejects.toMatchObject({ code: 'peer-unreachable' }))
+  uploads.length = 0
+  await visit(ada)
+  expect(uploads.filter(({ bytes }) => bytes.length > 100_000)).toHaveLength(1)
+  expect((await visit(bo, () => fileOf(bo, id))).equals(picture)).toBe(true)
+})
+
+it('gives a refusal, and no piece, to someone who asks by mail for a share that was not for them', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, visit, waitingFor } = world
+  const requests = await visit(ada, async () => {
+    const id = await sharePicture(ada, noisyPicture(MB), { people: [bo.did] })
+    const ref = (await ada.context.records(ada.did).get(shares, id))?.snapshot?.package
+    return piecesOf(id, ref).map(({ kind, body }) => ({ type: kind.type, body: toCbor(body) }))
+  })
+  await visit(cy, () =>
+    cy.context.records(cy.did).update((batch) => cy.delivery.send(batch, cy.did, askMessage, { requests }, [ada.did])),
+  )
+  await visit(ada)
+  expect(waitingFor(cy).length).toBeGreaterThan(0)
+  expect(waitingFor(cy).filter(({ bytes }) => bytes.length > 20_000)).toEqual([])
+})
+
+it('opens a share with a view limit after one round through the mailboxes, and counts one view however often it was asked for', async () => {
+  await using world = await friends()
+  const { ada, bo, visit } = world
+  const picture = noisyPicture(MB)
+  const id = await visit(ada, () => sharePicture(ada, picture, { people: [bo.did], maxViews: 3 }))
+  const open = () => bo.call('posts.open', { post: id })
+  for (const _ of [1, 2]) await visit(bo, () => expect(open()).rejects.toThrow(/asking for it/))
+  expect(await visit(ada, () => ada.call('shares.get', { share: id }))).toMatchObject({ views: 1 })
+  await visit(bo, async () => {
+    expect(await open()).toMatchObject({ comment: 'Look' })
+    expect((await fileOf(bo, id)).equals(picture)).toBe(true)
+    // The key was for one view.
+    await expect(open()).rejects.toMatchObject({ code: 'peer-unreachable' })
+  })
+})
+
+it('delivers a chat attachment of 6 MB', async () => {
+  let chat = ''
+  await using world = await friends(async ({ ada, bo }) => {
+    chat = (await ada.call('chats.open', { who: bo.did })).id
+    await ada.call('chats.send', { chat, text: 'Hello' })
+  })
+  const { ada, bo, visit } = world
+  const file = randomBytes(6 * MB)
+  const { id: message } = await visit(ada, async () => {
+    const { blob } = await ada.client().upload('chats.upload', {}, uploadOf(file))
+    return ada.call('chats.send', { chat, files: [{ blob, name: 'noise.bin' }] })
+  })
+  const read = async () => buffer((await bo.client().download('chats.file', { chat, message, index: 0 })).bytes)
+  expect((await visit(bo, read)).equals(file)).toBe(true)
+})
+
+it('learns a stranger’s name, then their picture, and sends no more mail afterwards', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  await ada.client().upload('profile.set-avatar', {}, uploadOf(image))
+  await bo.delivery.learn(bo.did, (await ada.delivery.card(ada.did)).bytes)
+  const { visit, uploads } = mailboxesFor(ada, bo)
+  for (const node of [ada, bo]) await node.stop()
+  const person = () => bo.call('people.get', { person: ada.did })
+  const avatar = async () => buffer((await bo.client().download('people.avatar', { person: ada.did })).bytes)
+
+  await visit(bo, () => bo.call('people.lookup', { who: ada.did }))
+  await visit(ada)
+  await visit(bo, async () => {
+    expect(JSON.stringify(await person())).toContain('"handle":"ada')
+    await expect(avatar()).rejects.toMatchObject({ code: 'peer-unreachable' })
+  })
+  await visit(ada)
+  expect(await visit(bo, avatar)).toEqual(image)
+  uploads.length = 0
+  await visit(bo, () => Promise.all([person(), avatar()]))
+  await visit(ada)
+  expect(uploads).toEqual([])
+})
+
+it('stops answering strangers’ mailed requests after 5 MiB in a day', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  await bo.delivery.learn(bo.did, (await ada.delivery.card(ada.did)).bytes)
+  const id = await sharePicture(ada, noisyPicture(7 * MB), { public: true })
+  const ref = (await ada.context.records(ada.did).get(shares, id))?.snapshot?.package
+  const { visit, uploads } = mailboxesFor(ada, bo)
+  await ada.stop()
+  const requests = piecesOf(id, ref).map(({ kind, body }) => ({ type: kind.type, body: toCbor(body) }))
+  await bo.context.records(bo.did).update((batch) => bo.delivery.send(batch, bo.did, askMessage, { requests }, [ada.did]))
+  await bo.node.idle()
+  await bo.stop()
+  await visit(ada)
+  expect(requests).toHaveLength(14)
+  expect(uploads.filter(({ bytes }) => bytes.length > 100_000)).toHaveLength(9)
+})
