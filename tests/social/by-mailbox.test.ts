@@ -5,11 +5,12 @@ import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 import { askMessage } from '../../node-core/network/delivery/answers/wire.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
+import { memberReplyMessage, replyStatement } from '../../node-core/social/feed/messages.ts'
 import { piecesOf } from '../../node-core/social/sharing/messages.ts'
 import { shares } from '../../node-core/social/sharing/store.ts'
 import { image } from '../compat/scenario.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
-import { circleOf, follow } from '../kit/social/feed.ts'
+import { circleOf, feedIds, follow, publish, replyTexts, send } from '../kit/social/feed.ts'
 import { mailboxesFor } from '../kit/social/mailboxes.ts'
 
 const MB = 1_000_000
@@ -181,4 +182,67 @@ it('stops answering strangers’ mailed requests after 5 MiB in a day', async ()
   await visit(ada)
   expect(requests).toHaveLength(14)
   expect(uploads.filter(({ bytes }) => bytes.length > 100_000)).toHaveLength(9)
+})
+
+it('shows members each other’s replies and deletions while the post’s author is away, and lets the author delete one later', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, circle, visit } = world
+  const { id } = await visit(ada, () => ada.call('shares.create', { comment: 'Plans?', policy: { circles: [circle] } }))
+  const [first, second] = await visit(bo, async () => [
+    await bo.call('feed.reply', { id, text: 'Hiking' }),
+    await bo.call('feed.reply', { id, text: 'Or not' }),
+  ])
+  await visit(cy, async () => {
+    expect(await replyTexts(cy, id)).toEqual(['Hiking', 'Or not'])
+    await cy.call('feed.reply', { id: first.id, text: 'Count me in' })
+  })
+  await visit(bo, () => bo.call('feed.delete-reply', { id: second.id }))
+  expect(await visit(cy, () => replyTexts(cy, id))).toEqual(['Hiking', 'Count me in'])
+
+  await visit(ada, () => ada.call('feed.delete-reply', { id: first.id }))
+  for (const member of [bo, cy]) expect(await visit(member, () => replyTexts(member, id))).toEqual(['Count me in'])
+})
+
+it('mails no reply to a member who was left out of the post', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, circle, visit, uploads } = world
+  const policy = { circles: [circle], except: [cy.did] }
+  const { id } = await visit(ada, () => ada.call('shares.create', { comment: 'A surprise for Cy', policy }))
+  await visit(bo, () => bo.call('feed.reply', { id, text: 'A cake' }))
+  expect(uploads.flatMap(({ to }) => to)).not.toContain(cy.did)
+})
+
+it('ignores a reply that a member sends directly when the post allows no replies', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  await using cy = await socialNode({ handle: 'cy' })
+  const circle = await circleOf(ada, 'Friends', [bo, cy])
+  for (const [comment, expected] of [
+    [false, []],
+    [true, ['Me first']],
+  ] as const) {
+    const id = await publish(ada, 'News', { circles: [circle], permissions: { comment } })
+    await settled(ada, bo, cy)
+    const post = { id, author: ada.did }
+    const reply = { key: id, post, text: 'Me first', published: Date.now(), public: false }
+    await send(bo, cy, memberReplyMessage, { post, proof: await bo.delivery.sign(bo.did, replyStatement, reply) })
+    expect(await replyTexts(cy, id)).toEqual(expected)
+  }
+})
+
+it.each([
+  ['shows a reshared post once its author has answered by mail', false],
+  ['does not show a reshared post whose reshare was taken back before its author answered', true],
+])('%s', async (_, isTakenBack) => {
+  let id = ''
+  await using world = await friends(async ({ ada, bo, cy }) => {
+    await follow(cy, bo)
+    id = await publish(ada, 'For everyone')
+  })
+  const { ada, bo, cy, visit } = world
+  await visit(bo, () => bo.call('feed.reshare', { id }))
+  expect(await visit(cy, () => feedIds(cy))).not.toContain(id)
+  if (isTakenBack) await visit(bo, () => bo.call('feed.unreshare', { id }))
+  await visit(ada)
+  expect((await visit(cy, () => feedIds(cy))).includes(id)).toBe(!isTakenBack)
 })

@@ -2,7 +2,7 @@
 
 export { MAX_MAILED_FILE_BYTES } from './answers/mailer.ts'
 export { requestOrAsk } from './answers/request-or-ask.ts'
-export { answerMessage } from './answers/wire.ts'
+export { answerMessage, requestNameOf } from './answers/wire.ts'
 export { createCredentials } from './credentials.ts'
 export { responseError } from './outbound/failures.ts'
 export { Parked } from './parking.ts'

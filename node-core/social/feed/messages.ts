@@ -37,6 +37,16 @@ const card = signedBytes.optional()
 /** Set by the bridge for a reply that it fetched: the followed account that led to it. */
 const via = actorId.optional()
 export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), underPost)
+/** From a reply's writer to the other members of the post's circle, who would otherwise wait for the post's author. */
+export const memberReplyMessage = defineMessage('feed.member-reply', z.object({ post: postRef, proof: signedBytes }), {
+  ...underPost,
+  optional: true,
+})
+export const memberDeleteMessage = defineMessage('feed.member-reply-delete', z.object({ post: postRef, key: postKey }), {
+  ...underPost,
+  optional: true,
+  allowance: 'protective',
+})
 export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }), {
   ...underPost,
   allowance: 'protective',

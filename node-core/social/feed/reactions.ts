@@ -1,10 +1,12 @@
 /** Likes and reshares. */
 
+import { createCache } from '../../base/cache/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import { type Incoming, isDid } from '../../network/delivery/index.ts'
+import { answerMessage, type Incoming, isDid, requestNameOf } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { postFetch } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
@@ -14,6 +16,7 @@ import type { Threads } from './threads.ts'
 
 const REACTIONS_PER_SENDER_AND_HOUR = 300
 const MAX_RESHARERS = 20
+const awaitedLimits = { items: 500, bytes: Infinity, age: 30 * 86_400_000 }
 const actionOf = { like: 'react', reshare: 'reshare' } as const
 
 type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined }>
@@ -21,6 +24,13 @@ type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | u
 export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, records } = deps.context
   const { delivery, people, notifications, timeline, responses, withPost } = deps
+  /** Reshares whose post could not be fetched. They are shown if its author answers through a mailbox. */
+  const awaited = createCache<Reaction>(deps.context, {
+    name: 'feed.awaited-reshare',
+    time: () => clock.now(),
+    groups: ({ body }) => [body.post.author],
+    limits: () => awaitedLimits,
+  })
   const mayReact = createRateLimiter(clock, REACTIONS_PER_SENDER_AND_HOUR)
 
   /** A private audience is small, so it gets new counts at once. Public readers get them when they open the thread. */
@@ -70,13 +80,18 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
     })
 
   /** Adds or removes a post that a followed person reshared. */
-  async function show({ account, from, time, body: { post: ref, active, card } }: Reaction): Promise<void> {
+  async function show(reshare: Reaction): Promise<void> {
+    const { account, from, time, body } = reshare
+    const { post: ref, active, card } = body
     const wanted = active && (await people.isSubscribed(account, from))
     if (wanted && !mayReact(account, from)) throw new VivimError('too-many-requests')
     const fetched = wanted && !(await timeline.get(account, ref.id)) ? await posts.obtain(account, ref, card) : undefined
     await withPost(account, ref.id, async () => {
       const before = await timeline.get(account, ref.id)
       const entry = before ?? (fetched && { post: fetched, at: Math.min(time, clock.now()) })
+      if (wanted && !entry && isDid(ref.author))
+        await awaited.put(account, `${from} ${ref.id}`, { ...reshare, body: { post: ref, active } })
+      else if (await awaited.get(account, `${from} ${ref.id}`)) await awaited.delete(account, `${from} ${ref.id}`)
       if (!entry || (before?.via?.includes(from) ?? false) === wanted || (wanted && !entry.post.permissions.reshare)) return
       const via = [...(before?.via ?? []).filter((id) => id !== from), ...(wanted ? [from] : [])].slice(0, MAX_RESHARERS)
       const { post } = entry
@@ -96,6 +111,16 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   delivery.on(reshareMessage, (message) =>
     message.body.post.author === message.account ? count('reshare', message) : show(message),
   )
+  delivery.on(answerMessage, async ({ account, from, body }) => {
+    if (body.type !== postFetch.type) return
+    for (const reshare of (await awaited.list(account, { group: from, limit: awaitedLimits.items })).items) {
+      const { id } = reshare.body.post
+      if (body.request !== requestNameOf(postFetch, { id })) continue
+      // After a refusal, fetching would ask again.
+      if (body.error) await awaited.delete(account, `${reshare.from} ${id}`)
+      else await show(reshare)
+    }
+  })
 
   return { set }
 }

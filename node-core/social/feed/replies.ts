@@ -10,6 +10,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
+import { createMemberReplies } from './member-replies.ts'
 import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from './messages.ts'
 import type { Posts } from './posts.ts'
 import { isReply, loggedResponses, type StoredReply } from './responses.ts'
@@ -22,6 +23,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, random } = deps.context
   const { delivery, people, timeline, responses, withPost } = deps
   const mayReply = createRateLimiter(clock, REPLIES_PER_SENDER_AND_HOUR)
+  const toMembers = createMemberReplies(deps, posts, threads, mayReply)
 
   /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
   async function recipients(account: Did, { post, parent, mentions = [], public: isPublic }: ReplyBody): Promise<string[]> {
@@ -64,7 +66,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
     await withPost(account, post.id, async () => {
       await posts.require(account, post.id, 'comment')
+      const tellMembers = await toMembers(account, post, reply, 'add')
       await threads.add(account, post, reply, (batch) => {
+        tellMembers(batch)
         if (to.length > 0) delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
       })
     })
@@ -124,7 +128,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     if (reply.author !== account && reply.post.author !== account)
       throw new VivimError('forbidden', 'Only the writer of a reply or the author of the post can delete it.')
     const to = reply.author === account ? await recipients(account, reply.body) : []
+    const post = reply.author === account ? (await posts.find(account, reply.post.id))?.post : undefined
+    const tellMembers = await toMembers(account, post, reply, 'remove')
     const send = (batch: RecordBatch): void => {
+      tellMembers(batch)
       if (to.length > 0) delivery.send(batch, account, replyDeleteMessage, { post: reply.post, key: reply.body.key }, to)
     }
     await withPost(account, reply.post.id, async () => {

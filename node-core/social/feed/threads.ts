@@ -1,6 +1,7 @@
 /**
  * Keeps a thread the same for its whole audience. The post's author relays each signed reply, and a reader who opens the
- * thread asks the author for any that are missing. Repliers never learn who else is in the audience.
+ * thread asks the author for any that are missing. Repliers never learn who else is in the audience, unless it is a
+ * whole circle: see `member-replies.ts`.
  */
 
 import type { RecordBatch } from '../../base/records/index.ts'

@@ -1,5 +1,5 @@
 /** Shares, policies and consent. */
 
 export { quotedText } from './content/excerpt.ts'
-export { postDelete, postIdOf, postPublish, postUpdate } from './messages.ts'
+export { postDelete, postFetch, postIdOf, postPublish, postUpdate } from './messages.ts'
 export type { Sharing } from './types.ts'

@@ -37,6 +37,27 @@ export async function mayPassOn(deps: SharingDeps, account: Did, peer: string, p
   return fromBytes(postProof, item.proof).claim.live?.digest === digestOf(post)
 }
 
+/**
+ * The other members who may read someone else's post, apart from its author, and whether each may reply. Empty unless the
+ * author signed the post for the whole circle, because otherwise only the author knows its audience.
+ */
+export async function fellowReaders(
+  deps: SharingDeps,
+  account: Did,
+  post: StoredPost,
+): Promise<Map<string, { mayReply: boolean }>> {
+  const readers = new Map<string, { mayReply: boolean }>()
+  const roster = post.author !== account && post.circle && (await deps.circles.roster(account, post.circle.id))
+  if (!roster || deps.reconcile.isHeld(account, roster.id)) return readers
+  const item = await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id))
+  const live = item?.proof && !item.removed && fromBytes(postProof, item.proof).claim.live
+  if (!live) return readers
+  for (const [who, { role }] of roster.members)
+    if (who !== account && who !== post.author && isShared(roster, who) && item.epoch >= firstSharedEpoch(roster, account, who))
+      readers.set(who, { mayReply: permissionsInRole(live.permissions, role).comment })
+  return readers
+}
+
 export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: TakeBack): void {
   const { delivery, circles, people, reconcile, context } = deps
 

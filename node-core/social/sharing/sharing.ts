@@ -15,7 +15,7 @@ import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf } from './packages.ts'
-import { reconcilePosts } from './passing-on.ts'
+import { fellowReaders, reconcilePosts } from './passing-on.ts'
 import { createPublisher, markDue } from './publisher.ts'
 import { withQuoteRemoval } from './quotes.ts'
 import { createPostReader } from './reader.ts'
@@ -80,6 +80,7 @@ export function createSharing(context: SharingDeps['context'], services: Sharing
         if (decide(ignoringViews(access), await viewerOf(deps, access, who), 'view').allowed) allowed.push(who)
       return allowed
     },
+    fellowReaders: (account, post) => fellowReaders(deps, account, post),
     async fetchPost(account, author, id) {
       const post = receivedPost(author, await requestOrAsk(delivery, account, author, postFetch, { id }, stopping.signal))
       if (post.id !== id) throw new VivimError('not-found')

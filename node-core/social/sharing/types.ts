@@ -36,6 +36,8 @@ export interface Sharing extends PostEvents {
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
   /** The people who were sent an own share and may still view it. Safe inside a batch. */
   recipients(account: Did, id: string): Promise<ActorId[]>
+  /** The other members who can read a post that someone else shared with a whole circle. Empty for any other post. */
+  fellowReaders(account: Did, post: StoredPost): Promise<Map<ActorId, { mayReply: boolean }>>
   /** A post's whole content and files, fetched from the author if necessary. */
   open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
   /** Downloads the package of a stored private post in the background, and keeps it. */

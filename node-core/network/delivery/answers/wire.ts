@@ -1,7 +1,7 @@
 /** Requests and replies as messages that can wait in a mailbox. An answer is such a reply. */
 import { z } from 'zod'
 import { anyBytes, sha256, toCbor, toText } from '../wire/encoding.ts'
-import { defineMessage } from '../wire/message.ts'
+import { defineMessage, type MessageKind } from '../wire/message.ts'
 
 /** Enough for the pieces of the largest share or attachment. */
 export const MAX_REQUESTS = 100
@@ -23,4 +23,5 @@ export const answerMessage = defineMessage(
 export type Answer = z.output<typeof answerMessage.schema>
 
 export const requestName = ({ type, body }: EncodedRequest): string => toText(sha256(toCbor([type, body])))
+export const requestNameOf = <Body>({ type }: MessageKind<Body>, body: Body): string => requestName({ type, body: toCbor(body) })
 export const listName = (requests: readonly EncodedRequest[]): string => toText(sha256(requests.map(requestName).join()))

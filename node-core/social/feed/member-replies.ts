@@ -1,0 +1,51 @@
+/**
+ * Under a post for a whole circle, a reply also goes straight to the other members, so that they can talk while the post's
+ * author is away. The author's own copy follows, and the author can still delete the reply.
+ */
+import type { RecordBatch } from '../../base/records/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { RateLimiter } from '../../util/rate-limiter.ts'
+import { postIdOf } from '../sharing/index.ts'
+import type { FeedDeps } from './deps.ts'
+import { memberDeleteMessage, memberReplyMessage } from './messages.ts'
+import type { Posts } from './posts.ts'
+import type { StoredReply } from './responses.ts'
+import type { Threads } from './threads.ts'
+
+export function createMemberReplies(deps: FeedDeps, posts: Posts, threads: Threads, mayReply: RateLimiter) {
+  const { delivery, sharing, withPost } = deps
+
+  /** Runs `change` if `from` may reply to the post. Without the post nothing is kept, because its author sends the thread later. */
+  const fromMember = (account: Did, id: string, from: string, change: (post: StoredPost) => Promise<void>): Promise<void> =>
+    withPost(account, id, async () => {
+      const post = (await posts.find(account, id))?.post
+      if (!post || !(await sharing.fellowReaders(account, post)).get(from)?.mayReply) return
+      if (!mayReply(account, from)) throw new VivimError('too-many-requests')
+      await change(post)
+    })
+
+  delivery.on(memberReplyMessage, ({ account, from, body }) =>
+    fromMember(account, body.post.id, from, async (post) => {
+      const reply = await threads.verified(account, body.proof)
+      if (reply.author !== from || reply.post.id !== post.id) throw new VivimError('proof-invalid')
+      await threads.add(account, post, reply)
+    }),
+  )
+  delivery.on(memberDeleteMessage, ({ account, from, body }) =>
+    fromMember(account, body.post.id, from, (post) =>
+      threads.remove(account, post, { id: postIdOf(from, body.key), author: from }, from),
+    ),
+  )
+
+  /** Returns a function that queues an own reply, or its deletion, for the other members. */
+  return async (account: Did, post: StoredPost | undefined, { body, proof }: StoredReply, change: 'add' | 'remove') => {
+    const to = post ? [...(await sharing.fellowReaders(account, post)).keys()] : []
+    return (batch: RecordBatch): void => {
+      if (to.length === 0 || !proof) return
+      if (change === 'add') delivery.send(batch, account, memberReplyMessage, { post: body.post, proof }, to)
+      else delivery.send(batch, account, memberDeleteMessage, { post: body.post, key: body.key }, to)
+    }
+  }
+}
