@@ -6,7 +6,7 @@ import type { FeatureHooks } from '../base/feature.ts'
 import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
-import { streamsMigration } from '../network/delivery/tables.ts'
+import { lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { reconcileMigration } from '../social/reconcile/tables.ts'
 import { socialSearchMigration } from '../social/search/tables.ts'
@@ -80,7 +80,7 @@ export const features = featureList<Core>()
   })
   .add('delivery', {
     hosted: ['delivery.status', 'delivery.retry', 'delivery.set-home'],
-    tables: { 18: streamsMigration },
+    tables: { 18: streamsMigration, 20: lastingMigration },
     create: async (context, { cluster, outbound }) =>
       (await import('../network/delivery/delivery.ts')).createDelivery(context, cluster.member?.outbound(outbound) ?? outbound),
   })

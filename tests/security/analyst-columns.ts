@@ -39,6 +39,7 @@ export const columns: Record<string, Record<string, Kind>> = {
     stream: 'random',
     urgent: 'number',
     resend: 'number',
+    lasting: 'number',
   },
   delivery_seen: { account: 'number', name: 'once', created: 'number' },
   delivery_contact: { account: 'number', name: 'once', created: 'number', sealed: 'sealed' },

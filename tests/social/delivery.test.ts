@@ -66,13 +66,13 @@ it('shows a sent message as “on-its-way” while the recipient has received it
     .records(alice.did)
     .update((batch) => alice.delivery.send(batch, alice.did, locked, 'key', [bob.did]))
   await alice.send('later', bob.did)
-  const state = async () => (await alice.delivery.outstanding(alice.did, [id])).get(bob.did)?.state
+  const state = async () => (await alice.delivery.recipients(alice.did, [id])).states.get(bob.did)?.state
   await expect.poll(state, longPoll).toBe('on-its-way')
   await settled(alice)
   expect(bob.received).toEqual(['later'])
   hasKey = true
   bob.delivery.unpark(bob.did, 'key')
-  await expect.poll(state, longPoll).toBeUndefined()
+  await expect.poll(state, longPoll).toBe('delivered')
 })
 
 it('delivers messages queued for an offline recipient after both nodes restart, except a cancelled message', async () => {
@@ -107,9 +107,6 @@ it('rejects a signed statement that was altered or is verified as a different me
   await expect(bob.delivery.verify(bob.did, defineMessage('test.other', text.schema), statement)).rejects.toMatchObject({
     code: 'proof-invalid',
   })
-  const sealed = await alice.delivery.seal(alice.did, bob.did, 'epoch 1', Uint8Array.of(7))
-  expect([...(await bob.delivery.open(bob.did, 'epoch 1', sealed))]).toEqual([7])
-  await expect(bob.delivery.open(bob.did, 'epoch 2', sealed)).rejects.toMatchObject({ code: 'envelope-invalid' })
 })
 
 it('updates the address that a contact has stored for the user when the user’s node changes its public URL', async () => {
@@ -117,5 +114,4 @@ it('updates the address that a contact has stored for the user when the user’s
   alice.delivery.setPublicUrl(url)
   await expect.poll(async () => (await bob.delivery.contact(bob.did, alice.did))?.urls, longPoll).toEqual([url])
   expect(await bob.delivery.request(bob.did, alice.did, echo, 'moved')).toBe('moved')
-  expect(await bob.delivery.verifiedHost(bob.did, alice.did)).toBe(new URL(url).host)
 })

@@ -1,5 +1,6 @@
 /** One account on several nodes: concurrent keys, promotion, revocation and restore. The tests build on each other. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { z } from 'zod'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { testFolder } from '../kit/cleanup.ts'
@@ -24,6 +25,12 @@ const pointsAt = (node: MessagingNode) => expect.poll(async () => (await knownTo
 /** Without deduplication, a message that was sent again would show. */
 const forgetSeen = () => bob.context.writer.execute([{ sql: 'DELETE FROM delivery_seen', parameters: [] }])
 
+/** Whether the node has the private key for a card. */
+async function hasKeyOf({ context, did }: MessagingNode, card: { key: Uint8Array } | undefined) {
+  const keys = await context.records(did).all({ name: 'delivery.key', schema: z.unknown() })
+  return keys.some(({ key }) => key === Buffer.from(card?.key ?? []).toString('base64url'))
+}
+
 it('refuses to create an invite, and answers 404 at /.well-known/vivim, while the account has no profile', async () => {
   expect(await laptop.context.reader.all("SELECT 1 FROM event WHERE type LIKE 'social.%'")).toEqual([])
   expect((await fetch(`${laptop.url}/.well-known/vivim`)).status).toBe(404)
@@ -36,14 +43,14 @@ it('delivers to only one of an account’s two nodes when both enabled messaging
   await server.stop()
   await activate(laptop)
   await bob.resolve(await laptop.invite())
-  const sealed = await bob.delivery.seal(bob.did, laptop.did, '', Uint8Array.of(1))
+  const known = await knownToBob()
   await laptop.stop()
   await server.start()
   await activate(server)
   await laptop.start()
   server.node.syncNow()
   await expect.poll(homes, longPoll).toEqual([false, true])
-  await expect.poll(() => server.delivery.open(server.did, '', sealed), longPoll).toHaveLength(1)
+  await expect.poll(() => hasKeyOf(server, known), longPoll).toBe(true)
   await bob.send('to the old address', laptop.did)
   await settled(bob)
   expect([laptop.received, server.received]).toEqual([[], ['to the old address']])
@@ -75,8 +82,7 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await bob.resolve(await laptop.invite())
   await laptop.stop()
   await server.start()
-  const sealed = await bob.delivery.seal(bob.did, laptop.did, '', Uint8Array.of(1))
-  await expect(server.delivery.open(server.did, '', sealed)).rejects.toMatchObject({ code: 'envelope-invalid' })
+  expect(await hasKeyOf(server, await knownToBob())).toBe(false)
   await server.call('delivery.set-home', {})
   await expect(server.delivery.request(server.did, bob.did, echo, 'stolen')).rejects.toMatchObject({ code: 'proof-invalid' })
   await pointsAt(laptop)

@@ -14,16 +14,16 @@ import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { Identities } from './identities.ts'
 import type { Contact } from './types.ts'
-import { type Card, compareCards, parseCard, revokes, rootCount } from './wire/card.ts'
+import { type Card, compareCards, isDatedAhead, parseCard, revokes, rootCount } from './wire/card.ts'
 import { anyBytes, fromCbor, toCbor, toText } from './wire/encoding.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 
 const MAX_REVOCATIONS = 64
 const SAVE_DELAY_MS = 60_000
-const storedSchema = z.object({ bytes: anyBytes, revoked: z.array(z.string()) })
+const storedSchema = z.object({ bytes: anyBytes, revoked: z.array(z.string()), misdated: z.boolean().optional() })
 type Stored = z.infer<typeof storedSchema>
-const toStored = ({ bytes, revoked }: Card): Stored => ({ bytes, revoked: [...revoked] })
-const fromStored = ({ bytes, revoked }: Stored): Card => ({ ...parseCard(bytes), revoked })
+const toStored = ({ bytes, revoked, misdated }: Card): Stored => ({ bytes, revoked: [...revoked], misdated })
+const fromStored = ({ bytes, ...known }: Stored): Card => ({ ...parseCard(bytes), ...known })
 
 /** The newer card, with the revocations of both. Those made under a root key that has since been replaced are dropped. */
 function mergeCards(a: Card, b: Card): Card {
@@ -122,8 +122,9 @@ export function createContacts(
     get,
     save,
     /** Remembers a verified card, and returns the best one known. Error: `proof-invalid` if its signer was revoked. */
-    learn: (account: Did, card: Card): Promise<Card> =>
-      locked(`${account} ${card.account}`, async () => {
+    learn: (account: Did, given: Card): Promise<Card> =>
+      locked(`${account} ${given.account}`, async () => {
+        const card = isDatedAhead(given, clock.now()) ? { ...given, misdated: true } : given
         const { best: known, saved } = await read(account, card.account)
         if (known && revokes(known, card)) throw new VivimError('proof-invalid', 'The signing device was revoked.')
         if (known && compareCards(card, known) <= 0 && sameRevocations(card, known)) return known

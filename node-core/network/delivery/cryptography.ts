@@ -1,20 +1,24 @@
-/** Signed statements, proofs and key wrapping for features. */
+/** Signed statements and proofs for features. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Contacts } from './contacts.ts'
 import type { Identities } from './identities.ts'
 import type { Cryptography } from './types.ts'
-import { parseCard, verifyCard } from './wire/card.ts'
-import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, toCbor } from './wire/encoding.ts'
-import { openWith, sealTo } from './wire/envelope.ts'
+import { parseCard, verifyGrants } from './wire/card.ts'
+import { anyBytes, bytesOf, fromCbor, toCbor } from './wire/encoding.ts'
 import { addProof } from './wire/proof.ts'
 
 const signedSchema = z.tuple([anyBytes, bytesOf(64)])
 const statementSchema = z.object({ card: anyBytes, type: z.string(), time, body: anyBytes })
+
+/** The account that a statement names as its signer. Nothing is verified. */
+export const claimedSigner = (bytes: Uint8Array): Did | undefined =>
+  attempt(() => parseCard(fromCbor(statementSchema, fromCbor(signedSchema, bytes)[0]).card).account)
 
 export function createCryptography(clock: Clock, identities: Identities, contacts: Contacts): Cryptography {
   return {
@@ -29,9 +33,9 @@ export function createCryptography(clock: Clock, identities: Identities, contact
       try {
         const [payload, signature] = fromCbor(signedSchema, bytes)
         const statement = fromCbor(statementSchema, payload)
-        const card = verifyCard(statement.card, clock.now())
-        const plausible = statement.type === type && statement.time <= clock.now() + CLOCK_SKEW_MS
-        if (!plausible || !verifyFor('statement', payload, signature, card.device)) throw new VivimError('proof-invalid')
+        // The dates are the signer's claim. A statement is passed on long after it was made, and either clock may be wrong.
+        const card = verifyGrants(statement.card, clock.now())
+        if (statement.type !== type || !verifyFor('statement', payload, signature, card.device)) throw new VivimError('proof-invalid')
         const body = fromCbor(schema, statement.body)
         await contacts.learn(account, card)
         return { from: card.account, time: statement.time, body }
@@ -39,15 +43,5 @@ export function createCryptography(clock: Clock, identities: Identities, contact
         throw isVivimError(cause) && cause.status < 500 ? new VivimError('proof-invalid', cause.detail, { cause }) : cause
       }
     },
-    claimedSigner(bytes) {
-      return attempt(() => parseCard(fromCbor(statementSchema, fromCbor(signedSchema, bytes)[0]).card).account)
-    },
-    async seal(account, to, associatedData, plain) {
-      const card = await contacts.get(account, to)
-      if (!card) throw new VivimError('not-found', 'No encryption key is known for that account.')
-      return sealTo('wrapped-key', card.key, associatedData, plain)
-    },
-    open: async (account, associatedData, sealed) =>
-      openWith('wrapped-key', (await identities.required(account)).keys, associatedData, sealed),
   }
 }

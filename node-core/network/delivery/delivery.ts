@@ -21,6 +21,7 @@ import { createGate } from './gate.ts'
 import { createHandshake } from './handshake.ts'
 import { createIdentities } from './identities.ts'
 import { createInbox } from './inbox.ts'
+import { createLastHeard } from './last-heard.ts'
 import { cardChanged, createMaintenance } from './maintenance.ts'
 import { createDeliveryMetrics } from './metrics.ts'
 import { remoteError } from './outbound/failures.ts'
@@ -32,8 +33,8 @@ import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
 import type { Addresses, Bridge, Delivery, Extension, Filter, NetworkMode, Resolver } from './types.ts'
-import { cardLimits, verifyCard } from './wire/card.ts'
-import { isDid } from './wire/message.ts'
+import { cardLimits, verifyGrants } from './wire/card.ts'
+import { type ActorId, isDid } from './wire/message.ts'
 
 export interface DeliveryDeps {
   /** Creates the guarded client, which calls `permit` for every URL. */
@@ -106,9 +107,13 @@ export async function createDelivery(
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
-  async function heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void> {
-    await outbox.queue.retryRecipient(account, who, isConnected)
-    for (const listener of contactListeners) listener(account, who)
+  async function heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void> {
+    const isNews = lastHeard.note(account, who, mailed)
+    if (isNews || isDid(who)) await outbox.queue.retryRecipient(account, who, mailed === undefined)
+    if (isDid(who)) for (const listener of contactListeners) listener(account, who)
+  }
+  function reached(account: Did, who: ActorId): void {
+    if (lastHeard.note(account, who)) tasks.run(`reached ${account} ${who}`, () => outbox.queue.revive(account, who))
   }
   async function tidy(account: Did): Promise<void> {
     await answers.trim(account)
@@ -138,6 +143,7 @@ export async function createDelivery(
     txt: deps.txt,
     ownCard: async (origin, who) => (origin === publicUrl() ? await localCard(who) : undefined),
   })
+  const lastHeard = createLastHeard(context, tasks)
   const clocks = createPeerClocks(clock)
   const answers = createStoredAnswers(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
@@ -157,9 +163,10 @@ export async function createDelivery(
     metrics,
     transports,
     bridges,
+    reached,
   })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
-  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks, tidy })
+  const maintenance = createMaintenance(context, { identities, contacts, outbox, lastHeard, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
   answerMailedRequests(context, { inbox, contacts, gate, mailer, sender, tasks })
@@ -184,12 +191,12 @@ export async function createDelivery(
       for (const { did } of context.accounts()) {
         if (!(await identities.isHome(did))) continue
         if (!instance) {
-          await outbox.queue.retry(did)
+          await outbox.queue.retry(did, false)
           continue
         }
         const recent = (await contacts.savedIds(did)).slice(0, CONTACTS_MATCHED)
         for (const to of new Set([...(await outbox.queue.unreachable(did)), ...recent]))
-          if (isDid(to) && (await contacts.get(did, to))?.instance === instance) await heardFrom(did, to, true)
+          if (isDid(to) && (await contacts.get(did, to))?.instance === instance) await heardFrom(did, to)
       }
     })
 
@@ -206,7 +213,9 @@ export async function createDelivery(
     isHome: identities.isHome,
     send: outbox.send,
     cancel: outbox.cancel,
-    outstanding: outbox.outstanding,
+    recipients: outbox.recipients,
+    confirm: outbox.confirm,
+    lastHeard: lastHeard.get,
     unpark: inbox.parking.unpark,
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
@@ -216,10 +225,9 @@ export async function createDelivery(
     receiveParcel: createParcelReceiver({ identities, contacts, gate, inbox, verify: cryptography.verify, heardFrom }),
     accept: inbox.accept,
     resolve: discovery.resolve,
-    verifiedHost: discovery.verifiedHost,
     contact: contacts.get,
     contacts: contacts.saved,
-    learn: async (account, card) => await contacts.learn(account, verifyCard(card, clock.now())),
+    learn: async (account, card) => await contacts.learn(account, verifyGrants(card, clock.now())),
     longInvite: identities.invite,
     extend,
     addTransport(transport) {
@@ -279,6 +287,7 @@ export async function createDelivery(
       const stopped = tasks.stop()
       http.close()
       await stopped
+      await lastHeard.save().catch(context.failed('saving when contacts were heard from'))
     },
   }
 }

@@ -12,7 +12,7 @@ import { atMost } from '../../util/lru-limit.ts'
 import type { Contacts } from './contacts.ts'
 import { responseError } from './outbound/failures.ts'
 import type { Resolved, Resolver } from './types.ts'
-import { type Card, cardInInvite, MAX_CARD_BYTES, verifyCard } from './wire/card.ts'
+import { type Card, cardInInvite, MAX_CARD_BYTES, verifyGrants } from './wire/card.ts'
 import { fromText, HOUR, MINUTE, parseObject } from './wire/encoding.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 import { readShortInvite, type ShortInvite } from './wire/short-invite.ts'
@@ -72,7 +72,7 @@ export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config
   const confirmations = new LRUCache<string, Promise<boolean>>({ ...atMost(5000), ttl: MINUTE })
 
   function checked(who: Did, bytes: Uint8Array | undefined): Card {
-    const card = bytes && verifyCard(bytes, clock.now())
+    const card = bytes && verifyGrants(bytes, clock.now())
     if (card?.account !== who) throw new VivimError('not-found', 'No contact card was found for that account.')
     return card
   }
@@ -113,7 +113,7 @@ export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config
     signal: AbortSignal,
   ): Promise<Did> {
     const short = readShortInvite(found)
-    if (!short) return (await contacts.learn(account, verifyCard(cardInInvite(found.link).bytes, clock.now()))).account
+    if (!short) return (await contacts.learn(account, verifyGrants(cardInInvite(found.link).bytes, clock.now()))).account
     const who = short.account
     // A known card is good enough, unless the link names addresses that it lacks.
     const known = await contacts.get(account, who)
@@ -194,11 +194,6 @@ export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config
   return {
     refresh,
     confirmedHost,
-    async verifiedHost(account: Did, who: ActorId): Promise<string | undefined> {
-      if (!isDid(who)) return URL.parse(who)?.host
-      const card = await contacts.get(account, who)
-      return card && confirmedHost(card)
-    },
     async resolve(account: Did, text: string, signal = stopping): Promise<Resolved> {
       const who = text.trim()
       const invite = findInvite(who)

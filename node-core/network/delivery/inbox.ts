@@ -26,7 +26,7 @@ import {
   sealReply,
   verifyEnvelope,
 } from './wire/envelope.ts'
-import { type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
+import { type ActorId, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
 
 const MAX_IN_FLIGHT = 512
 
@@ -36,7 +36,8 @@ interface InboxDeps {
   gate: Gate
   metrics: DeliveryMetrics
   grew(account: Did, rows: number): void
-  heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void>
+  /** `mailed` is the date of an envelope that came through a mailbox. */
+  heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void>
   confirm(account: Did, to: Did, result: { id: string; error?: string | undefined }): void
   clocks: PeerClocks
   tasks: Scheduler
@@ -83,7 +84,7 @@ export function createInbox(
     async handle(account, from, payload) {
       // The sender may have been blocked meanwhile.
       await gate.filter({ account, peer: from, direction: 'in', type: payload.type })
-      await handle(payload.type, incoming(account, from, payload))
+      await handle(payload.type, { ...incoming(account, from, payload), wasParked: true })
     },
     finished: (account, from, { id, receipt }, error) => receipt && deps.confirm(account, from, { id, error }),
   })
@@ -145,7 +146,7 @@ export function createInbox(
       if (!(await handle(type, message))) throw new VivimError('envelope-replayed')
     } catch (error) {
       if (!(error instanceof Parked)) throw error
-      await parking.park(account, { from, reason: error.reason, payload })
+      if (error.isKept) await parking.park(account, { from, reason: error.reason, payload })
       // A sender that takes no receipts would hold back all its later messages.
       if (payload.receipt) throw new VivimError('message-parked')
     }
@@ -203,7 +204,7 @@ export function createInbox(
 
   const receiveJson: Inbox['receiveJson'] = (json, via) =>
     admitted(async () => {
-      const { sender, to: account, open } = await verified(json, via)
+      const { sender, to: account, time, open } = await verified(json, via)
       const identity = await identities.get(account)
       if (!identity?.here) throw new VivimError('not-home')
       gate.count(sender)
@@ -211,9 +212,11 @@ export function createInbox(
       const payload = await open(identity.keys)
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
       await contacts.learn(account, sender)
-      const reply = await (via ? dispatchMail : dispatch)(account, sender.account, payload)
-      await deps.heardFrom(account, sender.account, !via)
-      return reply
+      try {
+        return await (via ? dispatchMail : dispatch)(account, sender.account, payload)
+      } finally {
+        await deps.heardFrom(account, sender.account, via && time)
+      }
     })
 
   return {
@@ -242,6 +245,7 @@ export function createInbox(
         gate.count(from)
         await gate.checkHost(from)
         await gate.filter({ account, peer: from, direction: 'in', type })
+        await deps.heardFrom(account, from)
         return handle(type, message, options?.again)
       }),
     on(kind, handler) {

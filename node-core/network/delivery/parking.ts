@@ -15,12 +15,15 @@ export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as
 /** The reason of messages that wait for room in the quota. The hourly maintenance tries them again. */
 export const NO_ROOM = 'quota'
 
-/** A handler throws this to be called again after `unpark` with the same reason. */
+/** A handler throws this to be called again after `unpark` with the same reason. The sender gets no confirmation until then. */
 export class Parked extends VivimError {
   readonly reason: string
-  constructor(reason: string) {
+  /** False if this copy is of no use, so that only a later one from the sender can be confirmed. */
+  readonly isKept: boolean
+  constructor(reason: string, isKept = true) {
     super('message-parked')
     this.reason = reason
+    this.isKept = isKept
   }
 }
 

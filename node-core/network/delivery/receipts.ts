@@ -11,7 +11,9 @@ import type { Sender } from './outbound/sender.ts'
 import { toCbor } from './wire/encoding.ts'
 import { defineMessage } from './wire/message.ts'
 
-const BATCH_MS = 50
+/** A receipt waits for a pause of this length, so that one receipt covers a whole visit to the mailbox. */
+const PAUSE_MS = 500
+const MAX_PAUSES = 60
 const RESULTS_PER_RECEIPT = 1000
 const MAX_WAITING_SENDERS = 5000
 
@@ -28,8 +30,12 @@ export function createReceipts(
 ) {
   const waiting = new Map<string, Result[]>()
 
-  async function send(account: Did, to: Did): Promise<void> {
+  function plan(account: Did, to: Did, count: number, pauses: number): void {
+    tasks.soon(`receipt ${account} ${to}`, PAUSE_MS, () => send(account, to, count, pauses))
+  }
+  async function send(account: Did, to: Did, count: number, pauses: number): Promise<void> {
     const all = waiting.get(account + to) ?? []
+    if (all.length > count && pauses < MAX_PAUSES) return plan(account, to, all.length, pauses + 1)
     waiting.delete(account + to)
     while (all.length > 0) {
       const body = toCbor({ results: all.splice(0, RESULTS_PER_RECEIPT) })
@@ -42,7 +48,6 @@ export function createReceipts(
     if (waiting.size >= MAX_WAITING_SENDERS) return
     const results = waiting.get(account + to) ?? []
     waiting.set(account + to, results)
-    results.push(one)
-    tasks.soon(`receipt ${account} ${to}`, BATCH_MS, () => send(account, to))
+    if (results.push(one) === 1) plan(account, to, 1, 1)
   }
 }

@@ -55,14 +55,26 @@ CREATE INDEX delivery_queue_by_stream ON delivery_queue (stream, account) WHERE 
 CREATE INDEX delivery_queue_urgent ON delivery_queue (host, account, due, created) WHERE due IS NOT NULL AND urgent = 1;
 `
 
-export const GIVE_UP_MS = 14 * DAY
+export const lastingMigration = `
+-- Deletions, revocations and removals. They are never given up, and have a limit of their own.
+ALTER TABLE delivery_queue ADD COLUMN lasting INTEGER NOT NULL DEFAULT 0;
+UPDATE delivery_queue SET lasting = urgent;
+`
+
+/** After this time a row becomes dormant: it is tried again only when its recipient is heard from, or the user asks. */
+export const RETRY_FOR_MS = 14 * DAY
+/** The due time of a dormant row. */
+export const DORMANT = 2 ** 52
+export const isDormant = ({ due }: { due: number | null }): boolean => due === DORMANT
 const MAX_DEFERRED = 50_000
+const MAX_LASTING = 200_000
+const MAX_DORMANT_PER_RECIPIENT = 2000
 const MAX_FAILED = 50_000
 const MAX_SEEN = 1_000_000
 const MAX_CACHED_CARDS = 20_000
 
-/** Statements that enforce an account's limits. The first returns the messages whose deliveries it gave up. */
-export function sweepStatements(account: number, now: number): Statement[] {
+/** Statements that enforce an account's limits. `abandon` returns the messages whose deliveries it gave up. */
+export function sweepStatements(account: number, now: number): { abandon: Statement[]; evict: Statement[] } {
   const beyond = (table: string, where: string, keep: number): string =>
     `account = ? AND ${where} AND (created < ? OR created <= (
       SELECT created FROM ${table} WHERE account = ? AND ${where} ORDER BY created DESC LIMIT 1 OFFSET ${keep}))`
@@ -70,15 +82,26 @@ export function sweepStatements(account: number, now: number): Statement[] {
     sql: `DELETE FROM ${table} WHERE ${beyond(table, where, keep)}`,
     parameters: [account, before, account],
   })
-  return [
-    {
-      sql: `UPDATE delivery_queue SET due = NULL, error = coalesce(error, 'no-receipt')
-        WHERE ${beyond('delivery_queue', 'due IS NOT NULL AND (error IS NOT NULL OR resend IS NOT NULL)', MAX_DEFERRED)} RETURNING message`,
-      parameters: [account, 0, account],
-    },
-    evict('delivery_queue', 'due IS NULL', MAX_FAILED, now - GIVE_UP_MS - 7 * DAY),
-    // A message can be signed again until its sender gives up, and then wait in a mailbox.
-    evict('delivery_seen', 'TRUE', MAX_SEEN, now - GIVE_UP_MS - MAX_ENVELOPE_AGE_MS - DAY),
-    evict('delivery_contact', 'TRUE', MAX_CACHED_CARDS, 0),
-  ]
+  const giveUp = "UPDATE delivery_queue SET due = NULL, error = coalesce(error, 'no-receipt') WHERE"
+  const deferred = (lasting: number, keep: number): Statement => ({
+    sql: `${giveUp} ${beyond('delivery_queue', `due IS NOT NULL AND (error IS NOT NULL OR resend IS NOT NULL) AND lasting = ${lasting}`, keep)}
+      RETURNING message`,
+    parameters: [account, 0, account],
+  })
+  const dormant: Statement = {
+    sql: `${giveUp} account = ? AND (message, recipient) IN (SELECT message, recipient FROM (
+        SELECT message, recipient, row_number() OVER (PARTITION BY recipient ORDER BY created DESC) AS place
+        FROM delivery_queue WHERE due IS NOT NULL AND due = ${DORMANT} AND account = ? AND lasting = 0
+      ) ranked WHERE place > ${MAX_DORMANT_PER_RECIPIENT}) RETURNING message`,
+    parameters: [account, account],
+  }
+  return {
+    abandon: [dormant, deferred(0, MAX_DEFERRED), deferred(1, MAX_LASTING)],
+    evict: [
+      evict('delivery_queue', 'due IS NULL', MAX_FAILED, now - RETRY_FOR_MS - 7 * DAY),
+      // A message is signed again while it is retried, and can then wait in a mailbox. Handlers are idempotent for later copies.
+      evict('delivery_seen', 'TRUE', MAX_SEEN, now - RETRY_FOR_MS - MAX_ENVELOPE_AGE_MS - DAY),
+      evict('delivery_contact', 'TRUE', MAX_CACHED_CARDS, 0),
+    ],
+  }
 }

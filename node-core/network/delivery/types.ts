@@ -112,13 +112,28 @@ export type NetworkMode = 'off' | 'lan' | 'internet'
 export interface SendOptions {
   /** Overrides the kind's stream, for a body that does not name it. */
   readonly stream?: string
+  /** Marks a deletion whose kind is not `protective`. It is kept for a recipient who stays away, however much else is. */
+  readonly lasting?: boolean
   /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
   readonly answers?: readonly ExpectedRequest[]
 }
-/** A recipient who has not confirmed a message. `on-its-way`: it is in a mailbox, or parked on their node. */
-export interface Outstanding {
-  readonly state: 'waiting' | 'on-its-way' | 'failed'
+export interface RecipientState {
+  /** `on-its-way`: it is in a mailbox, or the recipient's node cannot read it yet. */
+  readonly state: 'waiting' | 'on-its-way' | 'failed' | 'delivered'
   readonly error: string | null
+  /** It is no longer retried, until the recipient is heard from. */
+  readonly overdue?: boolean
+}
+export interface Recipients {
+  readonly states: Map<ActorId, RecipientState>
+  /** The last release sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
+  readonly isPartial: boolean
+}
+/** A message that failed or is overdue. One that the last release sent has only its id. */
+export interface Unconfirmed {
+  readonly id: string
+  readonly type?: string | undefined
+  readonly stream?: string | undefined
 }
 
 export interface Messaging {
@@ -135,10 +150,14 @@ export interface Messaging {
     to: readonly ActorId[],
     options?: SendOptions,
   ): string
-  /** Drops the undelivered copies of a message, or only those for `recipients`. */
+  /** Drops a message's undelivered copies and what is known about its recipients, or only those of `recipients`. */
   cancel(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void>
-  /** The recipients who have not confirmed one of these messages. It reads the log, so it works on every node of the account. */
-  outstanding(account: Did, ids: readonly string[]): Promise<Map<ActorId, Outstanding>>
+  /** What became of tracked messages. It reads the log, so it works on every node of the account. */
+  recipients(account: Did, ids: readonly string[]): Promise<Recipients>
+  /** Counts a failed or overdue message as delivered to `who` if `holds` finds that they got its content in another way. */
+  confirm(account: Did, who: Did, holds: (message: Unconfirmed) => Promise<boolean>): Promise<void>
+  /** When the home node last had a message or an answer from `who`, to the minute. */
+  lastHeard(account: Did, who: ActorId): Promise<number | undefined>
   /** Handles again the messages whose handlers threw `Parked` with this reason. */
   unpark(account: Did, reason: string): void
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
@@ -174,8 +193,6 @@ export interface Messaging {
   contact(account: Did, who: ActorId): Promise<Contact | undefined>
   /** Verifies and remembers a card that a third party passed on. Safe inside `records.update`. Error: `record-invalid`. */
   learn(account: Did, card: Uint8Array): Promise<Contact>
-  /** The `host[:port]` of `who`, if that host confirms it. May use the network; cached; never throws. */
-  verifiedHost(account: Did, who: ActorId): Promise<string | undefined>
 }
 
 /** None of these uses the network, so all are safe inside `records.update` once the account is activated. */
@@ -184,12 +201,6 @@ export interface Cryptography {
   sign<Body>(account: Did, kind: MessageKind<Body>, body: Body, time?: number): Promise<Uint8Array>
   /** Checks a statement for `account`, and remembers the signer's card. Error: `proof-invalid`. */
   verify<Body>(account: Did, kind: MessageKind<Body>, statement: Uint8Array): Promise<{ from: Did; time: number; body: Body }>
-  /** The account that a statement names as its signer. Nothing is verified. */
-  claimedSigner(statement: Uint8Array): Did | undefined
-  /** HPKE to a known contact or to the account itself. Message bodies are encrypted already. Error: `not-found`. */
-  seal(account: Did, to: ActorId, associatedData: string, plain: Uint8Array): Promise<Uint8Array>
-  /** Error: `envelope-invalid`. */
-  open(account: Did, associatedData: string, sealed: Uint8Array): Promise<Uint8Array>
   /**
    * Adds `contactCard` and a FEP-8b32 `proof` by this node's device key. `verificationMethod` defaults to the device's
    * did:key; an actor's key URL must end in `#<multibase key>`.

@@ -13,7 +13,7 @@ import type { Timeline } from './timeline.ts'
 export interface FeedServices {
   delivery: Pick<
     Delivery,
-    'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'publicUrl' | 'request' | 'send' | 'sign' | 'verify'
+    'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'publicUrl' | 'recipients' | 'request' | 'send' | 'sign' | 'verify'
   >
   notifications: Notifications
   reconcile: Reconcile

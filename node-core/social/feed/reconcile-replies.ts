@@ -7,6 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { pairScope } from '../reconcile/index.ts'
 import type { FeedDeps } from './deps.ts'
+import { replyMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
 import { noteReply, type Threads } from './threads.ts'
 
@@ -25,6 +26,11 @@ export function reconcileReplies(deps: FeedDeps, posts: Posts, threads: Threads)
 
   deps.reconcile.addKind({
     scopes: async (account, peer) => new Map([[pairScope('replies', account, peer), 0]]),
+    async itemIn(account, { id, type, stream }) {
+      const replies = stream && type === replyMessage.type ? await responses.replies(account, stream) : []
+      const reply = replies.find(({ queued }) => queued === id)
+      return reply && { id: reply.id, removed: false }
+    },
     async provide(account, peer, { id, removed }) {
       if (removed) return Buffer.from(TOMBSTONE + id)
       const reply = await responses.get(account, id)

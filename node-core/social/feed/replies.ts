@@ -69,7 +69,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       const tellMembers = await toMembers(account, post, reply, 'add')
       await threads.add(account, post, reply, (batch) => {
         tellMembers(batch)
-        if (to.length > 0) delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
+        if (to.length === 0) return
+        const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
+        batch.put(loggedResponses, reply.id, { ...reply, queued })
       })
     })
     return reply

@@ -23,6 +23,8 @@ const response = z.object({
   proof: signedBytes.optional(),
   /** Relayed by the post's author without the writer's signature. */
   unverified: z.boolean().optional(),
+  /** For an own reply: its message in the outbox. */
+  queued: z.string().optional(),
 })
 export type Response = z.output<typeof response>
 export type StoredReply = Response & { body: ReplyBody }

@@ -5,7 +5,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { type PostContent, type StoredPost, textOf } from '../../contract/social/post.ts'
 import { foldTag } from '../../contract/social/post-text.ts'
-import type { Relation } from '../people/index.ts'
+import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import type { StoredReply } from './responses.ts'
@@ -125,7 +125,7 @@ export function createViews(deps: FeedDeps) {
     }
   }
 
-  const replyOf = (account: Did, { id, post, body, unverified }: StoredReply, author: Person): Reply => ({
+  const replyOf = async (account: Did, { id, post, body, unverified, queued }: StoredReply, author: Person): Promise<Reply> => ({
     id,
     post: post.id,
     parent: body.parent?.id ?? null,
@@ -136,6 +136,7 @@ export function createViews(deps: FeedDeps) {
     published: Math.min(body.published, clock.now()),
     public: body.public,
     verified: !unverified,
+    delivery: queued ? await deliveryStateOf(people, account, (await deps.delivery.recipients(account, [queued])).states) : null,
   })
 
   async function replies(account: Did, post: string): Promise<Reply[]> {
@@ -144,7 +145,7 @@ export function createViews(deps: FeedDeps) {
     const relationOf = await people.relations(account, authorsOf(stored))
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
-    return shown.map((reply) => replyOf(account, reply, personOf(reply.author)))
+    return await Promise.all(shown.map((reply) => replyOf(account, reply, personOf(reply.author))))
   }
 
   return {

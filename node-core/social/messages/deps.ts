@@ -23,7 +23,8 @@ export interface MessagesDeps {
     | 'requestLater'
     | 'send'
     | 'sign'
-    | 'outstanding'
+    | 'recipients'
+    | 'lastHeard'
     | 'unpark'
     | 'verify'
   >

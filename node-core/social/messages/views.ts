@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Person } from '../../contract/social/person.ts'
-import { deliveryStateOf } from '../people/index.ts'
+import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {
   activityRecords,
@@ -80,7 +80,7 @@ export function createViews({ context: { records }, people, delivery }: Messages
     for (const message of messages) {
       const from = senders.get(message.from) ?? (await people.person(account, message.from))
       senders.set(message.from, from)
-      const outstanding = await delivery.outstanding(account, message.queued ?? [])
+      const { states: outstanding, isPartial } = await delivery.recipients(account, message.queued ?? [])
       for (const who of waiting.get(message.id) ?? []) outstanding.set(who, { state: 'waiting', error: null })
       const isOwn = message.from === account && !message.event
       const recipients = (isOwn && members.get(message.chat)) || []
@@ -90,7 +90,7 @@ export function createViews({ context: { records }, people, delivery }: Messages
         ...(await responsesOf(account, message)),
         shared: message.shared ?? null,
         waiting: [...outstanding.values()].filter(({ state }) => state === 'waiting').length,
-        delivery: await deliveryStateOf(people, account, to, outstanding),
+        delivery: await deliveryStateOf(people, account, new Map(to.map((who) => [who, outstanding.get(who) ?? (isPartial ? DELIVERED : WAITING)]))),
       })
     }
     return views
@@ -108,6 +108,7 @@ export function createViews({ context: { records }, people, delivery }: Messages
       state,
       members,
       typing: live.typingIn(account, chat),
+      lastHeard: (!group && members[0] && (await delivery.lastHeard(account, members[0].id))) || null,
       kind: group ? 'group' : 'direct',
       name: group ? chat.name : (members[0]?.name ?? ''),
       owner: group ? owner : null,

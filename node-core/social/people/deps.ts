@@ -9,18 +9,7 @@ export interface PeopleDeps {
   >
   delivery: Pick<
     Delivery,
-    | 'activate'
-    | 'extend'
-    | 'answer'
-    | 'http'
-    | 'isHome'
-    | 'on'
-    | 'publicUrl'
-    | 'request'
-    | 'requestLater'
-    | 'send'
-    | 'sign'
-    | 'verify'
+'activate' | 'extend' | 'answer' | 'http' | 'isHome' | 'lastHeard' | 'on' | 'publicUrl' | 'request' | 'requestLater' | 'send' | 'sign' | 'verify'
   >
   notifications: Notifications
   reconcile: Reconcile

@@ -1,6 +1,6 @@
 /** Profiles, follows, mutes, blocks, requests from strangers, and reports. */
 
-export { deliveryStateOf } from './delivery-state.ts'
+export { DELIVERED, deliveryStateOf, WAITING } from './delivery-state.ts'
 export { unreachable } from './directory.ts'
 export {
   acceptMessage,

@@ -34,6 +34,7 @@ export function relationHandlers(
       follower: (await get(followers, id)) ? 'accepted' : (await follows.isWaiting(account, id)) ? 'pending' : 'none',
       muted: (await get(muted, id)) ?? false,
       blocked: (await get(blocked, id)) ?? false,
+      lastHeard: (await delivery.lastHeard(account, id)) ?? null,
     }
   }
 

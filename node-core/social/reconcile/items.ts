@@ -4,8 +4,8 @@ import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import type { Ledger } from './ledger.ts'
 import { compareRequest, DIGESTS_PER_FETCH, fetchRequest, ITEMS_PER_FETCH } from './messages.ts'
-import { differingBranches, digestOf, NODES_PER_REQUEST, packDigests, supersedes, type Tree, unpackDigests } from './tree.ts'
-import type { ItemKind, Topic } from './types.ts'
+import { differingBranches, digestOf, NODES_PER_REQUEST, packDigests, pathOf, supersedes, type Tree, unpackDigests } from './tree.ts'
+import type { Head, ItemKind, Topic } from './types.ts'
 
 const REPLY_BYTES = 400 * 1024
 /** Bounds one comparison of a scope. The next one continues. */
@@ -13,7 +13,7 @@ const MAX_FETCHES = 100
 const MAX_REFUSED_ITEMS = 20
 
 interface ItemDeps {
-  delivery: Pick<Delivery, 'answer' | 'request'>
+  delivery: Pick<Delivery, 'answer' | 'confirm' | 'request'>
   ledger: Ledger
   kinds: readonly ItemKind[]
 }
@@ -102,6 +102,25 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     if (errors[0]) throw errors[0]
   }
 
+  /** Whether the peer can show this node's version of an item, or a later one. A ledger entry alone does not prove that it is stored. */
+  async function peerHolds(account: Did, peer: Did, scope: string, own: Head, signal: AbortSignal): Promise<boolean> {
+    const prefix = pathOf(own.id)
+    const others = (await ledger.tree(account, scope)).list(prefix, 0).filter(({ id }) => id !== own.id)
+    const question = { scope, prefixes: [prefix], have: packDigests(others.map(digestOf)), after: '' }
+    const { items } = await delivery.request(account, peer, fetchRequest, question, signal)
+    return items.some(({ id, version, removed, body }) => id === own.id && body && removed === own.removed && version >= own.version)
+  }
+  /** Counts messages that failed as delivered, if their items have reached the peer by reconciliation. */
+  const confirmHeld = (account: Did, peer: Did, scopes: readonly Shared[], signal: AbortSignal): Promise<void> =>
+    delivery.confirm(account, peer, async (message) => {
+      for (const { scope, kind } of scopes) {
+        const carried = await kind.itemIn(account, message)
+        const own = carried && (await ledger.tree(account, scope)).get(carried.id)
+        if (own && own.removed === carried.removed && (await peerHolds(account, peer, scope, own, signal))) return true
+      }
+      return false
+    })
+
   return {
     name: 'items',
     peers: async () => [],
@@ -115,17 +134,17 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     },
     async update(account, peer, theirs, signal) {
       let failure: VivimError | undefined
-      for (const shared of await sharedWith(account, peer)) {
-        const mark = theirs.get(shared.scope)
-        if (mark === undefined) continue
+      const scopes = (await sharedWith(account, peer)).filter(({ scope }) => theirs.has(scope))
+      for (const shared of scopes) {
         const tree = await ledger.tree(account, shared.scope)
-        if (mark === markOf(tree, shared.floor)) continue
+        if (theirs.get(shared.scope) === markOf(tree, shared.floor)) continue
         await pull(account, peer, shared, tree, signal).catch((error: unknown) => {
           if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
           failure ??= error
         })
       }
       if (failure) throw failure
+      await confirmHeld(account, peer, scopes, signal)
     },
   }
 }

@@ -17,7 +17,7 @@ export const supersedes = (a: Pick<Head, 'version' | 'removed'>, b: Head | undef
   !b || (a.version - b.version || Number(a.removed) - Number(b.removed)) > 0
 export const digestOf = ({ id, version, removed }: Omit<Head, 'epoch'>): number =>
   hash('sha256', `${id} ${version} ${removed}`, 'buffer').readUIntBE(0, DIGEST_BYTES)
-const pathOf = (id: string): string => hash('sha256', id).slice(0, DEPTH)
+export const pathOf = (id: string): string => hash('sha256', id).slice(0, DEPTH)
 
 export function packDigests(digests: readonly number[]): Uint8Array {
   const bytes = Buffer.alloc(digests.length * DIGEST_BYTES)
@@ -33,7 +33,7 @@ export function unpackDigests(bytes: Uint8Array): number[] {
 
 export type Tree = ReturnType<typeof createTree>
 
-/** A branch's hash is the sum of its items' digests, kept per epoch, so one tree serves every floor. */
+/** A branch's hash is the sum of its items' digests, kept per epoch, so it can be computed from any first epoch (`floor`) on. */
 export function createTree() {
   const leaves = new Map<string, Map<string, Head>>()
   const branches = new Map<string, Map<number, { sum: number; count: number }>>()

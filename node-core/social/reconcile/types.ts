@@ -2,6 +2,7 @@
 
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Unconfirmed } from '../../network/delivery/index.ts'
 
 /** A summary's entry for one post or reply. The highest version wins, and in a tie the tombstone. */
 export interface Head {
@@ -9,7 +10,7 @@ export interface Head {
   readonly id: string
   readonly version: number
   readonly removed: boolean
-  /** A pair compares only the items from its scope's floor on. */
+  /** Two accounts compare only the items from the first epoch that both may see, which is called the scope's floor. */
   readonly epoch: number
 }
 export interface Item extends Head {
@@ -27,6 +28,8 @@ export interface ItemKind {
   provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined>
   /** Verifies and stores an item, and notes it. An error is reported, and the other items are still handled. */
   accept(account: Did, peer: Did, scope: string, body: Uint8Array): Promise<void>
+  /** The item that one of the account's messages carried, if it is of this kind. */
+  itemIn(account: Did, message: Unconfirmed): Promise<Pick<Head, 'id' | 'removed'> | undefined>
 }
 
 /** Keys with short marks. Two nodes that agree give the same summary. */

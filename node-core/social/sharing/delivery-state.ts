@@ -2,7 +2,7 @@
 
 import { MAX_OUTSTANDING_LISTED, type ShareDelivery } from '../../contract/api/social/delivery.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
-import { deliveryStateOf } from '../people/index.ts'
+import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { type Access, stateOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { audienceOf, editionOf, sentTo } from './recipients.ts'
@@ -12,13 +12,13 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Sha
   const { account, share, progress } = access
   if (stateOf(access) !== 'active' || progress.returned) return null
   const sent = await sentTo(deps.context.records(account), share.id)
-  const outstanding = await deps.delivery.outstanding(account, progress.messages)
+  const { states, isPartial } = await deps.delivery.recipients(account, progress.messages)
   const isCurrent = progress.edition === editionOf(share)
   const isSettled = isCurrent && share.policy.circles.length === 0
   const recipients = isSettled ? [...sent.keys()] : (await audienceOf(deps, access, sent.keys())).map(({ id }) => id)
-  for (const id of recipients) if (!isCurrent || !sent.get(id)) outstanding.set(id, { state: 'waiting', error: null })
-  const state = await deliveryStateOf(deps.people, account, recipients, outstanding)
-  const received = recipients.filter((id) => !outstanding.has(id)).slice(0, MAX_OUTSTANDING_LISTED)
+  const stateFor = (id: string) => (isCurrent && sent.get(id) ? (states.get(id) ?? (isPartial ? DELIVERED : WAITING)) : WAITING)
+  const state = await deliveryStateOf(deps.people, account, new Map(recipients.map((id) => [id, stateFor(id)])), 'not-a-member')
+  const received = recipients.filter((id) => stateFor(id).state === 'delivered').slice(0, MAX_OUTSTANDING_LISTED)
   return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
 }
 
@@ -27,8 +27,9 @@ export async function notToldOf(deps: SharingDeps, access: Access): Promise<Shar
   const { account, share, progress } = access
   if (stateOf(access) !== 'revoked') return undefined
   const sent = await sentTo(deps.context.records(account), share.id)
-  const outstanding = await deps.delivery.outstanding(account, progress.deletions ?? [])
-  const ids = [...new Set([...sent.keys(), ...outstanding.keys()])]
+  const { states } = await deps.delivery.recipients(account, progress.deletions ?? [])
+  const unconfirmed = [...states].flatMap(([id, { state }]) => (state === 'delivered' ? [] : id))
+  const ids = [...new Set([...sent.keys(), ...unconfirmed])]
   if (ids.length === 0) return undefined
   const people = await Promise.all(ids.slice(0, MAX_OUTSTANDING_LISTED).map((id) => deps.people.person(account, id)))
   return { total: ids.length, people }

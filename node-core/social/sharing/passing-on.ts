@@ -7,12 +7,13 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
+import { claimedSigner } from '../../network/delivery/index.ts'
 import { circleScope, type Roster } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
 import { mayShareTo } from './access.ts'
 import { dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
-import { postIdOf, postProof, postStatement, wirePost } from './messages.ts'
+import { postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
 import { type Receiver, receivedPost } from './receive.ts'
 import type { TakeBack } from './returned.ts'
 import { permissionsInRole } from './rules.ts'
@@ -89,7 +90,7 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
   async function accept(account: Did, peer: Did, scope: string, body: Uint8Array): Promise<void> {
     const { proof: given, post, circle } = fromBytes(passedOn, body)
     // An author vouches for its own posts by sending them, even if the device that signed them has since been revoked.
-    const isOwn = delivery.claimedSigner(given.signed) === peer
+    const isOwn = claimedSigner(given.signed) === peer
     const { from: author, body: claim } = isOwn
       ? { from: peer, body: given.claim }
       : await delivery.verify(account, postStatement, given.signed)
@@ -125,5 +126,11 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     await receiver.store(account, { ...received, ...badge }, [proof])
   }
 
-  reconcile.addKind({ scopes, provide, accept })
+  reconcile.addKind({
+    scopes,
+    provide,
+    accept,
+    itemIn: async (_, { type, stream }) =>
+      stream && type?.startsWith('post.') ? { id: itemId(stream), removed: type === postDelete.type } : undefined,
+  })
 }

@@ -12,7 +12,7 @@ import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsO
 import type { SharingDeps } from './deps.ts'
 import { fanOut } from './fan-out.ts'
 import { consentAsk, consentCancel } from './messages.ts'
-import { dueShares, type Progress, progresses, type StoredShare, seenEpochs } from './store.ts'
+import { dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs } from './store.ts'
 
 const RETRY_DELAY = 60_000
 
@@ -166,9 +166,28 @@ export function createPublisher(deps: SharingDeps): Publish {
     })
   }
 
+  /** A circle's posts are not sent to a blocked member. They go out once the block ends. */
+  async function markUnblocked(account: Did): Promise<void> {
+    const records = deps.context.records(account)
+    const blocked = await deps.people.blocked(account)
+    const before = (await records.get(seenBlocks, 'members')) ?? []
+    if (blocked.length + before.length === 0) return
+    const rosters = await deps.circles.rosters(account)
+    const current = blocked.filter((who) => rosters.some(({ members }) => members.has(who))).sort()
+    if (current.join() === before.join()) return
+    const unblocked = before.filter((who) => !current.includes(who))
+    const changed = rosters.filter(({ members }) => unblocked.some((who) => members.has(who))).map(({ id }) => id)
+    await records.update(async (batch) => {
+      for (const { key, value } of changed.length > 0 ? await batch.all(progresses, 'circle') : [])
+        if (value.circles.some((id) => changed.includes(id))) markDue(deps, batch, key)
+      batch.put(seenBlocks, 'members', current)
+    })
+  }
+
   async function publish(account: Did): Promise<number> {
     if (!(await deps.delivery.isHome(account))) return await showUnpublished(deps, account).then(() => Infinity)
     await markChangedCircles(account)
+    await markUnblocked(account)
     const records = deps.context.records(account)
     for (;;) {
       const [due] = (await records.list(dueShares, { ascending: true, limit: 1 })).items

@@ -1,5 +1,6 @@
 /** Checks and decrypts other people's posts, and announces them. */
 import type { z } from 'zod'
+import { withAllowance } from '../../base/allowance.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
@@ -80,14 +81,15 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     if (post.audience !== 'public') await downloads.updateKept(account, post.id)
     await downloads.keep(account, post, inline)
   }
-  const withdraw: Receiver['withdraw'] = async (account, author, key, revision, proofs = []) => {
+  /** Also when it comes by reconciliation, it must not wait for room on the disk or in the quota. */
+  const withdraw: Receiver['withdraw'] = (account, author, key, revision, proofs = []) => withAllowance('protective', async () => {
     const id = postIdOf(author, key)
     const items = await itemsOf(account, author, key, proofs, false)
     for (const item of items) await reconcile.noteAhead(account, item)
     await deps.announce.withdrawal(account, { id, author, revision })
     for (const item of items) reconcile.note(account, item)
     if (isDid(author)) await downloads.updateKept(account, id)
-  }
+  })
 
   for (const kind of [postPublish, postUpdate])
     delivery.on(kind, ({ account, from, body: { proofs, ...post } }) => store(account, receivedPost(from, post), proofs))
@@ -101,6 +103,8 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     const roster = await circles.roster(account, circle)
     const key = await circles.epochKey(account, circle, epoch)
     const since = roster?.members.get(account)?.since ?? (joining ? 0 : Infinity)
+    // The author's member list may still name this account, if the owner is away.
+    if (since === Infinity) throw new VivimError('not-a-member')
     if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
     if (!roster || !key || epochNumber > roster.version) {
       await circles.askForKey(account, circle, epoch, from)

@@ -42,7 +42,7 @@ export function createSharing(context: SharingDeps['context'], services: Sharing
   const task = createHomeTask(context, {
     name: 'publishing shares',
     isHome: (account) => delivery.isHome(account),
-    watches: ['sharing.due', 'circles.', 'delivery.home'],
+    watches: ['sharing.due', 'circles.', 'delivery.home', 'people.blocked'],
     run: publish,
   })
   const downloads = createDownloads(deps, openPackage, stopping.signal)

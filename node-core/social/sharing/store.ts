@@ -125,6 +125,8 @@ export const sentPages = defineCollection({
 
 /** By circle id: the epoch that shares were last brought up to date with. */
 export const seenEpochs = defineCollection({ name: 'sharing.epoch', schema: z.string() })
+/** One record: the members of circles who were blocked when shares were last brought up to date. */
+export const seenBlocks = defineCollection({ name: 'sharing.blocks', schema: z.array(z.string()) })
 export const viewCounts = defineCollection<number>({ name: 'sharing.views', schema: count, merge: Math.max })
 
 /** One stakeholder's signed answers about one share, oldest first. */

@@ -43,7 +43,8 @@ const status = command({
       terminal.printJson(result)
       return 0
     }
-    terminal.print(`${number(result.pending)} pending, ${number(result.failed)} failed`)
+    const overdue = result.overdue > 0 ? `, ${number(result.overdue)} not delivered yet` : ''
+    terminal.print(`${number(result.pending)} pending${overdue}, ${number(result.failed)} failed`)
     if (result.onItsWay > 0) terminal.print(`${number(result.onItsWay)} on their way, without a receipt yet`)
     for (const { what, remedy } of await deliveryWarnings(node, signal)) terminal.say(`${what} ${remedy}`)
     const names = new Map<string, string>()
@@ -56,6 +57,7 @@ const status = command({
         `${state.padEnd(7)}  ${formatDateTime(created)}  ${describeMessageType(type)}  ${oneLine(recipient)}  ${reason}`.trimEnd(),
       )
     }
+    if (result.overdue > 0) terminal.say('What is not delivered yet is sent when its recipient is next heard from.')
     if (result.pending === 0) return 0
     if (!result.home.here) terminal.say('Your home node sends these after it has synced (“vivim home”).')
     else if (!node.remote) terminal.say('Messages are sent while the node runs (“vivim serve”).')
@@ -65,7 +67,7 @@ const status = command({
 
 const retry = command({
   name: 'delivery retry',
-  summary: 'retries pending deliveries now',
+  summary: 'retries everything undelivered now',
   examples: [['delivery retry', '']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()

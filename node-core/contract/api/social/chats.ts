@@ -64,6 +64,7 @@ const chat = z
     unread: count,
     last: chatMessage.omit({ shared: true, waiting: true, delivery: true }).nullable().describe('The latest message, shortened.'),
     typing: z.array(did),
+    lastHeard: time.nullable().describe('In a direct chat, on the home node: when the other person’s node was last heard from.'),
   })
   .meta({ id: 'Chat' })
 export type Chat = z.output<typeof chat>

@@ -7,15 +7,20 @@ import { reach } from '../network.ts'
 
 export const MAX_OUTSTANDING_LISTED = 20
 const undelivered = z.enum(['waiting', 'on-its-way', 'failed'])
+const overdue = z
+  .boolean()
+  .optional()
+  .describe('Not delivered yet after 14 days. Retries have stopped, and resume when the recipient is heard from.')
 export const deliveryState = z
   .object({
     state: z
       .enum([...undelivered.options, 'delivered'])
-      .describe('`delivered`: every recipient confirmed it. `on-its-way`: in a mailbox. `failed`: nothing is left to try.'),
+      .describe('`delivered`: every recipient confirmed it. `on-its-way`: in a mailbox. `failed`: it was refused.'),
+    overdue: overdue.describe('True if it is overdue for everyone who may still get it.'),
     total: count,
     delivered: count,
     outstanding: z
-      .array(z.object({ person, state: undelivered, error: z.string().nullable() }))
+      .array(z.object({ person, state: undelivered, error: z.string().nullable(), overdue }))
       .describe(`The first ${MAX_OUTSTANDING_LISTED} recipients who have not confirmed it.`),
   })
   .meta({ id: 'DeliveryState' })
@@ -72,6 +77,7 @@ export const delivery = defineMethods({
         .describe('Set if most contacts and relays differ from this computer’s clock by more than five minutes.'),
       pending: count,
       onItsWay: count.describe('Deliveries that are in a mailbox, and await the recipient’s receipt.'),
+      overdue: count.describe('Deliveries that wait until their recipient is heard from. Their items have no `nextAttempt`.'),
       failed: count,
       items: z.array(
         z.object({
@@ -93,7 +99,7 @@ export const delivery = defineMethods({
     ...reads,
     capability: 'share',
     http: 'POST /api/v1/delivery/retry',
-    summary: 'Retries pending deliveries now. Failed deliveries are final.',
+    summary: 'Retries pending and overdue deliveries now. Failed deliveries are final.',
     input: z.strictObject({}),
     output: nothing,
     errors: [],

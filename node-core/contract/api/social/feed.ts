@@ -5,6 +5,7 @@ import { actorId, person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
 import { post, postId } from '../../social/post.ts'
 import { conversationId, count, cursor, limitOf, nothing, pageOf, time } from '../fields.ts'
+import { deliveryState } from './delivery.ts'
 
 export const MAX_REPLY_LENGTH = 5000
 
@@ -39,6 +40,7 @@ const reply = z
     warning: z.string().optional(),
     published: time,
     public: z.boolean(),
+    delivery: deliveryState.nullable().describe('For your own replies to other people’s posts.'),
     verified: z.boolean().describe('False for a Fediverse reply that only the post’s author vouches for.'),
   })
   .meta({ id: 'Reply' })

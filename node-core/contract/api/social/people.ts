@@ -32,6 +32,7 @@ const personDetails = person
     follower: followState.describe('Whether this person follows you.'),
     muted: z.boolean(),
     blocked: z.boolean(),
+    lastHeard: time.nullable().describe('When their node last sent or answered something. Known on the home node only.'),
   })
   .meta({ id: 'PersonDetails' })
 export type PersonDetails = z.output<typeof personDetails>

@@ -16,7 +16,7 @@ interface ParcelDeps {
   gate: Gate
   inbox: Pick<Inbox, 'receiveLocal'>
   verify: Cryptography['verify']
-  heardFrom(account: Did, who: Did, isConnected: boolean): Promise<void>
+  heardFrom(account: Did, who: Did, mailed: number): Promise<void>
 }
 
 export const createParcelReceiver =
@@ -31,5 +31,5 @@ export const createParcelReceiver =
     await gate.checkHost(card)
     const payload = { id: toText(sha256(parcel)), type: answerMessage.type, time, body: toCbor(body) }
     await inbox.receiveLocal(account, from, payload).catch(ignoreErrors('envelope-replayed'))
-    await heardFrom(account, from, false)
+    await heardFrom(account, from, time)
   }

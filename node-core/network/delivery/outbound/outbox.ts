@@ -15,9 +15,10 @@ import type { Delivery } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody, toCbor } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal } from './failures.ts'
-import { type Message, outboxMessages, outcomes, outstanding } from './outbox-records.ts'
+import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
 import { type Attempt, createQueue, type Queue, type QueuedMessage, type QueueRow, type Target } from './queue.ts'
 import type { Sender } from './sender.ts'
+import { correctFailure, forgetResults, recipientsOf, saveResults } from './tracking.ts'
 
 const MAX_MESSAGE_BYTES = 200 * 1024
 const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
@@ -26,6 +27,8 @@ const CHECKPOINT_MS = 100
 const MESSAGES_PER_STEP = 64
 /** Up to this many queue rows are written in their messages' commit. */
 const ROWS_WITH_MESSAGES = 128
+/** `confirm` looks at this many of the latest unfinished messages, and checks this many of them. */
+const CONFIRM_LIMITS = { scanned: 1000, checked: 50 }
 
 /** Record keys of one account. */
 interface Progress {
@@ -42,7 +45,7 @@ interface OutboxDeps {
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'outstanding'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'recipients' | 'confirm'> {
   readonly queue: Queue
   /** Applies a recipient's receipt. */
   settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
@@ -94,6 +97,7 @@ export function createOutbox(
       progress.get(account)?.known.delete(key)
       return 'gone'
     }
+    // It was cancelled for this recipient, so the row's result is never recorded.
     if (!message.to.includes(to)) return 'delivered'
     const { id, type, time, body, answers } = message
     try {
@@ -127,7 +131,7 @@ export function createOutbox(
       const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
       targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
     }
-    return { key, time, stream, urgent, targets }
+    return { key, time, stream, urgent, lasting: urgent || message?.lasting === true, targets }
   }
 
   function expanded(account: Did, messages: readonly QueuedMessage[]): void {
@@ -188,32 +192,10 @@ export function createOutbox(
     const changed = await reader.all<QueueRow>(`SELECT * ${rows} AND (due IS NULL OR resend IS NOT NULL)`, parameters)
     const byRecipient = new Map(changed.map((row) => [queue.targetOf(account, row).to, row]))
     const to = message.to.filter((one) => byRecipient.get(one)?.due !== null)
-    if (message.tracked) await saveOutcome(batch, key, message, byRecipient)
+    if (message.tracked) await saveResults(batch, key, message, byRecipient)
     if (to.length === 0) batch.delete(outboxMessages, key)
     else if (to.length < message.to.length) batch.put(outboxMessages, key, { ...message, to })
     return to.length === 0
-  }
-
-  async function saveOutcome(batch: RecordBatch, key: string, { id, to }: Message, rows: Map<ActorId, QueueRow>): Promise<void> {
-    const before = await batch.get(outcomes, key)
-    const onItsWay = to.filter((one) => typeof rows.get(one)?.due === 'number')
-    const failed = [...(before?.failed ?? [])]
-    for (const one of to) {
-      const row = rows.get(one)
-      if (row?.due === null && row.error) failed.push([one, row.error])
-    }
-    if (onItsWay.length + failed.length === 0) return before && batch.delete(outcomes, key)
-    if (onItsWay.join() !== before?.onItsWay.join() || failed.length !== before.failed.length)
-      batch.put(outcomes, key, { id, onItsWay, failed })
-  }
-
-  /** Forgets the failures of a message for some recipients, or for all. */
-  async function forgetFailures(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void> {
-    for (const { key, value } of await batch.all(outcomes, id)) {
-      const failed = recipients ? value.failed.filter(([who]) => !recipients.includes(who)) : []
-      if (!recipients || failed.length + value.onItsWay.length === 0) batch.delete(outcomes, key)
-      else if (failed.length < value.failed.length) batch.put(outcomes, key, { ...value, failed })
-    }
   }
 
   const settle: Outbox['settle'] = async (account, from, results) => {
@@ -225,13 +207,13 @@ export function createOutbox(
       for (const { key, value } of error ? [] : await records.all(outcomes, id)) {
         if (!value.failed.some(([who]) => who === from)) continue
         rows.push({ key, error })
-        corrected.push(id)
+        corrected.push(key)
       }
     }
     if (rows.length > 0) await queue.settle(account, from, rows)
     if (corrected.length > 0)
       await records.update(async (batch) => {
-        for (const id of corrected) await forgetFailures(batch, id, [from])
+        for (const key of corrected) await correctFailure(batch, key, from)
       })
   }
 
@@ -291,7 +273,7 @@ export function createOutbox(
         const started: Progress = { known: new Set(), fresh: new Set(), dirty: new Set() }
         progress.set(account, started)
         await scan(account, started)
-        await queue.retry(account)
+        await queue.retry(account, false)
       } else if (progress.delete(account)) {
         const sql = 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL'
         await writer.execute([{ sql, parameters: [accountOf(account).id] }])
@@ -299,6 +281,8 @@ export function createOutbox(
     },
     send(batch, account, kind, value, recipients, options) {
       const { type, schema, urgent, optional, tracked } = kind
+      const lasting = options?.lasting || kind.allowance === 'protective' || undefined
+      const flags = { urgent, optional, tracked, counted: tracked, lasting }
       const stream = options?.stream ?? kind.stream?.(value, account)
       const answers = options?.answers?.map((answer) => ({ type: answer.kind.type, body: toCbor(answer.body) }))
       const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
@@ -307,19 +291,30 @@ export function createOutbox(
       lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
       for (const [part, to] of splitRecipients(recipients).entries()) {
         const key = `${id}.${part}`
-        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, urgent, optional, tracked, answers })
+        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, answers, ...flags })
         noteWritten(batch, account, key)
         batch.afterCommit(() => contacts.save(account, to))
       }
       return id
     },
-    outstanding: (account, ids) => outstanding(context.records(account), ids),
+    recipients: (account, ids) => recipientsOf(context.records(account), ids),
+    async confirm(account, who, holds) {
+      const records = context.records(account)
+      const { items } = await records.cached([outcomes], 'latest', () => records.list(outcomes, { limit: CONFIRM_LIMITS.scanned }))
+      const open = items.filter(({ value }) => value.failed.some(([one]) => one === who) || value.overdue?.includes(who))
+      for (const { value } of open.slice(0, CONFIRM_LIMITS.checked))
+        if (await holds(value)) await settle(account, who, [{ id: value.id }])
+    },
     async cancel(batch, id, recipients) {
-      await forgetFailures(batch, id, recipients)
+      await forgetResults(batch, id, recipients)
       // Emptied instead of deleted, because a concurrent checkpoint on the home node would outlive a deletion.
-      for (const { key, value } of await batch.all(outboxMessages, id)) {
+      for (const { key } of await batch.all(outboxMessages, id)) {
+        const value = await batch.get(outboxMessages, key)
+        if (!value) continue
         const to = recipients ? value.to.filter((one) => !recipients.includes(one)) : []
         if (to.length === value.to.length) continue
+        // Without this record, the message would pass for one of the last release once it has left the outbox.
+        if (recipients && value.counted && !(await batch.get(confirmations, key))) batch.put(confirmations, key, { id, by: [] })
         batch.put(outboxMessages, key, { ...value, body: to.length > 0 ? value.body : new Uint8Array(), to })
         batch.afterCommit(() => {
           for (const [account, { known }] of progress) if (known.has(key)) progressed(account, key)

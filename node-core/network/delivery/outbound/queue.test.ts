@@ -3,7 +3,7 @@ import { fakeClock } from '../../../../tests/kit/clock.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { FeatureContext } from '../../../base/feature.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import { sweepStatements } from '../tables.ts'
+import { DORMANT, sweepStatements } from '../tables.ts'
 import { DAY, HOUR } from '../wire/encoding.ts'
 import { createQueue } from './queue.ts'
 
@@ -46,6 +46,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
         time: now++,
         stream: '',
         urgent: false,
+        lasting: to.includes('deletion'),
         targets: [{ to, type: 'test', host: to.split('@')[1] ?? '' }],
       }))
       await writer.execute(queue.insertions(account.did, messages))
@@ -60,6 +61,7 @@ function manualQueue({ reader, writer, keys, account, random }: TestStore) {
     },
   }
 }
+const sweep = (now: number) => Object.values(sweepStatements(1, now)).flat()
 const counts = (store: TestStore) => store.reader.get('SELECT count(*) AS total, count(due) AS pending FROM delivery_queue')
 
 it('retries a failing host once per back-off period, without delaying deliveries to other hosts', async () => {
@@ -87,8 +89,27 @@ it('caps a delivery queue at 100,000 rows, and after three weeks deletes rows th
   const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 105000)
     INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, attempts, error)
     SELECT 1, 'm', CAST(i AS BLOB), CAST(i AS BLOB), x'00', i, 1, 1, 'peer-unreachable' FROM n`
-  await store.writer.execute([{ sql, parameters: [] }, ...sweepStatements(1, DAY)])
+  await store.writer.execute([{ sql, parameters: [] }, ...sweep(DAY)])
   expect(await counts(store)).toEqual({ total: 100_000, pending: 50_000 })
-  await store.writer.execute(sweepStatements(1, 22 * DAY))
+  await store.writer.execute(sweep(22 * DAY))
   expect(await counts(store)).toEqual({ total: 50_000, pending: 50_000 })
+})
+
+it('keeps a deletion for a Fediverse server that stays unreachable, and stops retrying it', async () => {
+  await using store = await testStore()
+  const { add, pass } = manualQueue(store)
+  await add('dead@a', 'dead-deletion@a')
+  await pass(15 * DAY)
+  for (let n = 0; n < 12; n++) await pass(2 * HOUR)
+  expect(await counts(store)).toEqual({ total: 2, pending: 1 })
+  expect(await pass(400 * DAY)).toEqual([])
+})
+
+it('keeps the latest 2,000 overdue messages for one recipient, and all of their deletions', async () => {
+  await using store = await testStore()
+  const sql = `WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 2100)
+    INSERT INTO delivery_queue (account, message, recipient, host, sealed, created, due, resend, attempts, lasting)
+    SELECT 1, 'm' || i, x'01', x'01', x'00', i, ${DORMANT}, 0, 1, i <= 10 FROM n`
+  await store.writer.execute([{ sql, parameters: [] }, ...sweep(400 * DAY)])
+  expect(await counts(store)).toEqual({ total: 2010, pending: 2010 })
 })

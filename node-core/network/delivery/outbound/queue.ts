@@ -1,7 +1,7 @@
 /**
  * The home node's delivery queue. Each host has a lane, so a slow or dead host delays nobody else.
  * Invariant: a recipient's waiting rows of one stream share their host and due time, which keeps their order. A row that
- * awaits its receipt is outside that order.
+ * awaits its receipt is outside that order. So is a dormant row, whose `resend` is the earliest time for a mailbox.
  */
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
@@ -11,16 +11,16 @@ import { isVivimError, toProblem } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Statement, Value } from '../../../ports/storage.ts'
 import { atMost } from '../../../util/lru-limit.ts'
-import { GIVE_UP_MS } from '../tables.ts'
-import { DAY, fromCbor, MINUTE, toCbor, toText } from '../wire/encoding.ts'
+import { DORMANT, RETRY_FOR_MS } from '../tables.ts'
+import { DAY, fromCbor, HOUR, MINUTE, toCbor, toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal, retryDelay } from './failures.ts'
 
 const MAX_LANES = 128
 const RECIPIENTS_PER_LANE = 4
 const ROWS_PER_TURN = 32
-/** About an hour of retries. A laptop that wakes up offline after weeks must not drop its messages at once. */
-const FAILURES_BEFORE_GIVING_UP = 12
+/** About an hour of retries. A laptop that wakes up offline after weeks must not stop trying at once. */
+const FAILURES_BEFORE_RESTING = 12
 
 /** After this many refusals in a row for too many requests, all of a recipient's content waits, not just one stream. */
 const REFUSALS_BEFORE_PAUSE = 16
@@ -56,6 +56,7 @@ export interface QueuedMessage {
   time: number
   stream: string
   urgent: boolean
+  lasting: boolean
   targets: readonly Target[]
 }
 /** `gone`: the message is no longer this node's to send. */
@@ -92,6 +93,7 @@ export function createQueue(
   const isCluster = context.config.databaseUrl !== undefined
   const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
   let started = false
+  let lastStart = 0
 
   const recipientName = (account: Did, to: ActorId): Uint8Array => keysOf(accountOf(account).id).keyed('delivery-recipient', to)
   const associatedData = (account: Did, message: string, recipient: Uint8Array): string =>
@@ -108,6 +110,9 @@ export function createQueue(
 
   async function startLanes(): Promise<void> {
     const now = clock.now()
+    // The clock was set back, so the retries that it planned are too late.
+    if (now < lastStart - HOUR) for (const { did } of context.accounts()) await retry(did, false)
+    lastStart = now
     const due = await reader.all<Pick<QueueRow, 'account' | 'host'>>(
       `SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? ${heldHere} LIMIT ?`,
       [now, ...(isCluster ? [JSON.stringify(context.accounts().map(({ id }) => id))] : []), 2 * MAX_LANES],
@@ -123,8 +128,8 @@ export function createQueue(
       })
     }
     const next = await reader.get<{ due: number | null }>(
-      'SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ?',
-      [now],
+      'SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ? AND due < ?',
+      [now, DORMANT],
     )
     // Timers stand still while the machine sleeps, so long waits are taken in steps.
     if (next?.due) tasks.later('queue', Math.min(next.due - now, MINUTE), startLanes)
@@ -170,12 +175,11 @@ export function createQueue(
     const finish = (error: string | null): Statement => update('due = NULL, error = ?', error)
     const now = clock.now()
     // A time that is too far ahead was set by a wrong clock.
-    const inMailbox = row.resend !== null && row.resend > now && row.resend <= now + GIVE_UP_MS
+    const inMailbox = row.resend !== null && row.resend > now && row.resend <= now + RETRY_FOR_MS
     /** The mailbox may lose the message, so it is stored again after about 1, 2, 4 and 8 days. */
     function awaitReceipt(): Statement {
-      if (row.resend !== null && row.created < now - GIVE_UP_MS) return finish('no-receipt')
-      const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), GIVE_UP_MS / 2)
-      return update('due = ?, resend = ?, error = NULL', resend, resend)
+      const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), RETRY_FOR_MS / 2)
+      return update('due = ?, resend = ?, error = NULL', row.created < now - RETRY_FOR_MS ? DORMANT : resend, resend)
     }
     const target = targetOf(account, row)
     let statement: Statement
@@ -215,11 +219,16 @@ export function createQueue(
     const now = clock.now()
     const name = toText(row.recipient)
     const after = (failures: number): number => now + retryDelay(failures, context.random(1)[0] ?? 0, cause)
-    const postpone = (column: Scope, until: number, failures: number, only = ''): Statement => ({
-      sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) END, error = ?
-        WHERE ${waitingOf(column)} ${only} AND due < ? RETURNING message`,
-      parameters: [failures < FAILURES_BEFORE_GIVING_UP ? 0 : now - GIVE_UP_MS, until, error, row.account, row[column], until],
-    })
+    // Fediverse servers need their messages in order and often vanish, so old content for them is given up.
+    const resting = isDid(to) ? `CAST(${DORMANT} AS BIGINT)` : `CASE WHEN lasting = 1 THEN CAST(${DORMANT} AS BIGINT) END`
+    function postpone(column: Scope, until: number, failures: number, only = ''): Statement {
+      const oldest = failures < FAILURES_BEFORE_RESTING ? 0 : now - RETRY_FOR_MS
+      return {
+        sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) ELSE ${resting} END,
+          resend = CASE WHEN created < ? THEN 0 END, error = ? WHERE ${waitingOf(column)} ${only} AND due < ? RETURNING message`,
+        parameters: [oldest, until, oldest, error, row.account, row[column], until],
+      }
+    }
     const statements: Statement[] = [
       {
         sql: `UPDATE delivery_queue SET attempts = attempts + 1, resend = NULL WHERE ${ofRow}`,
@@ -250,9 +259,35 @@ export function createQueue(
     await postponed(account, statements)
   }
 
+  /** Ends the back-off for all of an account's rows. */
+  async function retry(account: Did, withDormant = true): Promise<void> {
+    for (const host of hosts.values()) host.until = 0
+    offline.clear()
+    const { id } = accountOf(account)
+    if (withDormant) await revive(account, 'account = ?', [id])
+    await makeDue('account = ? AND due IS NOT NULL', [id])
+  }
+
+  /** Makes dormant rows due. One that went to a mailbox lately stays out of it until its time. */
+  async function revive(account: Did, where: string, parameters: Value[]): Promise<void> {
+    const dormant = `${where} AND due IS NOT NULL AND due = ${DORMANT}`
+    const row = await reader.get<Pick<QueueRow, 'host'>>(`SELECT host FROM delivery_queue WHERE ${dormant} LIMIT 1`, parameters)
+    if (!row) return
+    hosts.delete(toText(row.host))
+    await postponed(account, [
+      {
+        sql: `UPDATE delivery_queue SET due = 0, attempts = 0, resend = NULL WHERE ${dormant} AND resend <= ? RETURNING message`,
+        parameters: [...parameters, clock.now()],
+      },
+      { sql: `UPDATE delivery_queue SET due = resend WHERE ${dormant} RETURNING message`, parameters },
+    ])
+    wake()
+  }
+
   async function makeDue(where: string, parameters: Value[]): Promise<void> {
-    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${where} AND due > 0 LIMIT 1`, parameters))
-      await writer.execute([{ sql: `UPDATE delivery_queue SET due = 0 WHERE ${where} AND due > 0`, parameters }])
+    const later = `${where} AND due > 0 AND due < ${DORMANT}`
+    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${later} LIMIT 1`, parameters))
+      await writer.execute([{ sql: `UPDATE delivery_queue SET due = 0 WHERE ${later}`, parameters }])
     wake()
   }
 
@@ -262,8 +297,8 @@ export function createQueue(
     const { keyed, sealer } = keysOf(id)
     const inherited = (column: string, where: string): string =>
       `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
-    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, host, due)
-        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', `${waitingOf('recipient')} AND stream = ?`)})
+    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, lasting, host, due)
+        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', `${waitingOf('recipient')} AND stream = ?`)})
         ON CONFLICT DO NOTHING`
     return messages.flatMap((message) =>
       message.targets.map((target): Statement => {
@@ -275,7 +310,7 @@ export function createQueue(
         const stream = toText(keyed('delivery-stream', JSON.stringify([target.to, isDid(target.to) && message.stream, urgent])))
         const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
         const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
-        const values = [id, key, recipient, sealed, time, error, stream, Number(urgent)]
+        const values = [id, key, recipient, sealed, time, error, stream, Number(urgent), Number(message.lasting)]
         return { sql, parameters: [...values, id, recipient, host, id, recipient, stream, until] }
       }),
     )
@@ -301,11 +336,10 @@ export function createQueue(
           parameters: [error, accountOf(account).id, key, recipientName(account, to)],
         })),
       ),
-    async retry(account: Did): Promise<void> {
-      for (const host of hosts.values()) host.until = 0
-      offline.clear()
-      await makeDue('account = ? AND due IS NOT NULL', [accountOf(account).id])
-    },
+    retry,
+    /** Resumes the dormant rows of a recipient who has answered. */
+    revive: (account: Did, to: ActorId): Promise<void> =>
+      revive(account, 'account = ? AND recipient = ?', [accountOf(account).id, recipientName(account, to)]),
     /** The recipients of the latest messages that are waiting for a connection or a receipt. */
     async unreachable(account: Did): Promise<Set<ActorId>> {
       const rows = await reader.all<QueueRow>(
@@ -315,13 +349,15 @@ export function createQueue(
       )
       return new Set(rows.map((row) => targetOf(account, row).to))
     },
-    /** Ends the back-off of a recipient who could not be reached but is evidently online. */
+    /** Resumes for a recipient who was heard from: through a mailbox, or with `isConnected` directly. */
     async retryRecipient(account: Did, to: ActorId, isConnected = true): Promise<void> {
       const name = recipientName(account, to)
       const parameters = [accountOf(account).id, name]
       const any = (where: string) => reader.get(`SELECT 1 FROM delivery_queue WHERE ${where} AND due > 0 LIMIT 1`, parameters)
       if (!(await any(pendingOf('recipient')))) return
-      if (await any(`${waitingOf('recipient')} AND error IN ('peer-unreachable', 'not-home', 'envelope-expired')`)) {
+      await revive(account, 'account = ? AND recipient = ?', parameters)
+      const resumable = "'peer-unreachable', 'not-home', 'envelope-expired', 'record-expired', 'mailbox-full'"
+      if (await any(`${waitingOf('recipient')} AND error IN (${resumable})`)) {
         offline.delete(toText(name))
         await makeDue(waitingOf('recipient'), parameters)
       }

@@ -27,6 +27,8 @@ interface SenderDeps {
   metrics: DeliveryMetrics
   transports: readonly Transport[]
   bridges: readonly Bridge[]
+  /** Called when a recipient's own node has answered. */
+  reached(account: Did, who: ActorId): void
 }
 interface Route {
   mailbox: boolean
@@ -96,7 +98,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     return {}
   }
 
-  const transmit: Sender['transmit'] = async (account, to, payload, signal, route = { mailbox: !payload.replyKey }) => {
+  const viaAnyRoute: Sender['transmit'] = async (account, to, payload, signal, route = { mailbox: !payload.replyKey }) => {
     await gate.filter({ account, peer: to, direction: 'out', type: payload.type })
     if (!isDid(to)) return viaBridge(account, to, payload, signal)
     if (await identities.isHome(to)) return { reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }
@@ -111,6 +113,12 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       if (!moved) throw error
       return viaTransports(account, moved, payload, signal, route)
     }
+  }
+
+  const transmit: Sender['transmit'] = async (account, to, ...rest) => {
+    const sent = await viaAnyRoute(account, to, ...rest)
+    if (!sent.mailed) deps.reached(account, to)
+    return sent
   }
 
   function mailboxOf(to: Contact): Transport | undefined {

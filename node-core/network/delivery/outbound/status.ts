@@ -4,30 +4,31 @@ import type { ContextWith } from '../../../base/feature.ts'
 import type { delivery } from '../../../contract/api/social/delivery.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
+import { DORMANT, isDormant } from '../tables.ts'
 import { outboxMessages } from './outbox-records.ts'
 import type { Queue, QueueRow } from './queue.ts'
 
-type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'failed' | 'items'>
-const conditions = { pending: 'due IS NOT NULL AND resend IS NULL', failed: 'due IS NULL AND error IS NOT NULL' } as const
+type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'overdue' | 'failed' | 'items'>
+const conditions = { pending: 'due IS NOT NULL AND resend IS NULL', overdue: `due = ${DORMANT}`, failed: 'due IS NULL AND error IS NOT NULL' } as const
 
 export async function queueStatus(
   { reader, accountOf, records, clock }: ContextWith<'accountOf' | 'clock' | 'reader' | 'records'>,
   queue: Queue,
   account: Did,
 ): Promise<Status> {
-  const status: Status = { pending: 0, onItsWay: 0, failed: 0, items: [] }
+  const status: Status = { pending: 0, onItsWay: 0, overdue: 0, failed: 0, items: [] }
   const unfinished = await records(account).count(outboxMessages)
-  for (const state of ['pending', 'failed'] as const) {
+  for (const state of ['pending', 'overdue', 'failed'] as const) {
     const from = `FROM delivery_queue WHERE account = ? AND ${conditions[state]}`
     const parameters = [accountOf(account).id]
     status[state] = (await reader.get<{ count: number }>(`SELECT count(*) AS count ${from}`, parameters))?.count ?? 0
     for (const row of await reader.all<QueueRow>(`SELECT * ${from} ORDER BY created DESC LIMIT 100`, parameters)) {
       const { message, created, attempts, due, error } = row
-      const nextAttempt = due === null ? null : Math.max(due, clock.now())
+      const nextAttempt = due === null || isDormant(row) ? null : Math.max(due, clock.now())
       status.items.push({
         ...queue.targetOf(account, row),
         id: message.replace(/\..*/, ''),
-        state,
+        state: state === 'failed' ? state : 'pending',
         created,
         attempts,
         nextAttempt,
@@ -40,7 +41,7 @@ export async function queueStatus(
       WHERE account = ? AND due IS NOT NULL AND resend IS NOT NULL`,
     [accountOf(account).id],
   )
-  status.onItsWay = awaiting?.recipients ?? 0
+  status.onItsWay = (awaiting?.recipients ?? 0) - status.overdue
   // Messages have no rows until the home node has seen them.
   return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
 }

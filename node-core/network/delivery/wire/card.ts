@@ -51,6 +51,8 @@ export interface Card extends Contact {
   readonly authority: Authority
   /** Proven revocations, each `<signer> <revoked device>`. */
   readonly revoked: readonly string[]
+  /** Its date was in the future when this node learned it. It is used only until a card with a plausible date is known. */
+  readonly misdated?: boolean | undefined
 }
 
 export function signCard(fields: CardFields, device: KeyObject): Uint8Array {
@@ -78,12 +80,19 @@ export function parseCard(bytes: Uint8Array): Card {
   return card
 }
 
-/** Errors: `record-invalid`, `record-expired`. */
-export function verifyCard(bytes: Uint8Array, now: number): Card {
+/** Like `verifyCard`, for a card whose date may be wrong. */
+export function verifyGrants(bytes: Uint8Array, now: number): Card {
   const card = parseCard(bytes)
   if (!card.grants.every((grant) => isValidAt(grant, now))) throw new VivimError('record-expired')
+  return card
+}
+export const isDatedAhead = ({ term, sequence }: Card, now: number): boolean => Math.max(term, sequence) > now + CLOCK_SKEW_MS
+
+/** Errors: `record-invalid`, `record-expired`. */
+export function verifyCard(bytes: Uint8Array, now: number): Card {
+  const card = verifyGrants(bytes, now)
   // A card from the far future would outrank every later one.
-  if (Math.max(card.term, card.sequence) > now + CLOCK_SKEW_MS)
+  if (isDatedAhead(card, now))
     throw new VivimError('record-expired', 'It is dated in the future. Check the clock.')
   return card
 }
@@ -123,6 +132,7 @@ export function revokes(card: Card, other: Card): boolean {
 export const compareCards = (a: Card, b: Card): number =>
   Number(revokes(a, b)) - Number(revokes(b, a)) ||
   rootCount(a) - rootCount(b) ||
+  Number(b.misdated ?? false) - Number(a.misdated ?? false) ||
   a.term - b.term ||
   a.sequence - b.sequence ||
   Buffer.compare(a.bytes, b.bytes)

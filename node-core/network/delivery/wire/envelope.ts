@@ -59,25 +59,22 @@ export function pad(bytes: Uint8Array): Buffer {
 export const unpad = (padded: Uint8Array): Uint8Array =>
   padded.length < 4 ? new Uint8Array() : padded.subarray(4, 4 + Buffer.from(padded.subarray(0, 4)).readUInt32BE())
 
-type Purpose = 'envelope' | 'wrapped-key'
-
 /** HPKE, prefixed with the start of the public key so that the recipient can pick among its keys. */
-export const sealTo = async (purpose: Purpose, key: Uint8Array, associatedData: string, plain: Uint8Array): Promise<Uint8Array> =>
-  Buffer.concat([key.subarray(0, KEY_HINT_BYTES), await hpkeSeal(purpose, associatedData, plain, key)])
+const sealTo = async (key: Uint8Array, associatedData: string, plain: Uint8Array): Promise<Uint8Array> =>
+  Buffer.concat([key.subarray(0, KEY_HINT_BYTES), await hpkeSeal('envelope', associatedData, plain, key)])
 
 const keyFor = (keys: readonly X25519KeyPair[], sealed: Uint8Array): X25519KeyPair | undefined =>
   keys.find(({ publicKey }) => Buffer.compare(publicKey.subarray(0, KEY_HINT_BYTES), sealed.subarray(0, KEY_HINT_BYTES)) === 0)
 
 /** Error: `envelope-invalid`. */
-export async function openWith(
-  purpose: Purpose,
+async function openWith(
   keys: readonly X25519KeyPair[],
   associatedData: string,
   sealed: Uint8Array,
 ): Promise<Uint8Array> {
   const key = keyFor(keys, sealed)
   const plain =
-    key && (await hpkeOpen(purpose, associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
+    key && (await hpkeOpen('envelope', associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
   if (!plain) throw new VivimError('envelope-invalid')
   return plain
 }
@@ -90,7 +87,7 @@ export async function sealEnvelope(
 ): Promise<Uint8Array> {
   const actor = signer.card.account
   // Binding both accounts stops a third one from signing this ciphertext as its own.
-  const sealed = await sealTo('envelope', to.key, `${actor} ${to.account}`, pad(toCbor(payload)))
+  const sealed = await sealTo(to.key, `${actor} ${to.account}`, pad(toCbor(payload)))
   const activity = {
     '@context': context,
     'type': 'Create',
@@ -135,7 +132,7 @@ export function verifyEnvelope(json: unknown, now: number): VerifiedEnvelope {
       const sealed = fromText(data.object.content.slice(CONTENT_PREFIX.length))
       // Either the sender's card is outdated, or the key has not synced here yet.
       if (!keyFor(keys, sealed)) throw new VivimError('not-home', 'The encryption key is unknown.')
-      return fromCbor(payloadSchema, unpad(await openWith('envelope', keys, `${data.actor} ${to}`, sealed)))
+      return fromCbor(payloadSchema, unpad(await openWith(keys, `${data.actor} ${to}`, sealed)))
     },
   }
 }

@@ -21,7 +21,7 @@ export interface MessageOptions<Body> {
   readonly allowance?: 'protective' | 'control'
   /** Older nodes may not know the type, so a rejection is not reported. */
   readonly optional?: boolean
-  /** `outstanding` reports the message's failures and whether it is on its way. */
+  /** `recipients` reports who has confirmed the message. Its handlers return only once it is stored and readable. */
   readonly tracked?: boolean
 }
 export interface MessageKind<Body> extends MessageOptions<Body> {
@@ -68,4 +68,6 @@ export interface Incoming<Body> {
   /** When the sender wrote it, in epoch milliseconds. Increases with each message that a VIVIM node sends. */
   readonly time: number
   readonly body: Body
+  /** The handler has thrown `Parked` for this copy before. */
+  readonly wasParked?: boolean
 }
