@@ -23,7 +23,12 @@ export const oneOf = (values: readonly string[]): Validator => ({
 })
 export const nameOf = ({ name, handle }: Person): string => oneLine(`${name} (@${handle})`)
 
-const undelivered = { waiting: 'waiting for', 'on-its-way': 'on its way to', failed: 'failed for', overdue: 'not delivered yet to' } as const
+const undelivered = {
+  waiting: 'waiting for',
+  'on-its-way': 'on its way to',
+  failed: 'failed for',
+  overdue: 'not delivered yet to',
+} as const
 /** For example: “delivered to 1 of 3; waiting for Bo, Cy”. */
 export function describeDelivery({ total, delivered, outstanding }: DeliveryState): string {
   const lacking = [...Map.groupBy(outstanding, ({ state, overdue }) => (overdue ? 'overdue' : state))].map(

@@ -35,7 +35,8 @@ export function createCryptography(clock: Clock, identities: Identities, contact
         const statement = fromCbor(statementSchema, payload)
         // The dates are the signer's claim. A statement is passed on long after it was made, and either clock may be wrong.
         const card = verifyGrants(statement.card, clock.now())
-        if (statement.type !== type || !verifyFor('statement', payload, signature, card.device)) throw new VivimError('proof-invalid')
+        if (statement.type !== type || !verifyFor('statement', payload, signature, card.device))
+          throw new VivimError('proof-invalid')
         const body = fromCbor(schema, statement.body)
         await contacts.learn(account, card)
         return { from: card.account, time: statement.time, body }

@@ -61,7 +61,9 @@ export function createMaintenance(
   async function announceReturn(account: Did): Promise<void> {
     if (!(await identities.isHome(account)) || (await lastHeard.noteRunning(account)) < LONG_ABSENCE_MS) return
     const to = await contacts.savedIds(account)
-    await withAllowance('protective', () => context.records(account).update((batch) => outbox.send(batch, account, cardChanged, {}, to)))
+    await withAllowance('protective', () =>
+      context.records(account).update((batch) => outbox.send(batch, account, cardChanged, {}, to)),
+    )
   }
 
   async function update(account: Did): Promise<void> {

@@ -90,7 +90,11 @@ export function createViews({ context: { records }, people, delivery }: Messages
         ...(await responsesOf(account, message)),
         shared: message.shared ?? null,
         waiting: [...outstanding.values()].filter(({ state }) => state === 'waiting').length,
-        delivery: await deliveryStateOf(people, account, new Map(to.map((who) => [who, outstanding.get(who) ?? (isPartial ? DELIVERED : WAITING)]))),
+        delivery: await deliveryStateOf(
+          people,
+          account,
+          new Map(to.map((who) => [who, outstanding.get(who) ?? (isPartial ? DELIVERED : WAITING)])),
+        ),
       })
     }
     return views

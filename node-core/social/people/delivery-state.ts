@@ -24,7 +24,9 @@ export async function deliveryStateOf(
   const staying = [...recipients].filter(([, { error }]) => error !== leftError)
   const counted = staying.length > 0 ? staying : [...recipients]
   const lacking = counted
-    .flatMap(([id, { state, error, overdue }]) => (state === 'delivered' ? [] : { id, state, error, ...(overdue && { overdue }) }))
+    .flatMap(([id, { state, error, overdue }]) =>
+      state === 'delivered' ? [] : { id, state, error, ...(overdue && { overdue }) },
+    )
     .sort((a, b) => precedence.indexOf(a.state) - precedence.indexOf(b.state))
   const pending = lacking.filter(({ state }) => state !== 'failed')
   const listed = lacking.slice(0, MAX_OUTSTANDING_LISTED)

@@ -9,7 +9,19 @@ export interface PeopleDeps {
   >
   delivery: Pick<
     Delivery,
-'activate' | 'extend' | 'answer' | 'http' | 'isHome' | 'lastHeard' | 'on' | 'publicUrl' | 'request' | 'requestLater' | 'send' | 'sign' | 'verify'
+    | 'activate'
+    | 'extend'
+    | 'answer'
+    | 'http'
+    | 'isHome'
+    | 'lastHeard'
+    | 'on'
+    | 'publicUrl'
+    | 'request'
+    | 'requestLater'
+    | 'send'
+    | 'sign'
+    | 'verify'
   >
   notifications: Notifications
   reconcile: Reconcile

@@ -4,7 +4,16 @@ import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import type { Ledger } from './ledger.ts'
 import { compareRequest, DIGESTS_PER_FETCH, fetchRequest, ITEMS_PER_FETCH } from './messages.ts'
-import { differingBranches, digestOf, NODES_PER_REQUEST, packDigests, pathOf, supersedes, type Tree, unpackDigests } from './tree.ts'
+import {
+  differingBranches,
+  digestOf,
+  NODES_PER_REQUEST,
+  packDigests,
+  pathOf,
+  supersedes,
+  type Tree,
+  unpackDigests,
+} from './tree.ts'
 import type { Head, ItemKind, Topic } from './types.ts'
 
 const REPLY_BYTES = 400 * 1024
@@ -108,7 +117,9 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     const others = (await ledger.tree(account, scope)).list(prefix, 0).filter(({ id }) => id !== own.id)
     const question = { scope, prefixes: [prefix], have: packDigests(others.map(digestOf)), after: '' }
     const { items } = await delivery.request(account, peer, fetchRequest, question, signal)
-    return items.some(({ id, version, removed, body }) => id === own.id && body && removed === own.removed && version >= own.version)
+    return items.some(
+      ({ id, version, removed, body }) => id === own.id && body && removed === own.removed && version >= own.version,
+    )
   }
   /** Counts messages that failed as delivered, if their items have reached the peer by reconciliation. */
   const confirmHeld = (account: Did, peer: Did, scopes: readonly Shared[], signal: AbortSignal): Promise<void> =>

@@ -25,7 +25,10 @@ const PULLS_PER_HOUR = 600
 const HELD_RETRY = { first: 5000, most: HOUR }
 
 interface ReconcileDeps {
-  delivery: Pick<Delivery, 'activate' | 'answer' | 'confirm' | 'isHome' | 'mode' | 'onCard' | 'onContact' | 'publicUrl' | 'request'>
+  delivery: Pick<
+    Delivery,
+    'activate' | 'answer' | 'confirm' | 'isHome' | 'mode' | 'onCard' | 'onContact' | 'publicUrl' | 'request'
+  >
   person(account: Did, id: string): Promise<Person>
   refresh(account: Did): void
 }

@@ -82,14 +82,15 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     await downloads.keep(account, post, inline)
   }
   /** Also when it comes by reconciliation, it must not wait for room on the disk or in the quota. */
-  const withdraw: Receiver['withdraw'] = (account, author, key, revision, proofs = []) => withAllowance('protective', async () => {
-    const id = postIdOf(author, key)
-    const items = await itemsOf(account, author, key, proofs, false)
-    for (const item of items) await reconcile.noteAhead(account, item)
-    await deps.announce.withdrawal(account, { id, author, revision })
-    for (const item of items) reconcile.note(account, item)
-    if (isDid(author)) await downloads.updateKept(account, id)
-  })
+  const withdraw: Receiver['withdraw'] = (account, author, key, revision, proofs = []) =>
+    withAllowance('protective', async () => {
+      const id = postIdOf(author, key)
+      const items = await itemsOf(account, author, key, proofs, false)
+      for (const item of items) await reconcile.noteAhead(account, item)
+      await deps.announce.withdrawal(account, { id, author, revision })
+      for (const item of items) reconcile.note(account, item)
+      if (isDid(author)) await downloads.updateKept(account, id)
+    })
 
   for (const kind of [postPublish, postUpdate])
     delivery.on(kind, ({ account, from, body: { proofs, ...post } }) => store(account, receivedPost(from, post), proofs))

@@ -300,7 +300,9 @@ export function createOutbox(
     recipients: (account, ids) => recipientsOf(context.records(account), ids),
     async confirm(account, who, holds) {
       const records = context.records(account)
-      const { items } = await records.cached([outcomes], 'latest', () => records.list(outcomes, { limit: CONFIRM_LIMITS.scanned }))
+      const { items } = await records.cached([outcomes], 'latest', () =>
+        records.list(outcomes, { limit: CONFIRM_LIMITS.scanned }),
+      )
       const open = items.filter(({ value }) => value.failed.some(([one]) => one === who) || value.overdue?.includes(who))
       for (const { value } of open.slice(0, CONFIRM_LIMITS.checked))
         if (await holds(value)) await settle(account, who, [{ id: value.id }])

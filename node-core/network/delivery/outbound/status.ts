@@ -9,7 +9,11 @@ import { outboxMessages } from './outbox-records.ts'
 import type { Queue, QueueRow } from './queue.ts'
 
 type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'overdue' | 'failed' | 'items'>
-const conditions = { pending: 'due IS NOT NULL AND resend IS NULL', overdue: `due = ${DORMANT}`, failed: 'due IS NULL AND error IS NOT NULL' } as const
+const conditions = {
+  pending: 'due IS NOT NULL AND resend IS NULL',
+  overdue: `due = ${DORMANT}`,
+  failed: 'due IS NULL AND error IS NOT NULL',
+} as const
 
 export async function queueStatus(
   { reader, accountOf, records, clock }: ContextWith<'accountOf' | 'clock' | 'reader' | 'records'>,

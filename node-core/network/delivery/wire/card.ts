@@ -92,8 +92,7 @@ export const isDatedAhead = ({ term, sequence }: Card, now: number): boolean => 
 export function verifyCard(bytes: Uint8Array, now: number): Card {
   const card = verifyGrants(bytes, now)
   // A card from the far future would outrank every later one.
-  if (isDatedAhead(card, now))
-    throw new VivimError('record-expired', 'It is dated in the future. Check the clock.')
+  if (isDatedAhead(card, now)) throw new VivimError('record-expired', 'It is dated in the future. Check the clock.')
   return card
 }
 

@@ -67,11 +67,7 @@ const keyFor = (keys: readonly X25519KeyPair[], sealed: Uint8Array): X25519KeyPa
   keys.find(({ publicKey }) => Buffer.compare(publicKey.subarray(0, KEY_HINT_BYTES), sealed.subarray(0, KEY_HINT_BYTES)) === 0)
 
 /** Error: `envelope-invalid`. */
-async function openWith(
-  keys: readonly X25519KeyPair[],
-  associatedData: string,
-  sealed: Uint8Array,
-): Promise<Uint8Array> {
+async function openWith(keys: readonly X25519KeyPair[], associatedData: string, sealed: Uint8Array): Promise<Uint8Array> {
   const key = keyFor(keys, sealed)
   const plain =
     key && (await hpkeOpen('envelope', associatedData, sealed.subarray(KEY_HINT_BYTES), key.privateKey).catch(() => undefined))
