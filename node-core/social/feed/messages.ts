@@ -36,7 +36,10 @@ export const replyStatement = defineMessage('feed.reply-statement', replyBody)
 const card = signedBytes.optional()
 /** Set by the bridge for a reply that it fetched: the followed account that led to it. */
 const via = actorId.optional()
-export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), { ...underPost, tracked: true })
+export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), {
+  ...underPost,
+  tracked: true,
+})
 /** From a reply's writer to the other members of the post's circle, who would otherwise wait for the post's author. */
 export const memberReplyMessage = defineMessage('feed.member-reply', z.object({ post: postRef, proof: signedBytes }), {
   ...underPost,
