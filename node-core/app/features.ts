@@ -89,10 +89,23 @@ export const features = featureList<Core>()
     create: async (context, { delivery, devices }) =>
       (await import('../operations/hosting/hosting.ts')).createHosting(context, { delivery, sessions: devices.sessions }),
   })
+  .add('mail', {
+    hosted: ['mail.status'],
+    async create(context, { delivery, peer: { host }, outbound }) {
+      const { createMail } = await import('../network/mail/mail.ts')
+      const { changeSettings } = await import('../config/change-settings.ts')
+      return createMail(context, {
+        delivery,
+        host,
+        network: outbound.mail,
+        saveSettings: (changes) => changeSettings(context.config.dataDirectory, changes),
+      })
+    },
+  })
   .add('p2p', {
     hosted: ['network.status', 'network.peers'],
-    create: async (context, { delivery, peer }) =>
-      (await import('./network/p2p.ts')).createP2p(context, { delivery, host: peer.host }),
+    create: async (context, { delivery, mail, peer }) =>
+      (await import('./network/p2p.ts')).createP2p(context, { delivery, mail, host: peer.host }),
   })
   .add('tunnel', {
     create: async (context, { delivery, peer, outbound }) =>

@@ -5,6 +5,7 @@ import { isAbsolute, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
 import { didPattern } from '../contract/ids.ts'
+import { MAX_NAMED_RELAYS, mailRelay, PUBLIC_MAIL_RELAYS } from '../contract/mail.ts'
 import { announceAddress, listenAddress, peerAddress, peerId } from '../contract/multiaddr.ts'
 import { tunnelSettings } from '../contract/tunnel.ts'
 import { isAddressRange } from '../http/proxies.ts'
@@ -121,6 +122,18 @@ export const settings = z.strictObject({
   ipfs: z.boolean().default(false).describe('Use the public IPFS network to find peers.'),
   ipfsBootstrap: z.array(peerAddress).max(16).default([]).describe('IPFS bootstrap peers, instead of the public ones.'),
   listed: z.boolean().default(false).describe('List this node’s contact cards in its relays’ directories.'),
+  mail: z.boolean().optional().describe('Keep mailboxes on chatmail relays. Off until it is set.'),
+  mailRelays: z
+    .array(mailRelay)
+    .max(MAX_NAMED_RELAYS)
+    .default([])
+    .describe('The chatmail relays to use, in order of preference.'),
+  defaultMailRelays: z
+    .array(mailRelay)
+    .max(64)
+    .default([...PUBLIC_MAIL_RELAYS])
+    .describe('The chatmail relays to draw from at random while mailRelays is empty.'),
+  mailDailyBytes: integerSetting(65_536, MAX_INTEGER).default(268_435_456).describe('How much mail an account uploads in a day.'),
   tunnel: tunnelSettings.optional().describe('The tunnel (vivim tunnel up).'),
   acmeDirectory: z
     .url({ protocol: /^https$/ })
@@ -197,6 +210,10 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   ipfs: 'true or false',
   ipfsBootstrap: 'multiaddrs with a peer id',
   listed: 'true or false',
+  mail: 'true or false',
+  mailRelays: 'up to 8 host names in lower case, like chat.example.org',
+  defaultMailRelays: 'up to 64 host names in lower case, like chat.example.org',
+  mailDailyBytes: 'a whole number of bytes from 65536',
   tunnel: 'an object like {"provider":"relay"}',
   acmeDirectory: 'the HTTPS URL of an ACME directory',
   torOnly: 'true or false',

@@ -1,7 +1,7 @@
 // @ts-check
 // Bundles main, preload and renderer with electron-vite, and the node with Vite.
 // Usage: node bundle.mjs OUT
-import { globSync } from 'node:fs'
+import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build } from 'vite'
@@ -43,6 +43,20 @@ const lazyGetters = {
   },
 }
 
+/**
+ * OpenPGP.js is under the LGPL, so it stays a file of its own that users can replace, beside its licence.
+ * @type {import('vite').Plugin}
+ */
+const separateOpenPgp = {
+  name: 'separate-openpgp',
+  enforce: 'pre',
+  resolveId: (id) => (id === 'openpgp' ? { id: './openpgp.mjs', external: 'absolute' } : undefined),
+  writeBundle() {
+    copyFileSync(join(root, 'node_modules/openpgp/dist/node/openpgp.min.mjs'), join(out, 'node/openpgp.mjs'))
+    copyFileSync(join(root, 'node_modules/openpgp/LICENSE'), join(out, 'node/openpgp.LICENSE.txt'))
+  },
+}
+
 await buildApp({ root, logLevel: 'warn', build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))
 // After the service worker, which need not cache the extension.
@@ -51,7 +65,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineStyles, lazyGetters],
+  plugins: [inlineStyles, lazyGetters, separateOpenPgp],
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
   build: {

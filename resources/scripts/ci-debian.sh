@@ -17,6 +17,8 @@ packages="$packages snac2 dnsmasq-base curl openssl"
 packages="$packages nftables coturn miniupnpd-nftables"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
+# Mail relays.
+packages="$packages postfix dovecot-imapd dovecot-lmtpd"
 # The cluster.
 packages="$packages postgresql redis-server haproxy patroni etcd-server python3-etcd"
 
@@ -60,13 +62,15 @@ if [ ! -e /usr/sbin/policy-rc.d ]; then
   $as_root chmod +x /usr/sbin/policy-rc.d
   trap '$as_root rm -f /usr/sbin/policy-rc.d' EXIT
 fi
+echo 'postfix postfix/main_mailer_type select No configuration' | $as_root debconf-set-selections
 $as_root apt-get update -q
 # shellcheck disable=SC2086 # a list of words
 $as_root apt-get install -q -y --no-install-recommends $missing
 if [ -d /run/systemd/system ]; then
   for package in $missing; do
     case $package in
-      tor | i2pd | coturn | snac2 | postgresql | redis-server | haproxy | patroni) $as_root systemctl disable "$package" || true ;;
+      tor | i2pd | coturn | snac2 | postgresql | redis-server | haproxy | patroni | postfix) $as_root systemctl disable "$package" || true ;;
+      dovecot-imapd) $as_root systemctl disable dovecot || true ;;
       etcd-server) $as_root systemctl disable etcd || true ;;
       openssh-server) $as_root systemctl disable ssh || true ;;
     esac

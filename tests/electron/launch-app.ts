@@ -17,6 +17,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { desktopMissing } from '../kit/desktop/desktop.ts'
+import { NO_MAIL_RELAY } from '../kit/mail/no-relay.ts'
 import { startStandIn } from './launch.ts'
 import { startElectron } from './launch-electron.ts'
 import type { LaunchedApp, Launcher, LaunchOptions, Place } from './launched.ts'
@@ -136,6 +137,7 @@ function environmentOf({ folder, home }: Pick<Place, 'folder' | 'home'>): Record
     TEMP: temporary,
     TMP: temporary,
     XDG_RUNTIME_DIR: join(folder, 'run'),
+    VIVIM_DEFAULT_MAIL_RELAYS: NO_MAIL_RELAY,
     ...(SystemRoot !== undefined && { SystemRoot }),
   }
 }

@@ -36,6 +36,12 @@ const requirements = {
   'dnsmasq': async () => (has('dnsmasq') ? undefined : 'no dnsmasq on this machine'),
   'snac': async () => (has('snac') ? undefined : 'no snac2 server on this machine'),
   'nat': async () => (has('nft') && has('turnserver') ? undefined : 'no nftables or coturn on this machine'),
+  'mail': async () =>
+    process.getuid?.() !== 0
+      ? 'Postfix needs root'
+      : findProgram('postfix') && findProgram('dovecot')
+        ? undefined
+        : 'no Postfix or Dovecot on this machine',
   'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),
   'release': async () => releaseMissing(),
   'terminal': async () => terminalMissing(),
@@ -56,8 +62,8 @@ function whyMissing(requirement: Requirement): Promise<string | undefined> {
 export async function requires(context: TestContext, requirement: Requirement): Promise<void> {
   const missing = await whyMissing(requirement)
   if (missing === undefined) return
-  // Network namespaces need root, which no installation can provide.
-  if (requirement === 'network' && process.getuid?.() !== 0) return leaveOut(context, missing)
+  // Network namespaces and Postfix need root, which no installation can provide.
+  if ((requirement === 'network' || requirement === 'mail') && process.getuid?.() !== 0) return leaveOut(context, missing)
   // No package can add history to a shallow clone or a source archive.
   if (requirement === 'release') return leaveOut(context, missing)
   skipOrFail(context, missing)

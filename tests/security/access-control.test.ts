@@ -138,6 +138,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'network.status': 'read',
   'network.peers': 'read',
   'network.configure': 'admin',
+  'mail.status': 'read',
+  'mail.configure': 'admin',
   'tunnel.status': 'read',
   'tunnel.up': 'admin',
   'tunnel.down': 'admin',

@@ -33,16 +33,13 @@ const REDIRECTS = 5
 const TIMEOUT_MS = 10_000
 const redirectStatuses = new Set([301, 302, 303, 307, 308])
 
-export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): void } {
-  const { names, dial = directDialer, loopback = false, userAgent = 'VIVIM', time = TIMEOUT_MS } = deps
-  const closing = new AbortController()
-  setMaxListeners(0, closing.signal)
+/** The address guard. It rejects a host if any of its addresses is disallowed. Errors: `forbidden`, `peer-unreachable`. */
+export function createRouter(
+  deps: Pick<GuardedDeps, 'names' | 'dial' | 'proxies' | 'loopback'>,
+): (host: string) => Promise<Route> {
+  const { names, dial = directDialer, loopback = false } = deps
   const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
-  const pool = { route, ca: deps.authorities, closed: closing.signal }
-  const [plain, secure] = [createAgent(false, pool), createAgent(true, pool)]
-
-  /** Rejects the host if any of its addresses is disallowed. */
-  async function route(host: string): Promise<Route> {
+  return async (host) => {
     if (loopback && isLoopbackHost(host)) return { addresses: isIP(host) ? [host] : ['127.0.0.1', '::1'], dial, proxied: false }
     const proxy = dialerFor(host)
     const addresses = isIP(host) ? [host] : proxy ? [] : await names.addressesOf(host).catch(() => [])
@@ -50,6 +47,16 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
     if (!addresses.every(isPublicAddress)) throw new VivimError('forbidden', 'That address is not on the public internet.')
     return { addresses, dial: proxy ?? dial, proxied: proxy !== undefined }
   }
+}
+
+export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): void } {
+  const { loopback = false, userAgent = 'VIVIM', time = TIMEOUT_MS } = deps
+  const closing = new AbortController()
+  setMaxListeners(0, closing.signal)
+  const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
+  const route = createRouter(deps)
+  const pool = { route, ca: deps.authorities, closed: closing.signal }
+  const [plain, secure] = [createAgent(false, pool), createAgent(true, pool)]
 
   function parseUrl(text: string, base?: URL): URL {
     const url = URL.parse(text, base?.href)

@@ -1,15 +1,18 @@
 /** Chooses the HTTP client, the DNS resolver and the proxies for traffic to other people's servers. */
+import { createMailNetwork } from '../../adapters/mail/mail-network.ts'
 import { systemResolver, txtLookup } from '../../adapters/web/dns.ts'
-import { createGuardedWeb, type GuardedDeps } from '../../adapters/web/guarded.ts'
+import { createGuardedWeb, createRouter, type GuardedDeps } from '../../adapters/web/guarded.ts'
 import type { Proxies } from '../../adapters/web/proxies.ts'
 import type { Config } from '../../config/config.ts'
 import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
+import type { MailNetwork } from '../../ports/mail.ts'
 import type { TxtLookup } from '../../ports/web.ts'
 
 export type OutboundAdapters = Partial<Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup }>
 
 export interface Outbound extends DeliveryDeps {
   readonly proxies: Proxies
+  readonly mail: MailNetwork
   /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
   isolatedClient(circuit: string): ReturnType<DeliveryDeps['createClient']>
 }
@@ -24,6 +27,10 @@ export function createOutbound(
   return {
     proxies,
     localUrl,
+    mail: createMailNetwork({
+      route: createRouter({ ...common, proxies, loopback: config.allowLoopbackPeers }),
+      authorities: web.authorities,
+    }),
     // Tor cannot look up TXT records, and a direct query would reveal the name.
     txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
     createClient: (permit) => createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers }),

@@ -5,6 +5,7 @@ import { changeSettings } from '../../config/change-settings.ts'
 import type { network } from '../../contract/api/network.ts'
 import { browserProtocol } from '../../contract/http/framed-http.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { Mail } from '../../network/mail/index.ts'
 import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../../network/p2p/delivery-link.ts'
 import { networkHandlers } from '../../network/p2p/handlers.ts'
@@ -39,11 +40,12 @@ interface P2pDeps {
     | 'setMode'
   >
   host: PeerHost
+  mail: Pick<Mail, 'isReady' | 'review'>
 }
 
 export function createP2p(
   context: ContextWith<'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler'>,
-  { delivery, host }: P2pDeps,
+  { delivery, host, mail }: P2pDeps,
 ): P2p {
   const { config } = context
   const closing = createCleanupStack(context.failed('closing the relay'))
@@ -60,7 +62,7 @@ export function createP2p(
     await saveSettings(changes)
     const restarted = host.reconfigure(changes)
     if (changes.network) delivery.setMode(changes.network)
-    await restarted
+    await Promise.all([restarted, mail.review()])
     delivery.addressesChanged()
   }
   return {
@@ -71,6 +73,7 @@ export function createP2p(
       delivery,
       owner: context.host.first,
       relays: relays.status,
+      hasMailbox: mail.isReady,
       saveSettings,
       applySettings,
     }),

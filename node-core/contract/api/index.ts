@@ -16,6 +16,7 @@ import { search } from './library/search.ts'
 import { snippets } from './library/snippets.ts'
 import { watching } from './library/watching.ts'
 import { live } from './live.ts'
+import { mail } from './mail.ts'
 import { network } from './network.ts'
 import { nodes } from './nodes.ts'
 import { pairings } from './pairings.ts'
@@ -52,6 +53,7 @@ export const api = {
   ...pairings,
   ...nodes,
   ...network,
+  ...mail,
   ...tunnel,
   ...conversations,
   ...snippets,

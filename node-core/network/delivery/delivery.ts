@@ -73,6 +73,7 @@ export async function createDelivery(
   const resolvers: Resolver[] = []
   const providers: NonNullable<Extension['addresses']>[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
   const prekeyProviders: NonNullable<Extension['prekey']>[] = []
+  const mailboxProviders: NonNullable<Extension['mailboxes']>[] = []
   const bridges: Bridge[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
@@ -104,6 +105,7 @@ export async function createDelivery(
     if (extension.resolve) resolvers.push(extension.resolve)
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
+    if (extension.mailboxes) mailboxProviders.push(extension.mailboxes)
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
@@ -130,6 +132,7 @@ export async function createDelivery(
   const identities = createIdentities(context, {
     addresses,
     prekeyOf: async (account) => prekeyProviders[0]?.(account),
+    mailboxesOf: async (account) => mailboxProviders[0]?.(account),
     onMisdated: (account): void => maintenance.review(account),
   })
   const contacts = createContacts(context, identities, tasks, grew)

@@ -7,8 +7,8 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
 import { createCredentials } from './credentials.ts'
-import type { Addresses, Prekey } from './types.ts'
-import { type CardFields, inviteLink, parseCard, signCard } from './wire/card.ts'
+import type { Addresses, Mailboxes, Prekey } from './types.ts'
+import { type CardFields, inviteLink, mailboxesSchema, parseCard, signCard } from './wire/card.ts'
 import { bytesOf, CLOCK_SKEW_MS, toText } from './wire/encoding.ts'
 import type { Signer } from './wire/proof.ts'
 
@@ -20,6 +20,7 @@ const homeSchema = z.object({
   key: bytesOf(32),
   urls: z.array(z.string()),
   relays: z.array(z.string()),
+  mail: mailboxesSchema.optional(),
   /** The revocations that preceded the key: see `Credentials.epoch`. */
   epoch: z.string(),
 })
@@ -41,13 +42,18 @@ export type Identities = ReturnType<typeof createIdentities>
 interface IdentityDeps {
   addresses(): Promise<Addresses>
   prekeyOf(account: Did): Promise<Prekey | undefined>
+  mailboxesOf(account: Did): Promise<Mailboxes | undefined>
   /** Called when the home record was dated by a clock that has since been set back. Contacts refuse cards until it is replaced. */
   onMisdated(account: Did): void
 }
 
+const mailField = (mail: Mailboxes | undefined): Pick<CardFields, 'mail'> =>
+  mail ? { mail: { key: new Uint8Array(mail.key), addresses: [...mail.addresses] } } : {}
+const mailText = (mail: Mailboxes | undefined): string => (mail ? `${toText(mail.key)} ${mail.addresses.join()}` : '')
+
 export function createIdentities(
   context: ContextWith<'accounts' | 'clock' | 'instance' | 'random' | 'records' | 'storage'>,
-  { addresses, prekeyOf, onMisdated }: IdentityDeps,
+  { addresses, prekeyOf, mailboxesOf, onMisdated }: IdentityDeps,
 ) {
   const { accountOf, clock, instance, reader, writer } = context
   const credentialsOf = createCredentials(context)
@@ -92,7 +98,8 @@ export function createIdentities(
     }
     const { urls, relays } = await addresses()
     const term = nextTime(before?.term)
-    batch.put(homes, HOME, { device, instance: instance.did, term, key, epoch, urls: [...urls], relays: [...relays] })
+    const mail = mailField(await mailboxesOf(account))
+    batch.put(homes, HOME, { device, instance: instance.did, term, key, epoch, urls: [...urls], relays: [...relays], ...mail })
     await writer.execute([
       { sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] },
     ])
@@ -118,7 +125,8 @@ export function createIdentities(
     const current = await addresses()
     // Only additions count, because tunnels and relays are missing for a moment after each start.
     const added = (['urls', 'relays'] as const).some((kind) => current[kind].some((one) => !home[kind].includes(one)))
-    return added || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term)
+    const hasMoved = added || mailText(home.mail) !== mailText(await mailboxesOf(account))
+    return hasMoved || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term)
   }
 
   /** Any node can sign. Its card points at the home node, and never outranks that node's own card. */
@@ -129,7 +137,8 @@ export function createIdentities(
     const { urls, peers, relays } = here ? await addresses() : { ...home, peers: [] }
     if (here && isFuture(home.term)) onMisdated(account)
     const prekey = here ? await prekeyOf(account) : undefined
-    const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays, prekey?.until])
+    const mail = here ? await mailboxesOf(account) : home.mail
+    const inputs = JSON.stringify([version, home.device, home.term, urls, peers, relays, prekey?.until, mailText(mail)])
     const before = signers.get(account)
     if (before?.inputs === inputs && !isFuture(before.card.sequence)) return before
     const fields: CardFields = {
@@ -141,6 +150,7 @@ export function createIdentities(
       urls: [...urls],
       peers: [...peers],
       relays: [...relays],
+      ...mailField(mail),
       ...(prekey && { prekey: { key: new Uint8Array(prekey.key), until: prekey.until } }),
       sequence: here ? nextTime(before?.card.sequence) : 0,
     }

@@ -13,6 +13,12 @@ export interface Addresses {
   /** Multiaddrs of relays that keep a mailbox for the account. At most 4. */
   readonly relays: readonly string[]
 }
+/** An account's addresses on chatmail relays, and the X25519 key to which mail for them is encrypted. */
+export interface Mailboxes {
+  readonly key: Uint8Array
+  /** At most 3. */
+  readonly addresses: readonly string[]
+}
 /** A short-lived X25519 key for first chat messages. Senders use it before `until`. */
 export interface Prekey {
   readonly key: Uint8Array
@@ -28,11 +34,21 @@ export interface Contact extends Addresses {
   /** X25519 public key. */
   readonly key: Uint8Array
   readonly prekey?: Prekey | undefined
+  readonly mail?: Mailboxes | undefined
   readonly sequence: number
   /** The signed card. */
   readonly bytes: Uint8Array
 }
 
+/** What a transport may know about an envelope. */
+export interface Sending {
+  /** The sender. */
+  readonly account: Did
+  /** A receipt can wait a few seconds for other traffic. */
+  readonly isReceipt?: boolean
+  /** A mailbox will take the envelope if this transport fails, so a slow connection is not worth waiting for. */
+  readonly hasMailbox?: boolean
+}
 /** One way to reach other VIVIM nodes. It passes the envelopes that arrive to `Delivery.receive`. */
 export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   readonly name: string
@@ -43,7 +59,7 @@ export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
    * A 4xx error that is not retryable rejects the message permanently. After any other error the next transport is tried.
    */
-  send(to: Contact, envelope: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>
+  send(to: Contact, envelope: Uint8Array, signal: AbortSignal, about: Sending): Promise<Uint8Array | undefined>
   /**
    * For a mailbox with room for large files. Uploads the parcel once, encrypted to all recipients, who must not learn of each
    * other. Each of their nodes passes it to `receiveParcel`. A parcel holds one piece of a file, and has at most 640 KiB.
@@ -98,6 +114,8 @@ export interface Extension {
   readonly filter?: Filter
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
+  /** Like `prekey`, for the account's mail addresses. Call `addressesChanged` when the result changes. */
+  readonly mailboxes?: (account: Did) => Promise<Mailboxes | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
   readonly bridge?: Bridge
 }

@@ -8,6 +8,8 @@ const loadRemedies: Partial<Record<NodeJS.Platform, string>> = {
 
 interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 'peers' | 'relays' | 'torOnly' | 'ipfs'> {
   readonly relayedPeers: number
+  /** On a chatmail relay. */
+  readonly hasMailbox: boolean
   readonly missingTransports: readonly string[]
   readonly failure: string
 }
@@ -26,6 +28,7 @@ export function diagnose({
   peers,
   relays,
   relayedPeers,
+  hasMailbox,
   missingTransports,
   failure,
   torOnly,
@@ -40,14 +43,15 @@ export function diagnose({
   if (state === 'failed')
     return [finding('start-failed', 'error', failure, 'Check the listening addresses, then choose the mode again.')]
   if (state !== 'running') return []
-  const connecting = relays.some((relay) => relay.state === 'connecting')
+  // Being hard to reach is no problem with a mailbox, and not yet one while a relay is connecting.
+  const isCovered = hasMailbox || relays.some((relay) => relay.state === 'connecting')
   return [
     relays.some((relay) => relay.state === 'refused') &&
       finding('relay-refused', 'warning', 'A relay refused this node.', 'Send your peer id to the relay’s operator.'),
     relays.some((relay) => relay.state === 'unreachable') &&
       finding('relay-unreachable', 'warning', 'A relay cannot be reached.', 'Check its address and your internet connection.'),
     mode === 'internet' &&
-      !connecting &&
+      !isCovered &&
       ['none', 'lan'].includes(reachability) &&
       finding(
         'not-reachable',
@@ -67,16 +71,16 @@ export function diagnose({
     mode === 'lan' &&
       finding('lan-only', 'info', 'Only your local network is used.', 'Choose internet mode to reach people elsewhere.'),
     peers === 0 &&
-      !connecting &&
+      !isCovered &&
       finding('no-peers', 'info', 'No peer is connected.', 'Open an invite link, or send yours to someone.'),
     mode === 'internet' &&
-      !connecting &&
+      !isCovered &&
       !relays.some((relay) => relay.mailbox) &&
       finding(
         'no-mailbox',
         'info',
         'Messages arrive only while you and the sender are both online.',
-        'A friend who is always online can hold them for you: “Help my friends”.',
+        'Turn on mailboxes in Settings, or run “vivim connect”.',
       ),
     relayedPeers > 0 &&
       finding(

@@ -19,6 +19,8 @@ interface NetworkDeps {
   /** The account that may change settings for the whole node. */
   readonly owner: Did
   relays(): RelayStatus[]
+  /** Whether the account is connected to a mailbox on a chatmail relay. */
+  hasMailbox(account: Did): boolean
   saveSettings(changes: Partial<PeerSettings>): Promise<void>
   applySettings(changes: Partial<PeerSettings>): Promise<void>
 }
@@ -28,6 +30,7 @@ export function networkHandlers({
   delivery,
   owner,
   relays,
+  hasMailbox,
   saveSettings,
   applySettings,
 }: NetworkDeps): Handlers<typeof network> {
@@ -54,7 +57,7 @@ export function networkHandlers({
       peerUrl: peer
         ? peerUrlOf(host.id, [...shortAddresses(host), ...activeRelays(settings).map((relay) => `${relay}/p2p-circuit`)])
         : null,
-      reach: reachOf(host, delivery.publicUrl()),
+      reach: hasMailbox(owner) ? 'internet' : reachOf(host, delivery.publicUrl()),
       ipfs: settings.ipfs,
       publicStun: settings.publicStun,
       portMapping: settings.portMapping,
@@ -66,6 +69,7 @@ export function networkHandlers({
         ...facts,
         torOnly: settings.torOnly,
         ipfs: settings.ipfs,
+        hasMailbox: hasMailbox(owner),
         relayedPeers: connections.filter(({ path }) => path === 'relay').length,
         missingTransports: peer?.missingTransports ?? [],
         failure: isVivimError(failure) ? failure.message : 'The peer could not start.',

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { compileCache } from '../compile-cache.ts'
+import { NO_MAIL_RELAY } from '../mail/no-relay.ts'
 import { PASSPHRASE, writeQuickKeychain } from './quick-keychain.ts'
 
 const currentProgram = join(import.meta.dirname, '../../../out/node/vivim.js')
@@ -113,6 +114,7 @@ export async function newMachine({
     APPDATA: join(home, 'roaming'),
     LOCALAPPDATA: join(home, 'local'),
     XDG_RUNTIME_DIR: runtime,
+    VIVIM_DEFAULT_MAIL_RELAYS: NO_MAIL_RELAY,
     ...(SystemRoot === undefined ? {} : { SystemRoot }),
   }
   const children = new Set<ChildProcess>()

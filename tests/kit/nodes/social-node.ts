@@ -56,7 +56,14 @@ export async function socialNode({
   const setUps: ((node: VivimNode) => void)[] = []
 
   async function open(): Promise<VivimNode> {
-    const config = readConfig({ data, port: new URL(url).port, allowLoopbackPeers: true, deviceName: 'test node', ...settings })
+    const config = readConfig({
+      data,
+      port: new URL(url).port,
+      allowLoopbackPeers: true,
+      deviceName: 'test node',
+      defaultMailRelays: [],
+      ...settings,
+    })
     const opened = await createNode(config, {
       keychain,
       logger,

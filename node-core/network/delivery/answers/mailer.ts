@@ -65,7 +65,9 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     const bytes = filled.get(account + to.account) ?? 0
     if (!mailbox.sendToMany && bytes >= BYTES_PER_SMALL_MAILBOX) throw new VivimError('mailbox-full')
     const payload = { id: toBase32(random(16)), type: answerMessage.type, time: clock.now(), body: toCbor(answer) }
-    await mailbox.send(to, await sealEnvelope(await deps.identities.signer(account), to, payload, clock.now()), signal)
+    await mailbox.send(to, await sealEnvelope(await deps.identities.signer(account), to, payload, clock.now()), signal, {
+      account,
+    })
     if (!mailbox.sendToMany) filled.set(account + to.account, bytes + answer.reply.length)
   }
 

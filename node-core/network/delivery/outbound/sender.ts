@@ -68,13 +68,14 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       .sort((a, b) => Number(a.mailbox ?? false) - Number(b.mailbox ?? false))
     if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
     const envelope = await sealEnvelope(await identities.signer(account), to, payload, clock.now())
+    const about = { account, isReceipt: payload.type === 'delivery.receipt', hasMailbox: usable.some(({ mailbox }) => mailbox) }
     let failure: VivimError | undefined
     for (const transport of usable) {
       // The mailbox of a former home node would swallow the message.
       if (transport.mailbox && failure?.code === 'not-home') break
       try {
         if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
-        return { reply: await counted(transport.name, transport.send(to, envelope, signal)), mailed: transport.mailbox }
+        return { reply: await counted(transport.name, transport.send(to, envelope, signal, about)), mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
         if (isFinal(cause)) throw remoteError(cause.code, cause.detail)

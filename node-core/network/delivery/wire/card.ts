@@ -9,6 +9,7 @@ import { did, time } from '../../../contract/api/fields.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Grant, grantSchema, revocationSchema } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { mailAddress } from '../../../contract/mail.ts'
 import { signFor, verifyFor } from '../../../crypto/signing.ts'
 import { type Authority, cutoffForGrant, rootsOf } from '../../../log/authority.ts'
 import { decodeChunk } from '../../../log/encoding/chunk.ts'
@@ -21,6 +22,7 @@ export const cardLimits = { urls: 4, peers: 16, relays: 4, revocations: 8, addre
 
 const address = z.string().max(cardLimits.addressLength)
 const origin = address.refine((text) => /^https?:/.test(text) && URL.parse(text)?.origin === text)
+export const mailboxesSchema = z.object({ key: bytesOf(32), addresses: z.array(mailAddress).min(1).max(3) })
 // Unknown fields are signed and ignored, so that a later version can add some.
 const fieldsSchema = z.object({
   account: did,
@@ -35,6 +37,8 @@ const fieldsSchema = z.object({
   urls: z.array(origin).max(cardLimits.urls),
   peers: z.array(address).max(cardLimits.peers),
   relays: z.array(address).max(cardLimits.relays),
+  /** Ignored if it is malformed, so that a later version can change it. */
+  mail: mailboxesSchema.optional().catch(undefined),
   device: did,
   grants: z.array(grantSchema).min(1).max(16),
   roots: accountRecordSchema.shape.roots,

@@ -1,0 +1,193 @@
+/**
+ * Empties an account's mailboxes. A mail is deleted once its items are stored here or can never be. Contacts' mail goes first,
+ * in the order in which it was sent, and junk is deleted by its size and headers without being downloaded.
+ */
+import { LRUCache } from 'lru-cache'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
+import { backoff } from '../../contract/backoff.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import { MailError, type MailInbox } from '../../ports/mail.ts'
+import { atMost } from '../../util/lru-limit.ts'
+import {
+  bouncedIn,
+  cipherTextIn,
+  digestOf,
+  HEADER_FIELDS,
+  type Item,
+  MAX_MAIL_BYTES,
+  type Summary,
+  summarize,
+  unpackItems,
+} from './format.ts'
+import type { Link } from './link.ts'
+import { HOUR } from './state.ts'
+
+const MAILS_PER_LISTING = 20_000
+const MAILS_PER_COMMAND = 200
+/** Per mailbox. Further mail from strangers is deleted unread, and further mail from contacts is listed later. */
+const MAX_WAITING = { strangers: 2000, all: 20_000 }
+/** With fewer mails than this waiting, it does not matter who goes first. */
+const FEW = 16
+/** New mail from a contact waits for no more than one such turn of strangers' mail. */
+const STRANGERS_TURN_MS = 500
+const RETRY_DELAYS = { first: 2000, most: HOUR }
+/** A mail that this node keeps refusing is dropped after about an hour. Its sender gets no receipt, and sends it again. */
+const MAX_REFUSALS = 12
+const MAX_POSTPONED = 500
+
+interface Waiting {
+  uid: number
+  summary: Summary
+  attempts: number
+  due: number
+}
+/** What is known of one IMAP session's mailbox. */
+interface Listing {
+  lastUid: number
+  waiting: Map<number, Waiting>
+}
+/** `refused`: may be accepted later, for example once a clock is right. `failed`: this node's own trouble. */
+type Outcome = 'done' | 'refused' | 'failed'
+
+interface CollectorDeps {
+  links(): readonly Link[]
+  tasks: Scheduler
+  /** False once another node has become the home node. */
+  mayCollect(): Promise<boolean>
+  decrypt(cipherText: Uint8Array): Promise<Uint8Array | undefined>
+  /** Errors count as those of `Delivery.receive`. */
+  receive(item: Item): Promise<unknown>
+  contactAddresses(): Promise<ReadonlySet<string>>
+  onBounce(failures: ReturnType<typeof bouncedIn>): Promise<void>
+}
+
+/** Returns a function that starts collecting. */
+export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed'>, deps: CollectorDeps): () => void {
+  const { tasks } = deps
+  const listings = new WeakMap<MailInbox, Listing>()
+  /** Digests of finished mails, whose copies in the other mailbox need no download. */
+  const finished = new LRUCache<string, true>(atMost(5000))
+  const wake = (): void => tasks.run('collect', collect)
+
+  async function remove(inbox: MailInbox, uids: number[]): Promise<void> {
+    while (uids.length > 0) await inbox.remove(uids.splice(0, MAILS_PER_COMMAND))
+  }
+
+  /** Adds new mail to the listing. Returns true if there may be more. */
+  async function list(
+    inbox: MailInbox,
+    listing: Listing,
+    known: () => Promise<ReadonlySet<string>>,
+    junk: number[],
+  ): Promise<boolean> {
+    const { waiting } = listing
+    const room = Math.min(MAILS_PER_LISTING, MAX_WAITING.all - waiting.size)
+    const found = room > 0 ? await inbox.list(listing.lastUid, room) : []
+    const contacts = waiting.size + found.length > MAX_WAITING.strangers ? await known() : undefined
+    let strangers = contacts ? [...waiting.values()].filter(({ summary }) => !isFrom(contacts, summary)).length : 0
+    for (let at = 0; at < found.length; at += MAILS_PER_COMMAND) {
+      const page = found.slice(at, at + MAILS_PER_COMMAND)
+      const readable = page.filter(({ size }) => size <= MAX_MAIL_BYTES).map(({ uid }) => uid)
+      const headers = readable.length > 0 ? await inbox.headers(readable, HEADER_FIELDS) : undefined
+      for (const { uid } of page) {
+        const summary = summarize(headers?.get(uid) ?? '')
+        if (summary.kind === 'junk' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers))
+          junk.push(uid)
+        else waiting.set(uid, { uid, summary, attempts: 0, due: 0 })
+        listing.lastUid = uid
+      }
+    }
+    return room > 0 && found.length === room
+  }
+
+  async function receiveAll(items: readonly Item[]): Promise<Outcome> {
+    let outcome: Outcome = 'done'
+    for (const item of items) {
+      try {
+        await deps.receive(item)
+      } catch (error) {
+        if (!isVivimError(error)) failed('handling mail')(error)
+        if (!isVivimError(error) || error.status >= 499 || error.code === 'too-many-requests') outcome = 'failed'
+        else if (error.retryable && outcome === 'done') outcome = 'refused'
+      }
+    }
+    return outcome
+  }
+
+  async function open(inbox: MailInbox, { uid, summary }: Waiting): Promise<Outcome> {
+    if (summary.kind === 'mail' && finished.has(summary.digest)) return 'done'
+    const mail = await inbox.download(uid)
+    if (!mail) return 'done'
+    if (summary.kind !== 'mail') return await deps.onBounce(bouncedIn(mail)).then(() => 'done')
+    const cipherText = cipherTextIn(mail)
+    if (!cipherText || digestOf(cipherText) !== summary.digest) return 'done'
+    const packed = await deps.decrypt(cipherText)
+    const outcome = packed ? await receiveAll(await unpackItems(packed)) : 'done'
+    if (outcome === 'done') finished.set(summary.digest, true)
+    return outcome
+  }
+
+  /** A session that fails closes itself, and its mail is listed again after reconnecting. */
+  const unlessClosed = (error: unknown): undefined => {
+    if (!(error instanceof MailError)) throw error
+  }
+
+  async function collect(): Promise<void> {
+    if (!(await deps.mayCollect())) return
+    let addresses: Promise<ReadonlySet<string>> | undefined
+    const known = (): Promise<ReadonlySet<string>> => {
+      addresses ??= deps.contactAddresses()
+      return addresses
+    }
+    const sessions = deps.links().flatMap((link) => {
+      const inbox = link.inbox()
+      if (!inbox) return []
+      const listing = listings.get(inbox) ?? { lastUid: 0, waiting: new Map<number, Waiting>() }
+      listings.set(inbox, listing)
+      return [{ inbox, listing, done: [] as number[] }]
+    })
+    const more = await Promise.all(
+      sessions.map(({ inbox, listing, done }) => list(inbox, listing, known, done).catch(unlessClosed)),
+    )
+    const due = sessions.flatMap((session) =>
+      [...session.listing.waiting.values()].filter((mail) => mail.due <= clock.monotonic()).map((mail) => ({ ...session, mail })),
+    )
+    const timeOf = ({ summary }: Waiting): number => (summary.kind === 'mail' ? summary.time : 0)
+    due.sort((a, b) => timeOf(a.mail) - timeOf(b.mail))
+    const contacts = due.length > FEW ? await known() : undefined
+    const { first = [], last = [] } = Object.groupBy(due, ({ mail }) =>
+      contacts && isFrom(contacts, mail.summary) ? 'first' : 'last',
+    )
+
+    async function handle({ inbox, listing: { waiting }, done, mail }: (typeof due)[number], isContact: boolean): Promise<void> {
+      const outcome = await open(inbox, mail).catch(unlessClosed)
+      if (!outcome) return
+      const isHopeless = outcome === 'refused' && mail.attempts >= MAX_REFUSALS
+      const isCrowding = (): boolean => [...waiting.values()].filter(({ attempts }) => attempts > 0).length > MAX_POSTPONED
+      if (outcome === 'done' || isHopeless || (contacts && !isContact && isCrowding())) {
+        waiting.delete(mail.uid)
+        if (done.push(mail.uid) >= MAILS_PER_COMMAND) await remove(inbox, done).catch(unlessClosed)
+      } else mail.due = clock.monotonic() + backoff(RETRY_DELAYS, ++mail.attempts)
+    }
+    try {
+      for (const one of first) if (!tasks.signal.aborted) await handle(one, true)
+      const deadline = clock.monotonic() + STRANGERS_TURN_MS
+      for (const one of last) if (!tasks.signal.aborted && clock.monotonic() <= deadline) await handle(one, false)
+    } finally {
+      await Promise.all(sessions.map(({ inbox, done }) => remove(inbox, done).catch(unlessClosed)))
+    }
+
+    const connected = sessions.filter(({ inbox }) => deps.links().some((link) => link.inbox() === inbox))
+    const next = connected
+      .flatMap(({ listing }) => [...listing.waiting.values()])
+      .reduce((least, mail) => Math.min(least, mail.due), Infinity)
+    if (more.includes(true) || next <= clock.monotonic()) wake()
+    else if (next < Infinity) tasks.later('collect', next - clock.monotonic(), collect)
+  }
+
+  return wake
+}
+
+const isFrom = (addresses: ReadonlySet<string>, summary: Summary): boolean =>
+  summary.kind === 'mail' && addresses.has(summary.from)

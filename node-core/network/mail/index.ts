@@ -1,0 +1,2 @@
+/** Mailboxes on chatmail relays. See docs/mail.md. */
+export type { Mail } from './mail.ts'

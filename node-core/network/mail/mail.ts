@@ -1,0 +1,204 @@
+/** Assembles the mail route: its settings, its transport, and a running route for each account that sends from this node. */
+import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { MailStatus, mail as methods } from '../../contract/api/mail.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { operatorPage } from '../../contract/mail.ts'
+import { MAX_KEYS_PER_MAIL, type MailNetwork } from '../../ports/mail.ts'
+import { createLock } from '../../util/lock.ts'
+import type { Delivery, Mailboxes } from '../delivery/index.ts'
+import type { PeerHost } from '../p2p/index.ts'
+import type { IceServer, Item } from './format.ts'
+import type { Candidates } from './provision.ts'
+import { openRoute, type Probe, type Route, type RouteContext } from './route.ts'
+import { publicPart, readSetup } from './state.ts'
+
+/** Volunteers pay for the relays, so a node that hosts many people does not sign them all up. */
+const MAX_ACCOUNTS = 5
+const TICK_MS = 15_000
+
+type Settings = Pick<RouteContext['config'], 'mail' | 'mailRelays'>
+interface MailDeps {
+  delivery: Pick<
+    Delivery,
+    | 'addTransport'
+    | 'addressesChanged'
+    | 'card'
+    | 'contacts'
+    | 'extend'
+    | 'isHome'
+    | 'mode'
+    | 'onCard'
+    | 'receive'
+    | 'receiveParcel'
+    | 'retryNow'
+    | 'setMode'
+  >
+  host: Pick<PeerHost, 'settings'>
+  network: MailNetwork
+  saveSettings(changes: Partial<Settings>): Promise<void>
+}
+
+export interface Mail {
+  /** Whether the account is connected to one of its mailboxes. */
+  isReady(account: Did): boolean
+  /** The STUN and TURN servers of the account's relays. None in Tor-only mode. */
+  iceServers(account: Did): Promise<IceServer[]>
+  /** Mails a few bytes to someone whose contact card may be unknown. Nothing is sent again. Error: `peer-unreachable`. */
+  introduce(account: Did, to: Mailboxes, bytes: Uint8Array): Promise<void>
+  /** Anyone can send an introduction, so `handler` must verify it. Errors count as those of a message's handler. */
+  onIntroduction(handler: (account: Did, bytes: Uint8Array) => Promise<void>): void
+  /** Sends a mail to oneself through each relay. */
+  check(account: Did): Promise<Probe[]>
+  status(account: Did): MailStatus
+  /** Call it when the network mode has changed. */
+  review(): Promise<void>
+}
+
+export function createMail(
+  context: RouteContext & ContextWith<'accounts' | 'host'>,
+  { delivery, host, network, saveSettings }: MailDeps,
+): Mail & Feature<typeof methods> {
+  const { config, clock } = context
+  const tasks = context.scheduler.scope('starting the mail route')
+  const routes = new Map<Did, Route>()
+  const introductionHandlers: Parameters<Mail['onIntroduction']>[0][] = []
+  const exclusive = createLock()
+  let settings: Settings = { mail: config.mail, mailRelays: config.mailRelays }
+  let isServing = false
+  let lastTick = 0
+
+  const isEnabled = (): boolean => settings.mail === true && config.databaseUrl === undefined
+  /** Tor-only mode allows no network mode but off. */
+  const isOn = (): boolean => isEnabled() && (config.torOnly || (host.settings().network ?? 'internet') === 'internet')
+  const mayUse = (account: Did): boolean => context.accounts().some(({ did }, index) => did === account && index < MAX_ACCOUNTS)
+  const candidates = (): Candidates =>
+    settings.mailRelays.length > 0
+      ? { hosts: settings.mailRelays, named: true }
+      : { hosts: config.defaultMailRelays, named: false }
+
+  /** The route alone counts as the opt-in to networking. */
+  let hasSetMode = false
+  function applyMode(): void {
+    if (isOn() && delivery.mode() === 'off') {
+      hasSetMode = true
+      delivery.setMode('internet')
+    } else if (!isOn() && hasSetMode) {
+      hasSetMode = false
+      delivery.setMode(host.settings().network ?? 'off')
+    }
+  }
+  applyMode()
+
+  async function receive(account: Did, { kind, bytes }: Item): Promise<void> {
+    if (kind === 'envelope') await delivery.receive(bytes, 'mailbox')
+    else if (kind === 'parcel') await delivery.receiveParcel(account, bytes)
+    else for (const handler of introductionHandlers) await handler(account, bytes)
+  }
+
+  async function close(account: Did): Promise<void> {
+    await routes.get(account)?.stop()
+    routes.delete(account)
+  }
+  const review = (): Promise<void> =>
+    exclusive(async () => {
+      applyMode()
+      for (const account of new Set([...routes.keys(), ...context.accounts().map(({ did }) => did)])) {
+        const route = routes.get(account)
+        if (!(isServing && isOn() && mayUse(account) && (await delivery.isHome(account)))) await close(account)
+        else if (route) route.review()
+        else {
+          const deps = { account, network, delivery, candidates, receive: (item: Item) => receive(account, item) }
+          routes.set(account, await openRoute(context, deps))
+        }
+      }
+      if (routes.size > 0) tasks.later('tick', TICK_MS, tick)
+    })
+  /** Timers stand still while the computer sleeps, so a jump of the clock means that the connections are probably dead. */
+  async function tick(): Promise<void> {
+    if (lastTick > 0 && clock.now() - lastTick > 4 * TICK_MS) for (const route of routes.values()) route.retry(true)
+    lastTick = clock.now()
+    await review()
+  }
+
+  function routeOf(account: Did): Route {
+    const route = routes.get(account)
+    if (!route) throw new VivimError('peer-unreachable', 'The account has no mailbox on this node.')
+    return route
+  }
+
+  function status(account: Did): MailStatus {
+    const { hosts, named } = candidates()
+    return {
+      enabled: isEnabled(),
+      chosen: settings.mail !== undefined || config.databaseUrl !== undefined,
+      named,
+      candidates: hosts.map((one) => ({ host: one, page: operatorPage(one) })),
+      state: !isEnabled() ? 'off' : isOn() ? 'unused' : 'paused',
+      relays: [],
+      waiting: 0,
+      today: { mails: 0, bytes: 0, limit: config.mailDailyBytes, limitReached: false },
+      bounces: [],
+      ...routes.get(account)?.status(),
+    }
+  }
+
+  delivery.extend({
+    mailboxes: async (account) =>
+      isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined,
+  })
+  delivery.addTransport({
+    name: 'mail',
+    mailbox: true,
+    reaches: (to) => routes.size > 0 && to.mail !== undefined,
+    async send({ mail }, bytes, signal, about) {
+      if (!mail) throw new VivimError('peer-unreachable')
+      await routeOf(about.account).spool.send(mail, { kind: 'envelope', bytes }, signal, about.isReceipt)
+      return undefined
+    },
+    async sendToMany(account, to, bytes, signal) {
+      const all = to.flatMap(({ mail }) => mail ?? [])
+      while (all.length > 0) await routeOf(account).upload(all.splice(0, MAX_KEYS_PER_MAIL), [{ kind: 'parcel', bytes }], signal)
+    },
+  })
+  delivery.onCard(() => {
+    if (isOn()) tasks.run('review', review)
+  })
+
+  return {
+    review,
+    status,
+    isReady: (account) => routes.get(account)?.isReady() ?? false,
+    iceServers: async (account) => (await routes.get(account)?.iceServers()) ?? [],
+    introduce: async (account, to, bytes) => await routeOf(account).spool.send(to, { kind: 'introduction', bytes }, tasks.signal),
+    onIntroduction: (handler) => void introductionHandlers.push(handler),
+    check: async (account) => (await routes.get(account)?.check()) ?? [],
+    handlers: {
+      'mail.status': async (_, { account }) => status(account),
+      async 'mail.configure'({ enabled, relays }, { account, caller }) {
+        if (caller !== 'local' && account !== context.host.first)
+          throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
+        if (enabled && config.databaseUrl !== undefined)
+          throw new VivimError('bad-request', 'A cluster is reached over HTTPS only.')
+        const changes = { ...(enabled !== undefined && { mail: enabled }), ...(relays && { mailRelays: [...new Set(relays)] }) }
+        await saveSettings(changes)
+        settings = { ...settings, ...changes }
+        for (const route of routes.values()) if (isOn()) route.retry()
+        await review()
+        delivery.addressesChanged()
+        return status(account)
+      },
+    },
+    async start() {
+      isServing = true
+      await review()
+    },
+    flush: async () => void (await Promise.all([...routes.values()].map(({ spool }) => spool.flush()))),
+    closeAccount: ({ did }) => exclusive(() => close(did)),
+    async stop() {
+      isServing = false
+      await exclusive(() => Promise.all([...routes.keys()].map(close)))
+      await tasks.stop()
+    },
+  }
+}

@@ -1,0 +1,138 @@
+/** Keeps an account on two relays: signs up, replaces mailboxes that are lost, and rotates the key after a revocation. */
+import { withAllowance } from '../../base/allowance.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { MailProblem } from '../../contract/api/mail.ts'
+import { backoff } from '../../contract/backoff.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { addressOn } from '../../contract/mail.ts'
+import { x25519Of } from '../../crypto/x25519.ts'
+import { failureOf, type MailNetwork } from '../../ports/mail.ts'
+import { hexOf } from '../../util/bytes.ts'
+import type { Delivery } from '../delivery/index.ts'
+import { MAX_MAIL_BYTES } from './format.ts'
+import { activeOf, DAY, HOUR, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
+
+const MAILBOXES = 2
+/** Contacts who have not heard of a replacement still write to the old address. */
+const RETIRED_MS = 30 * DAY
+const MAX_RETIRED = 4
+const MAX_KEYS = 3
+/** Relays accept only names of this length. */
+const NAME_LENGTH = 9
+/** An unreachable relay often means that this computer is offline, so it is tried again much sooner than one that said no. */
+const UNREACHABLE_DELAYS = { first: 10_000, most: HOUR }
+const REFUSAL_DELAYS = { first: HOUR, most: 7 * DAY }
+const REPLACED_MS = 7 * DAY
+
+export interface Candidates {
+  readonly hosts: readonly string[]
+  /** The user named them, so they are used in order, and mailboxes elsewhere are replaced. */
+  readonly named: boolean
+}
+interface ProvisionDeps {
+  account: Did
+  network: MailNetwork
+  notebook: Notebook
+  delivery: Pick<Delivery, 'addressesChanged' | 'card'>
+  candidates(): Candidates
+  /** Why a mailbox should be replaced, if it should. */
+  lossOf(address: string): MailProblem | undefined
+  onSetup(setup: Setup): void
+  signal: AbortSignal
+}
+
+/** Returns the work, which must not overlap itself. */
+export function createProvision(
+  { clock, random, records }: ContextWith<'clock' | 'random' | 'records'>,
+  { account, network, notebook: { notes, changed }, delivery, ...deps }: ProvisionDeps,
+): () => Promise<void> {
+  let hasSaved = false
+
+  async function save(setup: Setup): Promise<Setup> {
+    await withAllowance('protective', () => records(account).update((batch) => batch.put(setups, SETUP, setup)))
+    hasSaved = true
+    deps.onSetup(setup)
+    return setup
+  }
+
+  function avoid(host: string, problem: MailProblem, wait?: number): void {
+    const failures = (notes.avoided[host]?.problem === problem ? notes.avoided[host].failures : 0) + 1
+    const delay = wait ?? backoff(problem === 'sign-up-refused' ? REFUSAL_DELAYS : UNREACHABLE_DELAYS, failures)
+    notes.avoided[host] = { problem, failures, until: clock.now() + delay }
+    changed()
+  }
+
+  async function signUp(host: string, accountKey: string): Promise<Mailbox | undefined> {
+    const address = addressOn(host, toBase32(random(16)).toLowerCase().slice(0, NAME_LENGTH))
+    const mailbox = { host, address, password: hexOf(random(16)), accountKey, retired: null }
+    try {
+      const inbox = await network.openInbox(mailbox, { maxMailBytes: MAX_MAIL_BYTES, onMail() {}, onClose() {} }, deps.signal)
+      inbox.close()
+      if (delete notes.avoided[host]) changed()
+      return mailbox
+    } catch (error) {
+      deps.signal.throwIfAborted()
+      const reason = failureOf(error)
+      avoid(host, reason === 'login-refused' || reason === 'no-recipient' ? 'sign-up-refused' : reason)
+      return undefined
+    }
+  }
+
+  const shuffled = (hosts: readonly string[]): string[] =>
+    hosts
+      .map((host) => ({ host, rank: hexOf(random(4)) }))
+      .sort((a, b) => a.rank.localeCompare(b.rank))
+      .map(({ host }) => host)
+
+  async function withoutOldMailboxes(setup: Setup): Promise<Setup> {
+    const kept = setup.mailboxes
+      .filter(({ retired }) => retired !== null && retired + RETIRED_MS > clock.now())
+      .slice(-MAX_RETIRED)
+    const old = setup.mailboxes.filter((one) => one.retired !== null && !kept.includes(one))
+    if (old.length === 0) return setup
+    for (const { address } of old) for (const use of ['collect', 'send']) delete notes.failingSince[`${use} ${address}`]
+    return await save({ ...setup, mailboxes: setup.mailboxes.filter((one) => !old.includes(one)) })
+  }
+
+  const retire = (setup: Setup, old: readonly Mailbox[]): Mailbox[] =>
+    setup.mailboxes.map((one) => (old.includes(one) ? { ...one, retired: clock.now() } : one))
+
+  async function provision(before: Setup): Promise<void> {
+    const accountKey = hexOf((await delivery.card(account)).key)
+    const { hosts, named } = deps.candidates()
+    let setup = await withoutOldMailboxes(before)
+    if (setup.keys[0]?.accountKey !== accountKey)
+      setup = await save({ ...setup, keys: [{ ...x25519Of(random(32)), accountKey }, ...setup.keys].slice(0, MAX_KEYS) })
+    const isUnwanted = ({ host }: Mailbox): boolean => named && !hosts.includes(host)
+    const isGood = (one: Mailbox): boolean => one.accountKey === accountKey && !isUnwanted(one) && !deps.lossOf(one.address)
+    /** A relay that only lost the address, or whose password is outdated, can give a new one. */
+    const blocks = (one: Mailbox): boolean => isGood(one) || (deps.lossOf(one.address) ?? 'login-refused') !== 'login-refused'
+
+    for (const host of named ? hosts : shuffled(hosts)) {
+      const active = activeOf(setup)
+      if (active.filter(isGood).length >= MAILBOXES) break
+      if (active.some((one) => one.host === host && blocks(one)) || (notes.avoided[host]?.until ?? 0) > clock.now()) continue
+      const created = await signUp(host, accountKey)
+      if (!created) continue
+      // A mailbox stays on the card until another has taken its place.
+      const old = active.find((one) => one.host === host) ?? active.find((one) => !isGood(one))
+      const loss = old && deps.lossOf(old.address)
+      if (old && loss && old.host !== host) avoid(old.host, loss, REPLACED_MS)
+      setup = await save({ ...setup, mailboxes: [...retire(setup, old ? [old] : []), created] })
+    }
+    const unwanted = activeOf(setup).filter(isUnwanted)
+    if (unwanted.length > 0 && activeOf(setup).some(isGood)) await save({ ...setup, mailboxes: retire(setup, unwanted) })
+  }
+
+  return async () => {
+    const before = await readSetup(records(account))
+    deps.onSetup(before)
+    try {
+      await provision(before)
+    } finally {
+      // Once for both sign-ups, because every contact gets a message.
+      if (hasSaved && !deps.signal.aborted) delivery.addressesChanged()
+      hasSaved = false
+    }
+  }
+}

@@ -1,0 +1,196 @@
+/** The running mail route of one account. */
+import { setTimeout } from 'node:timers/promises'
+import type { ContextWith } from '../../base/feature.ts'
+import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { operatorPage } from '../../contract/mail.ts'
+import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
+import { hexOf } from '../../util/bytes.ts'
+import type { Delivery } from '../delivery/index.ts'
+import { createCollector } from './collector.ts'
+import type { bouncedIn, IceServer, Item } from './format.ts'
+import { createLink, type Link } from './link.ts'
+import { type Candidates, createProvision } from './provision.ts'
+import { openSpool } from './spool.ts'
+import { createNotesStore, DAY, readSetup, type Setup } from './state.ts'
+import { createUploader } from './uploader.ts'
+
+const SAVE_NOTES_MS = 1000
+const PROBE_TIMEOUT_MS = 30_000
+/** How long stopping waits for the last upload. What is left stays in the spool. */
+const LAST_UPLOAD_MS = 4000
+const BOUNCES = { count: 20, age: 7 * DAY }
+
+export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
+export interface RouteDeps {
+  account: Did
+  network: MailNetwork
+  delivery: Pick<Delivery, 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'retryNow'>
+  candidates(): Candidates
+  receive(item: Item): Promise<unknown>
+}
+/** `lost`: the relay accepted the mail, but it did not arrive in time. */
+export type Probe = { host: string } & ({ milliseconds: number } | { problem: MailProblem | 'lost' | 'daily-limit' })
+export type Route = Awaited<ReturnType<typeof openRoute>>
+
+export async function openRoute(context: RouteContext, { account, network, delivery, candidates, receive }: RouteDeps) {
+  const { clock, records, scheduler } = context
+  const work = scheduler.scope('using mail relays')
+  // The status shows a relay's failure, so it is not logged.
+  const quiet = scheduler.scope(() => {})
+  const store = createNotesStore(context)
+  const notes = await store.load(account)
+  const saveNotes = (): Promise<void> => store.save(account, notes)
+  const notebook = { notes, changed: () => work.later('notes', SAVE_NOTES_MS, saveNotes) }
+  const links = new Map<string, Link>()
+  const probes = new Map<string, () => void>()
+  /** A relay that swallows mail is thereby not used again for the next day's resend. */
+  const prefersLast = (context.random(1)[0] ?? 0) < 128
+  let isProvisioning = true
+  let wasReady = false
+
+  const active = (): Link[] => [...links.values()].filter(({ mailbox }) => mailbox.retired === null)
+  const isReady = (): boolean => active().some((link) => link.inbox())
+  const uploader = createUploader(context, {
+    network,
+    notebook,
+    dailyBytes: context.config.mailDailyBytes,
+    links: () => (prefersLast ? active().reverse() : active()),
+  })
+
+  async function noteBounces(failures: ReturnType<typeof bouncedIn>): Promise<void> {
+    const contacts = failures.length > 0 ? await delivery.contacts(account) : []
+    for (const { address, status } of failures.slice(0, BOUNCES.count)) {
+      const person = contacts.find(({ mail }) => mail?.addresses.includes(address))?.account
+      const others = notes.bounces.filter((one) => one.address !== address)
+      if (person) notes.bounces = [{ person, address, status, time: clock.now() }, ...others].slice(0, BOUNCES.count)
+    }
+    notebook.changed()
+  }
+  const collect = createCollector(context, {
+    tasks: work,
+    links: () => [...links.values()],
+    mayCollect: () => delivery.isHome(account),
+    decrypt: async (cipherText) => network.decrypt(cipherText, (await readSetup(records(account))).keys),
+    receive: async (item) => (item.kind === 'probe' ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.() : receive(item)),
+    contactAddresses: async () => new Set((await delivery.contacts(account)).flatMap(({ mail }) => mail?.addresses ?? [])),
+    onBounce: noteBounces,
+  })
+
+  function onChange(): void {
+    if (isReady() && !wasReady) {
+      delivery.retryNow()
+      quiet.run('flush', () => spool.flush())
+    }
+    wasReady = isReady()
+    if (active().some((link) => link.isLost())) review()
+  }
+  function onSetup({ mailboxes }: Setup): void {
+    for (const [address, link] of links)
+      if (!mailboxes.some((one) => one.address === address) && links.delete(address)) void link.stop()
+    for (const mailbox of mailboxes) {
+      const link =
+        links.get(mailbox.address) ??
+        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail: collect, onChange })
+      link.mailbox = mailbox
+      links.set(mailbox.address, link)
+    }
+  }
+  const provision = createProvision(context, {
+    account,
+    network,
+    notebook,
+    delivery,
+    candidates,
+    onSetup,
+    signal: work.signal,
+    lossOf: (address) => (links.get(address)?.isLost() && links.get(address)?.status().problem) || undefined,
+  })
+  function review(): void {
+    work.run('provision', async () => {
+      if (await delivery.isHome(account)) await provision()
+      isProvisioning = false
+    })
+  }
+
+  async function probe(link: Link): Promise<Probe> {
+    const { host, address } = link.mailbox
+    const key = (await readSetup(records(account))).keys[0]?.publicKey
+    if (!link.inbox() || !key) return { host, problem: link.status().problem ?? 'unreachable' }
+    const bytes = context.random(16)
+    const arrived = new Promise<boolean>((resolve) => probes.set(hexOf(bytes), () => resolve(true)))
+    const waiting = new AbortController()
+    try {
+      const began = clock.monotonic()
+      await uploader.upload([{ key, addresses: [address] }], [{ kind: 'probe', bytes }], work.signal, link)
+      const timeout = setTimeout(PROBE_TIMEOUT_MS, false, { signal: AbortSignal.any([waiting.signal, work.signal]) })
+      const isBack = await Promise.race([arrived, timeout.catch(() => false)])
+      return isBack ? { host, milliseconds: Math.round(clock.monotonic() - began) } : { host, problem: 'lost' }
+    } catch (error) {
+      if (isVivimError(error)) return { host, problem: 'daily-limit' }
+      if (!(error instanceof MailError)) throw error
+      const reason = failureOf(error)
+      return { host, problem: reason === 'no-recipient' ? 'rejected' : reason }
+    } finally {
+      waiting.abort()
+      probes.delete(hexOf(bytes))
+    }
+  }
+
+  /** Ends every back-off. A relay that was replaced is still left alone. */
+  function retry(isStale = false): void {
+    for (const [host, avoided] of Object.entries(notes.avoided))
+      if (![...links.values()].some(({ mailbox }) => mailbox.host === host)) avoided.until = 0
+    for (const link of links.values()) link.retry(isStale)
+    review()
+  }
+
+  /** Relays that have no mailbox are listed only while one is missing. */
+  function failedSignUps(): MailRelay[] {
+    if (active().filter((link) => !link.isLost()).length >= 2) return []
+    return candidates().hosts.flatMap((host) => {
+      const problem = notes.avoided[host]?.problem
+      if (!problem || [...links.values()].some(({ mailbox }) => mailbox.host === host)) return []
+      return { host, page: operatorPage(host), address: null, state: 'failed' as const, problem, retired: false }
+    })
+  }
+
+  const spool = await openSpool(context, { account, upload: uploader.upload, tasks: quiet.scope(() => {}) })
+  onSetup(await readSetup(records(account)))
+  review()
+
+  return {
+    spool,
+    upload: uploader.upload,
+    isReady,
+    review,
+    retry,
+    /** Connects now, and sends a mail to oneself through each relay. */
+    async check(): Promise<Probe[]> {
+      retry()
+      await work.idle()
+      await quiet.idle()
+      const failed = failedSignUps().map(({ host, problem }) => ({ host, problem: problem ?? 'unreachable' }))
+      return [...(await Promise.all(active().map(probe))), ...failed]
+    },
+    iceServers: async (): Promise<IceServer[]> => (await Promise.all(active().map((link) => link.iceServers()))).flat(),
+    status: (): Pick<MailStatus, 'state' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
+      state: isReady() ? 'ready' : isProvisioning || active().some((link) => link.isConnecting()) ? 'connecting' : 'failed',
+      relays: [...[...links.values()].map((link) => link.status()), ...failedSignUps()],
+      waiting: spool.waiting(),
+      today: uploader.today(),
+      bounces: notes.bounces.filter(({ time }) => time + BOUNCES.age > clock.now()),
+    }),
+    /** Stops collecting, and gives the receipts and messages that wait a last chance to leave. */
+    async stop(): Promise<void> {
+      const stopped = work.stop()
+      const waiting = new AbortController()
+      const timeout = setTimeout(LAST_UPLOAD_MS, undefined, { signal: waiting.signal }).catch(() => {})
+      await Promise.race([stopped.then(spool.flush), timeout])
+      waiting.abort()
+      await Promise.all([quiet.stop(), stopped])
+      await saveNotes().catch(context.failed('saving the state of mail relays'))
+    },
+  }
+}

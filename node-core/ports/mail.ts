@@ -1,0 +1,75 @@
+/** IMAP, SMTP and OpenPGP, as far as mailboxes on chatmail relays need them. Adapter: `adapters/mail`. */
+
+export interface MailLogin {
+  readonly host: string
+  readonly address: string
+  readonly password: string
+}
+
+export type MailFailure =
+  | 'unreachable'
+  | 'certificate'
+  | 'forbidden'
+  | 'login-refused'
+  | 'rate-limited'
+  | 'rejected'
+  | 'size-limit'
+  /** The relay works, but takes mail for none of the recipients. */
+  | 'no-recipient'
+
+/** Every method that uses the network fails with this. */
+export class MailError extends Error {
+  readonly reason: MailFailure
+  constructor(reason: MailFailure, cause?: unknown) {
+    super(`mail: ${reason}`, { cause })
+    this.reason = reason
+  }
+}
+export const failureOf = (error: unknown): MailFailure => (error instanceof MailError ? error.reason : 'unreachable')
+
+/** An IMAP session on the inbox, which waits with IDLE between commands. A command that fails or stalls closes it. */
+export interface MailInbox {
+  /** The mails whose UID is above `after`, lowest first, and at most `limit`. */
+  list(after: number, limit: number): Promise<{ uid: number; size: number }[]>
+  /** The named header fields of each mail that still exists, cut to a few kilobytes. */
+  headers(uids: readonly number[], names: readonly string[]): Promise<Map<number, string>>
+  /** Undefined if the mail is gone. */
+  download(uid: number): Promise<Buffer | undefined>
+  remove(uids: readonly number[]): Promise<void>
+  /** A server entry of RFC 5464, if the server has it. */
+  metadata(entry: string): Promise<string | undefined>
+  close(): void
+}
+
+/** An authenticated SMTP session. It sends one mail at a time, and a failure closes it. */
+export interface MailSubmission {
+  /** Resolves when the relay has accepted the mail for at least one recipient. */
+  send(to: readonly string[], mail: Uint8Array): Promise<void>
+  isOpen(): boolean
+  close(): void
+}
+
+export interface InboxOptions {
+  /** No response may be larger. */
+  readonly maxMailBytes: number
+  onMail(): void
+  onClose(): void
+}
+
+export interface MailNetwork {
+  /** A chatmail relay creates an address at its first login. `signal` also ends the session. */
+  openInbox(login: MailLogin, options: InboxOptions, signal: AbortSignal): Promise<MailInbox>
+  openSubmission(login: MailLogin, signal: AbortSignal): Promise<MailSubmission>
+  /** Whether the address guard allows `host`, and traffic to it need not go through Tor. */
+  allowsDirect(host: string): Promise<boolean>
+  /** An armoured OpenPGP message with CRLF line ends, for X25519 public keys that it does not name. Unusable keys are left out. */
+  encrypt(plain: Uint8Array, keys: readonly Uint8Array[]): Promise<string>
+  /** Undefined unless the binary message is intact, and for one of `keys`. */
+  decrypt(
+    message: Uint8Array,
+    keys: readonly { publicKey: Uint8Array; privateKey: Uint8Array }[],
+  ): Promise<Uint8Array | undefined>
+}
+
+/** Each key costs every recipient a trial decryption. */
+export const MAX_KEYS_PER_MAIL = 100

@@ -1,0 +1,72 @@
+/** Nodes whose only route to each other is mail. */
+import { expect } from 'vitest'
+import { type Dialer, directDialer } from '../../../node-core/adapters/web/connections.ts'
+import type { NodeClient } from '../../../node-core/bin/client/client.ts'
+import { isLoopbackHost } from '../../../node-core/ports/web.ts'
+import type { Host } from '../network/internet.ts'
+import { type Machine, newMachine } from '../nodes/machine.ts'
+import { type SocialNode, type SocialOptions, socialNode } from '../nodes/social-node.ts'
+import { mailAuthority, type TestRelay } from './relay.ts'
+
+type Caller = Pick<NodeClient, 'call'>
+export const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 100 })
+
+/** Nodes listen on 127.0.0.1 and relays never do, so this cuts every direct path. */
+export const relaysOnly: Dialer = (target, signal) =>
+  target.addresses.every((address) => isLoopbackHost(address) && address !== '127.0.0.1')
+    ? directDialer(target, signal)
+    : Promise.reject(new Error('only mail relays can be reached'))
+
+/** Waits until the node is connected to `count` mailboxes. */
+export async function connectedToMail(node: Caller, count: number): Promise<void> {
+  const connected = async () =>
+    (await node.call('mail.status', {})).relays.filter((one) => one.state === 'connected' && !one.retired)
+  await soon(connected).toHaveLength(count)
+}
+
+/** A `socialNode` that has signed up on the first `mailboxes` of `relays` that take it. */
+export async function mailNode(
+  handle: string,
+  relays: readonly TestRelay[],
+  { settings, outbound, mailboxes = Math.min(2, relays.length), ...options }: SocialOptions & { mailboxes?: number } = {},
+): Promise<SocialNode> {
+  const node = await socialNode({
+    ...options,
+    handle,
+    settings: { mail: true, mailRelays: relays.map(({ name }) => name), ...settings },
+    outbound: { dial: relaysOnly, authorities: (await mailAuthority()).pem, ...outbound },
+  })
+  await connectedToMail(node, mailboxes)
+  return node
+}
+
+/** A machine that trusts `relays`, and has them in place of the public list. “Connect over the internet” then uses them. */
+export async function mailMachine(relays: readonly TestRelay[], host?: Host): Promise<Machine> {
+  const machine = await newMachine(host)
+  machine.environment['NODE_EXTRA_CA_CERTS'] = (await mailAuthority()).file
+  machine.environment['VIVIM_DEFAULT_MAIL_RELAYS'] = relays.map(({ name }) => name).join()
+  return machine
+}
+
+/** Waits until the node has collected its mail and uploaded what it has to send, and the running `relays` have delivered that. */
+export async function exchanged(node: Caller & Partial<Pick<SocialNode, 'node'>>, relays: readonly TestRelay[]): Promise<void> {
+  async function isQuiet(): Promise<boolean> {
+    await node.node?.idle()
+    for (const relay of [...relays, ...relays]) await relay.drained()
+    const [{ pending }, mail] = [await node.call('delivery.status', {}), await node.call('mail.status', {})]
+    const stored = await Promise.all(
+      mail.relays.map(({ host, address }) => address && relays.find(({ name }) => name === host)?.stored(address)),
+    )
+    return pending === 0 && mail.waiting === 0 && mail.state === 'ready' && stored.every((count) => !count)
+  }
+  // Handling a mail can queue a message, so two rounds must find nothing.
+  await soon(async () => (await isQuiet()) && (await isQuiet())).toBe(true)
+}
+
+/** Starts a stopped node, lets it exchange its mail before and after `work`, and stops it again. */
+export async function session(node: SocialNode, relays: readonly TestRelay[], work?: () => Promise<unknown>): Promise<void> {
+  await node.start()
+  await exchanged(node, relays)
+  if (work) await work().then(() => exchanged(node, relays))
+  await node.stop()
+}
