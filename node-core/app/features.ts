@@ -140,9 +140,13 @@ export const features = featureList<Core>()
   .add('circles', {
     hosted: ['circles', 'anonymous-posts'],
     async create(context, { delivery, reconcile, people, notifications, peer: { host }, tunnel }) {
-      const forwarder = (await import('../network/relay/forward.ts')).createForwarder(context, host, tunnel.torRoute)
+      const anonymousRoute = (await import('../network/relay/anonymous-route.ts')).createAnonymousRoute(
+        context,
+        host,
+        tunnel.torRoute,
+      )
       const { createCircles } = await import('../social/circles/circles.ts')
-      return createCircles(context, { delivery, reconcile, people, notifications, forwarder, host })
+      return createCircles(context, { delivery, reconcile, people, notifications, anonymousRoute, host })
     },
   })
   .add('invites', {

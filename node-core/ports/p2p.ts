@@ -20,7 +20,15 @@ export interface PeerOptions {
   /** UPnP and AutoNAT. */
   readonly portMapping?: boolean
   /** Joins the IPFS DHT as a client, and keeps reservations on three of its relays. */
-  readonly ipfs?: boolean
+  readonly ipfs?: { readonly bootstrap: readonly string[] } | undefined
+  /** Peer ids that are treated like friends, because the user configured them. */
+  readonly stayConnected?: readonly string[]
+  /** Neither function may reject. */
+  readonly knownPeers?: { load(): Promise<KnownPeers | undefined>; save(known: KnownPeers): Promise<void> }
+  /** By default 200, or 2,048 on a relay without a quota. */
+  readonly maxConnections?: number
+  /** How often connections are pinged, or closed if idle. By default every 10 seconds. */
+  readonly checkConnectionsMs?: number
   /** Serves as a circuit relay for the peers that it accepts. */
   readonly relayFor?: ((peer: string) => boolean | Promise<boolean>) | undefined
   /** Limits the relay's reservations, and the bytes and time of each connection through it. */
@@ -28,6 +36,15 @@ export interface PeerOptions {
   /** STUN URLs for hole punching. */
   stunServers?(): Promise<string[]>
   readonly records: RecordRules
+}
+
+/** What a peer keeps across restarts. Every address ends in a peer id. */
+export interface KnownPeers {
+  /** The public relays on which it held reservations. */
+  readonly relays: readonly string[]
+  /** Servers of the IPFS DHT that it was connected to. */
+  readonly servers: readonly string[]
+  readonly friends: readonly (readonly [id: string, lastAddress: string])[]
 }
 
 /** The rules for DHT records. */
@@ -42,6 +59,8 @@ export interface PeerTarget {
   readonly id: string
   /** Tried before the DHT is asked. They need not end in the peer id. */
   readonly addresses?: readonly string[]
+  /** Nothing waits for the connection, so the DHT is asked rarely. */
+  readonly background?: boolean
 }
 
 export interface PeerConnection {
@@ -54,6 +73,8 @@ export interface PeerConnection {
 }
 
 export interface Dht {
+  /** The connected peers that serve it. They are all VIVIM nodes. */
+  servers(): string[]
   /** Error: `record-invalid`. */
   put(name: string, value: Uint8Array, signal: AbortSignal): Promise<void>
   /** The newest valid record that was found before `signal` aborted. */
@@ -83,6 +104,10 @@ export interface Peer {
   publicAddresses(): string[]
   /** Whether a multiaddr starts with a public IP address. */
   isPublic(address: string): boolean
+  /** Whether the last attempt to enter the IPFS network failed, and none of its servers is connected. */
+  isIpfsUnreachable(): boolean
+  /** Friends' connections are never closed to make room, and their relays serve as entry points to the IPFS network. */
+  setFriends(friends: readonly PeerTarget[]): void
   /** The best connection to each connected peer. */
   connections(): PeerConnection[]
   isConnected(id: string): boolean

@@ -8,7 +8,7 @@ import { type Credential, proveMembership } from '../../node-core/crypto/bbs.ts'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
 import { peerIdOf } from '../../node-core/crypto/peer-id.ts'
 import { bytes, callRpc, defineRpc, serveRpc } from '../../node-core/network/p2p/index.ts'
-import { createForwarder } from '../../node-core/network/relay/forward.ts'
+import { createAnonymousRoute } from '../../node-core/network/relay/anonymous-route.ts'
 import { openMail } from '../../node-core/network/relay/mail-cipher.ts'
 import type { Peer } from '../../node-core/ports/p2p.ts'
 import { type Submission, scopeOf, sealRequest, subjectOf } from '../../node-core/social/circles/anonymous/request.ts'
@@ -31,7 +31,7 @@ let bob: SocialNode
 let carol: SocialNode
 let dan: SocialNode
 let circle: string
-let forwarder: ReturnType<typeof createForwarder>
+let anonymousRoute: ReturnType<typeof createAnonymousRoute>
 
 const stateOf = async (node: SocialNode) => (await node.call('anonymous-posts.status', { circle })).state
 const ready = (...nodes: SocialNode[]) =>
@@ -60,7 +60,7 @@ async function submit(submission: Submission, otherKey?: string): Promise<void> 
   const stored = (await records.get(circles, circle)) ?? expect.unreachable()
   const { key } = (await records.get(epochKeys, epochName(circle, stored.epoch.id))) ?? expect.unreachable()
   const request = await sealRequest(stored, otherKey ?? key, submission, randomBytes(12))
-  await forwarder.send(await owner.delivery.card(owner.did), request)
+  await anonymousRoute.send(await owner.delivery.card(owner.did), request)
 }
 
 beforeAll(async () => {
@@ -82,7 +82,11 @@ beforeAll(async () => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const stranger = { ...bob.context, instance: { did: didOf(privateKey), privateKey } }
   const host = cleanup.adopt(createHost(stranger), ({ stop }) => stop())
-  forwarder = createForwarder(stranger, host, { reaches: () => false, send: () => expect.unreachable(), onRequest() {} })
+  anonymousRoute = createAnonymousRoute(stranger, host, {
+    reaches: () => false,
+    send: () => expect.unreachable(),
+    onRequest() {},
+  })
   await host.start()
 })
 afterAll(() => cleanup.disposeAsync())

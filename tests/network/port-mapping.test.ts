@@ -1,4 +1,5 @@
 /** UPnP against Debian's miniupnpd. */
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { beforeEach, expect, it, vi } from 'vitest'
@@ -38,6 +39,17 @@ it.for([1, 2] as const)(
     expect(router.rules()).not.toContain('19000')
   },
 )
+
+it('a node finds a UPnP router that gets no multicast', async () => {
+  await using internet = newInternet()
+  const home = internet.home()
+  const host = home.host()
+  await using _router = await upnpOn(home, 2)
+  const drop = 'table ip host { chain outgoing { type filter hook output priority 0; ip daddr 224.0.0.0/4 drop; }; }'
+  execFileSync('ip', host.place(['nft', drop]).slice(1))
+  const child = host.start([process.execPath, join(import.meta.dirname, 'port-mapper.child.ts'), '1'])
+  expect(JSON.parse(child.stdout ? await text(child.stdout) : '').changes[0]).toHaveLength(2)
+})
 
 it.for([1, 2] as const)(
   'a node becomes publicly reachable through a UPnP IGDv%i router, also after the router’s public address changes',

@@ -5,6 +5,7 @@ import { CID } from 'multiformats/cid'
 import { VivimError } from '../../contract/errors.ts'
 import type { Dht, RecordRules } from '../../ports/p2p.ts'
 
+export const VIVIM_DHT = '/vivim/kad/1.0.0'
 const PREFIX = '/vivim/'
 /** How long a lookup waits for a newer record after the first one. Unreachable peers would otherwise hold it up. */
 const GRACE_MS = 1500
@@ -25,7 +26,7 @@ export function dhtService(rules: RecordRules): ReturnType<typeof kadDHT> {
   // kad-dht stores any valid record over the one it has, so the validator must reject replays of older ones.
   const newest = new LRUCache<string, Uint8Array>({ maxSize: 8 << 20, sizeCalculation: (value) => value.length + 256 })
   return kadDHT({
-    protocol: '/vivim/kad/1.0.0',
+    protocol: VIVIM_DHT,
     clientMode: false,
     peerInfoMapper: passthroughMapper,
     initialQuerySelfInterval: 100,
@@ -46,7 +47,7 @@ export function dhtService(rules: RecordRules): ReturnType<typeof kadDHT> {
 }
 
 /** A query is best effort: it ends with what it has when it times out or a peer misbehaves. */
-async function* bestEffort<Event>(query: AsyncIterable<Event>): AsyncGenerator<Event> {
+export async function* bestEffort<Event>(query: AsyncIterable<Event>): AsyncGenerator<Event> {
   try {
     yield* query
   } catch {
@@ -54,8 +55,9 @@ async function* bestEffort<Event>(query: AsyncIterable<Event>): AsyncGenerator<E
   }
 }
 
-export function createDht(dht: KadDHT, rules: RecordRules): Dht {
+export function createDht(dht: KadDHT, rules: RecordRules, servers: Dht['servers']): Dht {
   return {
+    servers,
     async put(name, value, signal) {
       rules.check(name, value)
       for await (const _event of bestEffort(dht.put(keyOf(name), value, { signal })));

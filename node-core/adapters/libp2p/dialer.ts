@@ -11,6 +11,8 @@ import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import type { PeerTarget } from '../../ports/p2p.ts'
 import type { AddressPolicy } from './address-policy.ts'
+import { relayOf } from './announce.ts'
+import { createLookups } from './lookup.ts'
 import type { Stack } from './stack.ts'
 
 const DIAL_TIMEOUT_MS = 10_000
@@ -21,25 +23,44 @@ const UPGRADE_TIMEOUT_MS = 20_000
 const UPGRADE_RETRY_MS = 120_000
 const CLOSE_WAIT_MS = 100
 const STAGGER_MS = 300
-const MAX_ADDRESSES = 16
+const MAX_DIRECT_ADDRESSES = 12
+const MAX_RELAYED_ADDRESSES = 6
+/** For one attempt to connect, over all answers of the DHT. */
+const MAX_TRIED_ADDRESSES = 48
 const MAX_PENDING_DIALS = 128
 
 export interface Dialer {
   best(id: string): Connection | undefined
   /** Error: `peer-unreachable`. */
   connect(target: PeerTarget): Promise<Connection>
+  /** Like `connect`, but never asks the DHT. */
+  connectAt(target: PeerTarget): Promise<Connection>
+}
+interface Options {
+  readonly hasWebRtc: boolean
+  /** The address at which each peer was last reached. The dialer tries it, and keeps it up to date. */
+  readonly lastAddresses: LRUCache<string, string>
+  readonly stopped: AbortSignal
 }
 
 /** TCP first, because it has the highest throughput. */
 const rankOf = (address: string): number =>
   (address.includes('/p2p-circuit') ? 4 : 0) + (/\/tcp\/\d+\/p2p\//.test(address) ? 0 : 1)
 
-export function createDialer(
-  stack: Stack,
-  policy: AddressPolicy,
-  { hasWebRtc, ipfs, stopped }: { hasWebRtc: boolean; ipfs: boolean; stopped: AbortSignal },
-): Dialer {
-  const { transports } = stack.services.internals
+/** Each relay's first address, then each one's second, and so on. */
+const spreadOverRelays = (addresses: string[]): string[] =>
+  [...Map.groupBy(addresses, relayOf).values()]
+    .flatMap((group) => group.map((address, turn) => ({ address, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ address }) => address)
+
+export function createDialer(stack: Stack, policy: AddressPolicy, { hasWebRtc, lastAddresses, stopped }: Options): Dialer {
+  const { internals, dht, ipfs } = stack.services
+  const { transports } = internals
+  const lookups = createLookups(
+    [{ dht, timeoutMs: LOOKUP_TIMEOUT_MS }, ...(ipfs ? [{ dht: ipfs, timeoutMs: IPFS_LOOKUP_TIMEOUT_MS }] : [])],
+    stopped,
+  )
   const pending = new Map<string, Promise<Connection>>()
   const upgrades = new LRUCache<string, true>({ max: 256, ttl: UPGRADE_RETRY_MS })
   const within = (milliseconds: number): AbortSignal => AbortSignal.any([stopped, AbortSignal.timeout(milliseconds)])
@@ -52,6 +73,7 @@ export function createDialer(
 
   // At its limit, a go-libp2p relay stops reading. libp2p would then wait to send its backlog before it closes the connection.
   stack.addEventListener('connection:open', ({ detail: connection }) => {
+    lookups.reset(`${connection.remotePeer}`)
     if (!connection.limits) return
     const transport: EventTarget | undefined = Reflect.get(connection, 'maConn')
     transport?.addEventListener('remoteCloseWrite', () =>
@@ -72,12 +94,19 @@ export function createDialer(
     throw error
   }
 
-  async function race(id: string, given: readonly string[]): Promise<Connection> {
+  /** Skips the addresses in `tried`, and adds those that it dials. */
+  async function race(id: string, given: readonly string[], tried = new Set<string>()): Promise<Connection> {
     const complete = given.slice(0, 64).map((address) => (address.endsWith(`/p2p/${id}`) ? address : `${address}/p2p/${id}`))
     const permitted = (await Promise.all([...new Set(complete)].map(policy.pin))).flat()
-    const sorted = permitted.filter((address) => !address.includes('/webrtc/')).sort((a, b) => rankOf(a) - rankOf(b))
+    const sorted = permitted
+      .filter((address) => !address.includes('/webrtc/') && !tried.has(address))
+      .sort((a, b) => rankOf(a) - rankOf(b))
     const { direct = [], relayed = [] } = Object.groupBy(sorted, (one) => (one.includes('/p2p-circuit') ? 'relayed' : 'direct'))
-    const addresses = [...direct.slice(0, MAX_ADDRESSES - 4), ...relayed.slice(0, 4)]
+    const addresses = [
+      ...direct.slice(0, MAX_DIRECT_ADDRESSES),
+      ...spreadOverRelays(relayed).slice(0, MAX_RELAYED_ADDRESSES),
+    ].slice(0, MAX_TRIED_ADDRESSES - tried.size)
+    for (const address of addresses) tried.add(address)
     const losers = new Set<AbortController>()
     let previous: Promise<unknown> = Promise.resolve()
     const attempts = addresses.map((address, index) => {
@@ -85,7 +114,9 @@ export function createDialer(
       losers.add(attempt)
       const result = Promise.race([previous, delay(index * STAGGER_MS, undefined, { ref: false })]).then(async () => {
         attempt.signal.throwIfAborted()
-        const connection = best(id) ?? (await dial(id, address, AbortSignal.any([attempt.signal, within(DIAL_TIMEOUT_MS)])))
+        const existing = best(id)
+        const connection = existing ?? (await dial(id, address, AbortSignal.any([attempt.signal, within(DIAL_TIMEOUT_MS)])))
+        if (!existing) lastAddresses.set(id, address)
         losers.delete(attempt)
         return connection
       })
@@ -99,20 +130,20 @@ export function createDialer(
     }
   }
 
-  async function find({ id, addresses = [] }: PeerTarget): Promise<Connection> {
-    const peer = peerIdFromString(id)
-    const stored = await stack.peerStore.get(peer).catch(() => undefined)
-    const tried = [...addresses, ...(stored?.addresses.map((one) => `${one.multiaddr}`) ?? [])]
+  async function find(target: PeerTarget): Promise<Connection> {
+    const { id, addresses = [] } = target
+    const stored = await stack.peerStore.get(peerIdFromString(id)).catch(() => undefined)
+    const last = lastAddresses.get(id)
+    const tried = new Set<string>()
     try {
-      return await race(id, tried)
-    } catch (error) {
-      if (stack.getPeers().length === 0) throw error
-      const signal = within(ipfs ? IPFS_LOOKUP_TIMEOUT_MS : LOOKUP_TIMEOUT_MS)
-      const { multiaddrs } = await stack.peerRouting.findPeer(peer, { signal, useCache: false })
       return await race(
         id,
-        multiaddrs.map(String).filter((address) => !tried.includes(address)),
+        [...(last ? [last] : []), ...addresses, ...(stored?.addresses.map((one) => `${one.multiaddr}`) ?? [])],
+        tried,
       )
+    } catch (error) {
+      if (stack.getPeers().length === 0) throw error
+      return await lookups.find(target, (found) => race(id, found, tried))
     }
   }
 
@@ -128,24 +159,25 @@ export function createDialer(
     )
   }
 
-  function findOnce(target: PeerTarget): Promise<Connection> {
-    const known = pending.get(target.id)
+  function dialOnce(id: string, start: () => Promise<Connection>): Promise<Connection> {
+    const known = pending.get(id)
     if (known) return known
     if (pending.size >= MAX_PENDING_DIALS) throw new VivimError('too-many-requests')
-    const attempt = find(target)
-      .catch((error: unknown) => best(target.id) ?? Promise.reject(error))
-      .finally(() => pending.delete(target.id))
-    pending.set(target.id, attempt)
+    const attempt = start()
+      .catch((error: unknown) => best(id) ?? Promise.reject(error))
+      .finally(() => pending.delete(id))
+    pending.set(id, attempt)
     return attempt
   }
 
   return {
     best,
+    connectAt: async ({ id, addresses = [] }) => best(id) ?? (await dialOnce(id, () => race(id, addresses))),
     async connect(target) {
       try {
         stopped.throwIfAborted()
         if (stack.peerId.equals(target.id)) throw new VivimError('bad-request', 'That is this node.')
-        const connection = best(target.id) ?? (await findOnce(target))
+        const connection = best(target.id) ?? (await dialOnce(target.id, () => find(target)))
         if (!connection.direct && hasWebRtc) upgrade(connection)
         return connection
       } catch (cause) {

@@ -1,4 +1,7 @@
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { Key } from 'interface-datastore'
+import { createLibp2p } from 'libp2p'
 import { describe, expect, it } from 'vitest'
 import { createAddressPolicy } from './address-policy.ts'
 import { BoundedDatastore } from './datastore.ts'
@@ -58,8 +61,19 @@ describe('the peer dialling policy', () => {
   })
 })
 
+const privateKey = await generateKeyPair('Ed25519')
+const own = peerIdFromPrivateKey(privateKey)
+
+it('keeps the peer’s own record, with its protocols, however many others are stored', async () => {
+  const datastore = new BoundedDatastore(own)
+  const peer = await createLibp2p({ privateKey, datastore, start: false })
+  await peer.handle('/example/1.0.0', () => {})
+  for (let index = 0; index < 2000; index++) await datastore.put(new Key(`/peers/${index}`), new Uint8Array(8192))
+  expect((await peer.peerStore.get(own)).protocols).toEqual(['/example/1.0.0'])
+})
+
 it('evicts peer records when the datastore exceeds its size limit, but not the newest peer record or any DHT record', async () => {
-  const store = new BoundedDatastore()
+  const store = new BoundedDatastore(own)
   await store.put(new Key('/dht/record/a'), new Uint8Array(1))
   const keys = Array.from({ length: 2000 }, (_, index) => new Key(`/peers/${index}`))
   for (const key of keys) await store.put(key, new Uint8Array(8192))

@@ -4,25 +4,30 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Connection, Listener, Stream } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { VivimError } from '../../contract/errors.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
 import type { Peer, PeerConnection, PeerOptions, PeerTarget } from '../../ports/p2p.ts'
 import { type AddressPolicy, createAddressPolicy, isPublic } from './address-policy.ts'
+import { manageConnections } from './connections.ts'
 import { createDht } from './dht.ts'
 import { createDialer } from './dialer.ts'
 import { toDuplex } from './duplex.ts'
 import { createGossip } from './gossip.ts'
+import { stayInIpfs } from './ipfs.ts'
+import { loadPeerMemory } from './known-peers.ts'
 import { keepAddressesMapped } from './mapped-addresses.ts'
 import { keepPublicRelays } from './public-relays.ts'
 import { acceptResumable, openResumable, RESUMABLE_PROTOCOL } from './resumable.ts'
-import { createStack } from './stack.ts'
+import { createStack, maxConnectionsOf } from './stack.ts'
 
 /** A stuck connection must not keep the node from closing its store. */
 const STOP_TIMEOUT_MS = 10_000
 const NEGOTIATION_TIMEOUT_MS = 10_000
 const LIMITED_OPEN_MS = 15_000
-/** Discovered peers are not dialled once this many are connected. */
-const ENOUGH_PEERS = 64
+/** Peers that mDNS finds are not dialled once this many are connected on the local network. */
+const ENOUGH_NEIGHBOURS = 64
 
 export async function startPeer(options: PeerOptions): Promise<Peer> {
+  const memory = await loadPeerMemory(options.knownPeers)
   const policy = createAddressPolicy(options)
   let mapped: string[] = []
   const { stack, missing, hasWebRtc } = await createStack(options, policy, () => mapped)
@@ -30,31 +35,47 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
   const stopping = new AbortController()
   const stopped = stopping.signal
   setMaxListeners(0, stopped)
-  const dialer = createDialer(stack, policy, { hasWebRtc, stopped, ipfs: options.ipfs === true })
+  const dialer = createDialer(stack, policy, { hasWebRtc, stopped, lastAddresses: memory.lastAddresses })
+  const connections = manageConnections(stack, {
+    maxConnections: maxConnectionsOf(options),
+    isFriend: (id) => memory.isFriend(id) || options.stayConnected?.includes(id) === true,
+    checkMs: options.checkConnectionsMs,
+    stopped,
+  })
   const relayListeners = new Map<string, Listener | undefined>()
 
   // mDNS only reports peers, so they are dialled here.
   stack.services.mdns?.addEventListener('peer', ({ detail: { id, multiaddrs } }) => {
     const addresses = multiaddrs.map(String).filter(policy.isLocal)
     addresses.forEach(policy.addNeighbour)
-    if (addresses.length > 0 && stack.getPeers().length < ENOUGH_PEERS) dialer.connect({ id: `${id}`, addresses }).catch(() => {})
+    const neighbours = stack.getConnections().filter(({ remoteAddr }) => policy.isLocal(`${remoteAddr}`))
+    if (addresses.length > 0 && neighbours.length < ENOUGH_NEIGHBOURS) dialer.connect({ id: `${id}`, addresses }).catch(() => {})
   })
   const handlers = new Map<string, Parameters<Peer['handle']>[1]>()
   const handle: Peer['handle'] = (protocol, handler, maxInboundStreams = 32) =>
-    stack.handle(protocol, (stream, { remotePeer }) => handler(toDuplex(stream), `${remotePeer}`), {
-      maxInboundStreams,
-      maxOutboundStreams: 1024,
-      runOnLimitedConnection: true,
-    })
+    stack.handle(
+      protocol,
+      (stream, { remotePeer }) => {
+        connections.markKnown(`${remotePeer}`)
+        handler(toDuplex(stream), `${remotePeer}`)
+      },
+      {
+        maxInboundStreams,
+        maxOutboundStreams: 1024,
+        runOnLimitedConnection: true,
+      },
+    )
   await handle(RESUMABLE_PROTOCOL, acceptResumable(handlers, stopped), 128)
   await stack.start()
   if (options.listen.length > 0 && transports.getAddrs().length === 0) {
+    stopping.abort()
     await stack.stop()
     throw new VivimError('cannot-listen', `${options.listen.join(', ')}: in use or not available on this machine.`)
   }
 
   /** Several callers can share a dial, so `signal` ends only this caller's wait. */
   async function connect(target: PeerTarget, signal: AbortSignal = stopped): Promise<Connection> {
+    connections.markKnown(target.id)
     const aborted = Promise.withResolvers<never>()
     using _listener = addAbortListener(signal, () => aborted.reject(new VivimError('peer-unreachable')))
     return await Promise.race([dialer.connect(target), aborted.promise])
@@ -77,7 +98,8 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
   }
 
   async function reserve(relay: string, slot: string): Promise<void> {
-    await connect({ id: relay.slice(relay.lastIndexOf('/') + 1), addresses: [relay] })
+    // A public relay that has moved is replaced, not looked up.
+    await (slot === relay ? connect : dialer.connectAt)(targetOf(relay))
     const circuit = multiaddr(`${relay}/p2p-circuit`)
     // libp2p neither restores a lost reservation nor frees a failed listener, so each slot's listener is reused.
     let listening = relayListeners.get(slot)?.listen(circuit)
@@ -93,7 +115,22 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     if (!holds(slot)) throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
   }
   const holds = (slot: string): boolean => Boolean(relayListeners.get(slot)?.getAddrs().length)
-  if (options.ipfs) void keepPublicRelays(stack, { reserve, holds, stopped })
+
+  let ipfsAnswered = true
+  if (options.ipfs) {
+    void keepPublicRelays(stack, { reserve, holds, remembered: memory.relays, stopped })
+    void stayInIpfs({
+      bootstrap: options.ipfs.bootstrap,
+      others: memory.entryPoints,
+      connect: dialer.connectAt,
+      countServers: () => connections.ipfsServers().length,
+      onAttempt(answered) {
+        ipfsAnswered = answered
+      },
+      stopped,
+    })
+  }
+  const saved = memory.keepSaved(connections.ipfsServers, stopped)
 
   const addressListeners: (() => void)[] = []
   const addressesChanged = (): void => {
@@ -121,11 +158,13 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     id: `${stack.peerId}`,
     stopped,
     missingTransports: missing,
-    dht: createDht(stack.services.dht, options.records),
+    dht: createDht(stack.services.dht, options.records, connections.nodes),
     gossip: createGossip(stack.services.pubsub),
     addresses,
     publicAddresses: () => addresses().filter((one) => isOnInternet(one) && isVerified(one) && !one.includes('/p2p-circuit')),
     isPublic,
+    isIpfsUnreachable: () => !ipfsAnswered && connections.ipfsServers().length === 0,
+    setFriends: memory.setFriends,
     connections: () =>
       stack
         .getPeers()
@@ -152,7 +191,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     release: async () => await stack.services.webRtcLifetime?.release(`${stack.peerId}`),
     async stop() {
       stopping.abort()
-      await Promise.race([Promise.all([stack.stop(), mapping]), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
+      await Promise.race([Promise.all([stack.stop(), mapping, saved]), delay(STOP_TIMEOUT_MS, undefined, { ref: false })])
     },
   }
 }

@@ -7,10 +7,11 @@ import { RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
 import { LRUCache } from 'lru-cache'
 import { backoff } from '../../contract/backoff.ts'
 import { isPublic } from './address-policy.ts'
+import { IPFS_DHT } from './ipfs.ts'
+import { addressOf } from './known-peers.ts'
 import type { Stack } from './stack.ts'
 
 const WANTED = 3
-const IPFS_DHT = '/ipfs/kad/1.0.0'
 const RETRY_DELAYS = { first: 1000, most: 30_000 }
 const SEARCH_DELAYS = { first: 5000, most: 600_000 }
 const SEARCH_TIMEOUT_MS = 30_000
@@ -20,11 +21,13 @@ interface Deps {
   /** Reserves on `relay` with the listener named `slot`. */
   reserve(relay: string, slot: string): Promise<void>
   holds(slot: string): boolean
+  /** Each slot's relay from the last run. It is kept up to date. */
+  readonly remembered: string[]
   readonly stopped: AbortSignal
 }
 
-export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }: Deps): Promise<void> {
-  const slots = Array.from({ length: WANTED }, (_, index) => ({ name: `public ${index}`, relay: '' }))
+export async function keepPublicRelays(stack: Stack, { reserve, holds, remembered, stopped }: Deps): Promise<void> {
+  const slots = Array.from({ length: WANTED }, (_, index) => ({ name: `public ${index}`, relay: remembered[index] ?? '' }))
   const refused = new LRUCache<string, true>({ max: 1024, ttl: REFUSAL_MS })
   const idOf = (relay: string): string => relay.slice(relay.lastIndexOf('/') + 1)
   let wake = (): void => {}
@@ -34,13 +37,13 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }
   /** Only DHT servers count as public, so a friend's helping node is never used unasked. */
   async function candidates(): Promise<string[]> {
     const found = new Map<string, string>()
-    for (const { remotePeer, remoteAddr, direct } of stack.getConnections()) {
-      const [id, address] = [`${remotePeer}`, `${remoteAddr}`]
-      if (!direct || refused.has(id) || slots.some(({ relay }) => idOf(relay) === id)) continue
+    for (const connection of stack.getConnections()) {
+      const { remotePeer, direct, direction } = connection
+      const [id, address] = [`${remotePeer}`, addressOf(connection)]
+      if (!direct || direction === 'inbound' || refused.has(id) || slots.some(({ relay }) => idOf(relay) === id)) continue
       if (!isPublic(address) && !address.startsWith('/dns')) continue
       const { protocols = [] } = (await stack.peerStore.get(remotePeer).catch(() => undefined)) ?? {}
-      if (protocols.includes(RELAY_V2_HOP_CODEC) && protocols.includes(IPFS_DHT))
-        found.set(id, address.endsWith(id) ? address : `${address}/p2p/${id}`)
+      if (protocols.includes(RELAY_V2_HOP_CODEC) && protocols.includes(IPFS_DHT)) found.set(id, address)
     }
     return [...found.values()]
   }
@@ -58,6 +61,7 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }
       for (let relay = relays.pop(); relay && !stopped.aborted; relay = relays.pop()) {
         if (await tryRelay(relay, slot.name)) {
           slot.relay = relay
+          remembered.splice(0, WANTED, ...slots.map((one) => one.relay))
           break
         }
         refused.set(idOf(relay), true)
@@ -75,6 +79,7 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }
 
   let searches = 0
   let nextSearch = 0
+  let announced = ''
   for (let failures = 1; !stopped.aborted; failures++) {
     const woken = new Promise<void>((resolve) => {
       wake = resolve
@@ -82,8 +87,10 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, stopped }
     await fill()
     const held = slots.filter(({ name }) => holds(name)).length
     if (held > 0) failures = 0
-    if (held === WANTED) searches = 0
+    const relays = slots.map(({ name, relay }) => holds(name) && relay).join()
+    if (held === WANTED && relays === announced) searches = 0
     else if (performance.now() >= nextSearch && stack.getPeers().length > 0) {
+      announced = relays
       nextSearch = performance.now() + backoff(SEARCH_DELAYS, ++searches)
       void search()
     }

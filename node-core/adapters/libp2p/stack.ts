@@ -1,15 +1,16 @@
 /** Assembles js-libp2p: transports, services and limits. */
 
 import crypto from 'node:crypto'
-import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
+import { type CircuitRelayService, circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { dcutr } from '@libp2p/dcutr'
 import type { GossipSub } from '@libp2p/gossipsub'
 import { identify, identifyPush } from '@libp2p/identify'
 import { type Connection, FaultTolerance, type Libp2p, type Listener, type PeerDiscovery } from '@libp2p/interface'
-import { type KadDHT, kadDHT, passthroughMapper } from '@libp2p/kad-dht'
+import type { KadDHT } from '@libp2p/kad-dht'
 import { mdns } from '@libp2p/mdns'
 import { noise, pureJsCrypto } from '@libp2p/noise'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { type Ping, ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import { webSockets } from '@libp2p/websockets'
@@ -18,10 +19,12 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import type { PeerOptions } from '../../ports/p2p.ts'
 import { type AddressPolicy, isLinkLocal, isLoopback } from './address-policy.ts'
+import { chooseAnnounced } from './announce.ts'
 import { autoNatService } from './autonat.ts'
 import { BoundedDatastore } from './datastore.ts'
 import { dhtService } from './dht.ts'
 import { gossipService } from './gossip.ts'
+import { ipfsService } from './ipfs.ts'
 import { optionalTransport } from './optional-transport.ts'
 import { supportsWebRtc } from './webrtc-support.ts'
 
@@ -38,6 +41,7 @@ export type Stack = Libp2p<{
   ipfs?: KadDHT
   webRtcLifetime?: { release(peer: string): Promise<void> }
   mdns?: PeerDiscovery
+  relay?: CircuitRelayService
   internals: { transports: TransportManager }
 }>
 
@@ -77,6 +81,9 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   return { transports, services, missing, hasWebRtc }
 }
 
+export const maxConnectionsOf = ({ maxConnections, relayFor, relayQuota }: PeerOptions): number =>
+  maxConnections ?? (relayFor && !relayQuota ? 2048 : 200)
+
 /** Returns a stack that is not started yet. `mapped` gives the addresses on the home router. */
 export async function createStack(
   options: PeerOptions,
@@ -93,9 +100,9 @@ export async function createStack(
     const listening = [...stack.services.internals.transports.getAddrs(), ...mapped().map((one) => multiaddr(one))].map((one) =>
       `${one}`.endsWith(own) ? one : one.encapsulate(own),
     )
-    return [...new Map([...confirmed, ...listening].map((one) => [`${one}`, one]))]
-      .filter(([text]) => !isLinkLocal(text) && (announcesLoopback || !isLoopback(text)))
-      .map(([, address]) => address)
+    return chooseAnnounced(
+      [...confirmed, ...listening].filter((one) => !isLinkLocal(`${one}`) && (announcesLoopback || !isLoopback(`${one}`))),
+    )
   }
 
   /** libp2p never reuses a connection through a public relay, so its services would open one after another. */
@@ -107,12 +114,17 @@ export async function createStack(
     ? { maxReservations: quota.members, defaultDataLimit: BigInt(quota.bytes), defaultDurationLimit: quota.milliseconds }
     : { maxReservations: 1024, applyDefaultLimit: false }
 
+  const privateKey = await generateKeyPairFromSeed(
+    'Ed25519',
+    Buffer.from(options.key.export({ format: 'jwk' }).d ?? '', 'base64url'),
+  )
+
   // libp2p's types cannot express optional services.
   const stack = (await createLibp2p({
     start: false,
-    privateKey: await generateKeyPairFromSeed('Ed25519', Buffer.from(options.key.export({ format: 'jwk' }).d ?? '', 'base64url')),
+    privateKey,
     nodeInfo: { userAgent: 'vivim' },
-    datastore: new BoundedDatastore(),
+    datastore: new BoundedDatastore(peerIdFromPrivateKey(privateKey)),
     addresses: {
       listen: [...listen],
       appendAnnounce: [...(options.announce ?? [])],
@@ -127,11 +139,13 @@ export async function createStack(
     streamMuxers: [yamux({ maxEarlyStreams: 128, streamOptions: { maxStreamWindowSize: 1 << 20 } })],
     peerStore: { maxAddresses: 64 },
     connectionManager: {
-      maxConnections: relayFor && !quota ? 2048 : 200,
+      maxConnections: maxConnectionsOf(options),
       // Counted per IP address and second. Many peers can share a NAT or a relay.
       inboundConnectionThreshold: 64,
       maxIncomingPendingConnections: 64,
     },
+    // `manageConnections` pings the connections that matter.
+    connectionMonitor: { enabled: false },
     connectionGater: {
       denyDialMultiaddr: (address) => !policy.mayDial(`${address}`) || isSecondCircuit(`${address}`),
       denyInboundConnection: ({ remoteAddr }) => !policy.mayAccept(`${remoteAddr}`),
@@ -148,9 +162,7 @@ export async function createStack(
       pubsub: gossipService(),
       ...(options.mdns ? { mdns: mdns({ serviceTag: '_vivim._udp.local' }) } : {}),
       ...(options.portMapping || relayFor ? { autoNat: autoNatService } : {}),
-      ...(options.ipfs
-        ? { ipfs: kadDHT({ clientMode: true, datastorePrefix: '/ipfs', peerInfoMapper: passthroughMapper }) }
-        : {}),
+      ...(options.ipfs ? { ipfs: ipfsService } : {}),
       ...(relayFor ? { relay: circuitRelayServer({ reservations }) } : {}),
     },
   } as Libp2pOptions<{ ping: Ping }>)) as unknown as Stack

@@ -1,10 +1,14 @@
-/** A UPnP client for home routers: Internet Gateway Device versions 1 and 2, over IPv4. */
+/**
+ * A UPnP client for home routers: Internet Gateway Device versions 1 and 2, over IPv4. It is our own because `@libp2p/upnp-nat`
+ * 4.0 found only version 2 routers, and doubled the number of its refresh requests every hour.
+ */
 import { createSocket } from 'node:dgram'
 import { on, once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { BlockList } from 'node:net'
 import { networkInterfaces } from 'node:os'
 
+const MULTICAST = '239.255.255.250'
 const SEARCH_MS = 3000
 const REQUEST_TIMEOUT_MS = 5000
 const MAX_RESPONSE_BYTES = 128 << 10
@@ -73,6 +77,16 @@ function gatewayAt({ type, control }: { type: string; control: URL }, client: st
   }
 }
 
+/** Node cannot read the default route. Home routers take the first or the last address of their subnet. */
+export function likelyRouters(client: string, prefixLength: number): string[] {
+  if (prefixLength > 30) return []
+  const size = 2 ** (32 - prefixLength)
+  const network = Math.floor(Buffer.from(client.split('.').map(Number)).readUInt32BE() / size) * size
+  return [network + 1, network + size - 2]
+    .map((address) => [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.'))
+    .filter((address) => address !== client)
+}
+
 async function searchFrom(client: string, prefixLength: number, outer: AbortSignal): Promise<Gateway> {
   const subnet = new BlockList()
   subnet.addSubnet(client, prefixLength)
@@ -80,14 +94,19 @@ async function searchFrom(client: string, prefixLength: number, outer: AbortSign
   await using socket = createSocket('udp4').on('error', () => {})
   await once(socket.bind(0, client), 'listening')
   socket.setMulticastInterface(client)
-  for (const version of [2, 1]) {
-    const target = `urn:schemas-upnp-org:device:InternetGatewayDevice:${version}`
-    const search = `M-SEARCH * HTTP/1.1\r\nHOST: 239.255.255.250:1900\r\nMAN: "ssdp:discover"\r\nMX: 1\r\nST: ${target}\r\n\r\n`
-    socket.send(search, 1900, '239.255.255.250')
-  }
+  // Unicast comes first. Some networks drop multicast, and a firewall on this machine admits only replies to a unicast.
+  for (const host of [...likelyRouters(client, prefixLength), MULTICAST])
+    for (const version of [2, 1]) {
+      const target = `urn:schemas-upnp-org:device:InternetGatewayDevice:${version}`
+      const search = `M-SEARCH * HTTP/1.1\r\nHOST: ${MULTICAST}:1900\r\nMAN: "ssdp:discover"\r\nMX: 1\r\nST: ${target}\r\n\r\n`
+      socket.send(search, 1900, host, () => {})
+    }
+  const asked = new Set<string>()
   for await (const [message, { address }] of on(socket, 'message', { signal })) {
     const location = URL.parse(/^location: *(\S+)/im.exec(`${message}`)?.[1] ?? '')
     if (location?.protocol !== 'http:' || location.hostname !== address || !subnet.check(address)) continue
+    if (asked.has(location.href)) continue
+    asked.add(location.href)
     for (const service of servicesIn(await exchange(location, outer).catch(() => ''), location)) {
       // Routers list connections that they do not use. Those have no address.
       const gateway = gatewayAt(service, client)

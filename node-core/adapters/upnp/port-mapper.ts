@@ -10,7 +10,8 @@ const RENEW_MS = 20 * 60_000
 const LEASE_SECONDS = 3600
 const SEARCH_DELAYS = { first: 15_000, most: 600_000 }
 const CONFLICT = 718
-const ONLY_PERMANENT_LEASES = 725
+/** Routers that allow only permanent leases answer 725, or 402 (invalid arguments). */
+const LEASE_REFUSALS = [725, 402]
 
 export interface Port {
   readonly protocol: 'tcp' | 'udp'
@@ -38,7 +39,7 @@ const keyOf = ({ protocol }: Port, externalPort: number) => ({
 })
 
 /** Returns the external port, or undefined if the router refuses. */
-async function mapPort(gateway: Gateway, port: Port, preferred: number, signal: AbortSignal): Promise<number | undefined> {
+export async function mapPort(gateway: Gateway, port: Port, preferred: number, signal: AbortSignal): Promise<number | undefined> {
   let [external, lease] = [preferred, LEASE_SECONDS]
   for (let attempt = 0; attempt < 4; attempt++) {
     const target = { NewInternalPort: port.port, NewInternalClient: gateway.client, NewEnabled: 1 }
@@ -49,7 +50,7 @@ async function mapPort(gateway: Gateway, port: Port, preferred: number, signal: 
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
       if (error.code === CONFLICT) external = randomInt(20_000, 60_000)
-      else if (error.code === ONLY_PERMANENT_LEASES) lease = 0
+      else if (lease > 0 && LEASE_REFUSALS.includes(error.code)) lease = 0
       else break
     }
   }

@@ -10,6 +10,7 @@ import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-tr
 import { linkDelivery } from '../../network/p2p/delivery-link.ts'
 import { networkHandlers } from '../../network/p2p/handlers.ts'
 import type { PeerHost } from '../../network/p2p/host.ts'
+import { knownPeersStore } from '../../network/p2p/known-peers.ts'
 import { handleLimited } from '../../network/p2p/rpc.ts'
 import { modeOf, type PeerSettings } from '../../network/p2p/settings.ts'
 import { createRelayClient } from '../../network/relay/client.ts'
@@ -44,7 +45,9 @@ interface P2pDeps {
 }
 
 export function createP2p(
-  context: ContextWith<'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler'>,
+  context: ContextWith<
+    'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler' | 'storage'
+  >,
   { delivery, host, mail }: P2pDeps,
 ): P2p {
   const { config } = context
@@ -55,7 +58,8 @@ export function createP2p(
   // A hosted user's contact could otherwise use this node to probe the operator's network.
   const isPersonal = (): boolean =>
     config.databaseUrl === undefined && context.accounts().every(({ did }) => did === context.host.first)
-  host.configure(() => ({ dialsSubnets: isPersonal }))
+  const knownPeers = knownPeersStore(context)
+  host.configure(() => ({ dialsSubnets: isPersonal, knownPeers }))
 
   const saveSettings = (changes: Partial<PeerSettings>): Promise<void> => changeSettings(config.dataDirectory, changes)
   async function applySettings(changes: Partial<PeerSettings>): Promise<void> {

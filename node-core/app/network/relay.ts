@@ -16,7 +16,7 @@ import { listenForProbes } from '../../http/listeners/probes.ts'
 import type { Logger } from '../../http/problems.ts'
 import { cardRules } from '../../network/p2p/delivery-link.ts'
 import { createPeerHost, type PeerHost } from '../../network/p2p/host.ts'
-import { serveForwarding } from '../../network/relay/forward.ts'
+import { serveAnonymousRoute } from '../../network/relay/anonymous-route.ts'
 import { createIngress } from '../../network/relay/ingress.ts'
 import { isMember, serveRelay } from '../../network/relay/server.ts'
 import { createRelayStore, type RelayStore, relayMigrations } from '../../network/relay/store.ts'
@@ -77,7 +77,7 @@ export async function openRelayServices(context: RoleContext, closing: CleanupSt
   return async (peer) => {
     await serveIngress?.(peer)
     await serveRelay(peer, store, context)
-    await serveForwarding(peer, context.config)
+    await serveAnonymousRoute(peer, context.config)
     await serveTurn(peer, context, (id) => isMember(context.config, id))
   }
 }

@@ -30,6 +30,7 @@ const finding = z.object({
     'no-mailbox',
     'relayed-peers',
     'transport-missing',
+    'ipfs-unreachable',
   ]),
   severity: z.enum(['info', 'warning', 'error']),
   text: z.string().describe('In English.'),

@@ -24,10 +24,11 @@ const DHT_TIMEOUT_MS = 10_000
 const OFFLINE_MS = 3000
 const REPUBLISH_MS = 3_600_000
 const RECONNECT_MS = 300_000
+const NEW_CONTACT_MS = 15_000
 const REDIAL_MS = [3000, 30_000]
 const MAX_CARD_ADDRESSES = 8
 const MAX_CONTACTS_DIALLED = 48
-/** While it has no more peers than this, a node stores its cards again whenever one connects. */
+/** While it has no more VIVIM nodes connected than this, a node stores its cards again whenever one connects. */
 const FEW_PEERS = 3
 
 /** A DHT record is the contact card of the account that it is named after. */
@@ -119,15 +120,21 @@ export function linkDelivery(
         if (await delivery.isHome(account))
           await peer.dht.put(account, (await delivery.card(account)).bytes, within(peer, DHT_TIMEOUT_MS))
     })
+    const nodes = new LRUCache<string, true>({ max: 4096 })
+    async function findFriends(): Promise<PeerTarget[]> {
+      const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()
+      const friends = contacts.map(targetOfContact)
+      peer.setFriends(friends)
+      return friends
+    }
     // A node without a relay can be reached only over connections that it opened.
     const reconnect = tasks.repeat('reconnect', { everyMs: RECONNECT_MS }, async () => {
-      const contacts = (await Promise.all([...cards.keys()].map((account) => delivery.contacts(account)))).flat()
-      const targets = contacts.map(targetOfContact).filter(({ addresses }) => addresses?.length)
-      await Promise.allSettled(targets.slice(0, MAX_CONTACTS_DIALLED).map((target) => peer.connect(target)))
+      const dialled = (await findFriends()).filter(({ addresses }) => addresses?.length).slice(0, MAX_CONTACTS_DIALLED)
+      await Promise.allSettled(dialled.map((target) => peer.connect({ ...target, background: true })))
     })
     // Its contacts cannot dial it after they restart, so it tries them again soon.
     peer.onDisconnect((id) => {
-      if (reachabilityOf(host) !== 'lan' || peer.isConnected(id)) return
+      if (!nodes.has(id) || reachabilityOf(host) !== 'lan' || peer.isConnected(id)) return
       for (const wait of REDIAL_MS) tasks.later(`redial ${wait}`, wait, async () => reconnect())
     })
     onCard = () => {
@@ -135,9 +142,14 @@ export function linkDelivery(
       reconnect()
     }
     peer.onConnect((id) => {
+      const servers = peer.dht.servers()
+      if (!servers.includes(id)) return
+      // A node that connects for the first time often becomes a contact moments later.
+      if (!nodes.has(id)) tasks.later('friends', NEW_CONTACT_MS, async () => void (await findFriends()))
+      nodes.set(id, true)
       const instance = instanceOfPeer(id)
       if (instance) delivery.retryNow(instance)
-      if (peer.connections().length <= FEW_PEERS) publish()
+      if (servers.length <= FEW_PEERS) publish()
     })
     // libp2p reports no change of network interfaces, so the addresses are also polled.
     let announced: string | undefined

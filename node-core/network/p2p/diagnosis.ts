@@ -10,6 +10,7 @@ interface Facts extends Pick<NetworkStatus, 'mode' | 'state' | 'reachability' | 
   readonly relayedPeers: number
   /** On a chatmail relay. */
   readonly hasMailbox: boolean
+  readonly ipfsUnreachable: boolean
   readonly missingTransports: readonly string[]
   readonly failure: string
 }
@@ -33,6 +34,7 @@ export function diagnose({
   failure,
   torOnly,
   ipfs,
+  ipfsUnreachable,
 }: Facts): NetworkFinding[] {
   if (torOnly)
     return [finding('tor-only', 'info', 'Tor-only mode is on, so peer-to-peer is off.', 'Use the Tor tunnel to be reachable.')]
@@ -50,6 +52,13 @@ export function diagnose({
       finding('relay-refused', 'warning', 'A relay refused this node.', 'Send your peer id to the relay’s operator.'),
     relays.some((relay) => relay.state === 'unreachable') &&
       finding('relay-unreachable', 'warning', 'A relay cannot be reached.', 'Check its address and your internet connection.'),
+    ipfsUnreachable &&
+      finding(
+        'ipfs-unreachable',
+        'warning',
+        'The IPFS network cannot be reached.',
+        'VIVIM keeps trying. Check your internet connection, accept a friend’s invite, or set “ipfsBootstrap”.',
+      ),
     mode === 'internet' &&
       !isCovered &&
       ['none', 'lan'].includes(reachability) &&

@@ -70,6 +70,7 @@ export function networkHandlers({
         torOnly: settings.torOnly,
         ipfs: settings.ipfs,
         hasMailbox: hasMailbox(owner),
+        ipfsUnreachable: peer?.isIpfsUnreachable() ?? false,
         relayedPeers: connections.filter(({ path }) => path === 'relay').length,
         missingTransports: peer?.missingTransports ?? [],
         failure: isVivimError(failure) ? failure.message : 'The peer could not start.',

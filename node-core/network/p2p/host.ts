@@ -7,7 +7,7 @@ import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { Peer, PeerOptions, StartPeer } from '../../ports/p2p.ts'
 import { createLock } from '../../util/lock.ts'
-import { bootstrapPeers, modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
+import { modeOf, type PeerSettings, peerOptionsOf } from './settings.ts'
 
 export interface PeerHost {
   readonly id: string
@@ -64,7 +64,7 @@ export function createPeerHost({ instance, failed, scheduler, startPeer, options
       for (const attach of attachments) await attach(started)
       // An unreachable bootstrap peer is common, so it is not logged.
       const tasks = scheduler.scope(() => {}, started.stopped)
-      for (const address of bootstrapPeers(settings))
+      for (const address of settings.bootstrap)
         tasks.repeat(address, { everyMs: 60_000 }, () => started.connect(targetOf(address)))
     } catch (error) {
       failure = error

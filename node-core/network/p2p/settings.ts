@@ -3,6 +3,7 @@
 import type { FeatureContext } from '../../base/feature.ts'
 import type { NetworkStatus } from '../../contract/api/network.ts'
 import type { Did } from '../../contract/ids.ts'
+import { targetOf } from '../../contract/multiaddr.ts'
 import { publicKeyOf } from '../../crypto/ed25519.ts'
 import type { PeerOptions } from '../../ports/p2p.ts'
 
@@ -27,13 +28,15 @@ export type PeerSettings = Pick<
 >
 
 const RELAY_PORT = 4748
-/** The default bootstrap peers of kubo 0.40. */
+/** The default bootstrap peers of kubo 0.40. The last one needs no DNS. */
 const IPFS_BOOTSTRAP = [
-  'QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN',
-  'QmQCU2EcMqAqQPR2i9bChDtGNJchTbq5TbXJJ16u19uLTa',
-  'QmbLHAnMoJPWSCR5Zhtx6BHJX9KiKNN6tpvbUcqanj75Nb',
-  'QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
-].map((id) => `/dnsaddr/bootstrap.libp2p.io/p2p/${id}`)
+  '/dnsaddr/bootstrap.libp2p.io/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN',
+  '/dnsaddr/bootstrap.libp2p.io/p2p/QmQCU2EcMqAqQPR2i9bChDtGNJchTbq5TbXJJ16u19uLTa',
+  '/dnsaddr/bootstrap.libp2p.io/p2p/QmbLHAnMoJPWSCR5Zhtx6BHJX9KiKNN6tpvbUcqanj75Nb',
+  '/dnsaddr/bootstrap.libp2p.io/p2p/QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
+  '/dnsaddr/va1.bootstrap.libp2p.io/p2p/12D3KooWKnDdG3iXw9eTFijk3EWSunZcFi54Zka4wmtqtt6rPxc8',
+  '/ip4/104.131.131.82/tcp/4001/p2p/QmaCpDMGvV2BGHeYERUEnRQAwe3N8SzbUtfsmvsqQLuvuJ',
+]
 
 /** Two of js-libp2p's default STUN servers. */
 const PUBLIC_STUN = ['stun.cloudflare.com:3478', 'stun.l.google.com:19302']
@@ -55,10 +58,8 @@ export const stunServersOf = (settings: PeerSettings): readonly string[] =>
 export const isHelping = (settings: PeerSettings): boolean =>
   settings.helpFriends && usesInternet(settings) && !settings.roles.includes('relay')
 
-export function bootstrapPeers(settings: PeerSettings): string[] {
-  const ipfs = settings.ipfsBootstrap.length > 0 ? settings.ipfsBootstrap : IPFS_BOOTSTRAP
-  return [...settings.bootstrap, ...(usesIpfs(settings) ? ipfs : [])]
-}
+const ipfsBootstrapOf = (settings: PeerSettings): readonly string[] =>
+  !usesIpfs(settings) ? [] : settings.ipfsBootstrap.length > 0 ? settings.ipfsBootstrap : IPFS_BOOTSTRAP
 
 /** A node's ports derive from its key, so invite links outlive restarts and nodes on one machine rarely collide. */
 function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
@@ -71,14 +72,16 @@ function defaultListen({ roles }: PeerSettings, instance: Did): string[] {
 
 export function peerOptionsOf(settings: PeerSettings, instance: Did): Omit<PeerOptions, 'key' | 'records'> {
   const mode = modeOf(settings)
+  const configured = [...settings.bootstrap, ...settings.relays]
   return {
     listen: settings.p2pListen.length > 0 ? settings.p2pListen : defaultListen(settings, instance),
     announce: settings.p2pAnnounce,
     internet: usesInternet(settings),
-    trusted: usesInternet(settings) ? [...bootstrapPeers(settings), ...settings.relays] : [],
+    trusted: usesInternet(settings) ? [...configured, ...ipfsBootstrapOf(settings)] : [],
+    stayConnected: configured.map((address) => targetOf(address).id),
     allowLoopback: settings.allowLoopbackPeers,
     mdns: mode === 'lan' || mode === 'internet',
     portMapping: mode === 'internet' && settings.portMapping,
-    ipfs: usesIpfs(settings),
+    ipfs: usesIpfs(settings) ? { bootstrap: ipfsBootstrapOf(settings) } : undefined,
   }
 }

@@ -51,7 +51,7 @@ export function createCircles(
   const owner = createOwner(context, deps, changed)
   receiveFromOwners(context, deps, offers, changed)
   const issuer = createIssuer(context, deps)
-  deps.forwarder.onRequest(issuer.accept)
+  deps.anonymousRoute.onRequest(issuer.accept)
   receiveAnonymous(context, deps)
 
   async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {

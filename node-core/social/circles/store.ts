@@ -23,7 +23,7 @@ import {
   storedCircle,
   withReductions,
 } from './rules.ts'
-import type { Forwarder } from './types.ts'
+import type { AnonymousRoute } from './types.ts'
 
 export interface CirclesDeps {
   delivery: Pick<
@@ -33,7 +33,7 @@ export interface CirclesDeps {
   reconcile: Reconcile
   people: People
   notifications: Notifications
-  forwarder: Forwarder
+  anonymousRoute: AnonymousRoute
 }
 
 export const circles = defineCollection({ name: 'circles.circle', schema: storedCircle, merge: mergeCircles })

@@ -4,7 +4,7 @@ import type { CircleRole } from '../../contract/social/policy.ts'
 import type { Contact } from '../../network/delivery/index.ts'
 
 /** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */
-export interface Forwarder {
+export interface AnonymousRoute {
   /** Whether this node has Tor and the recipient a URL, or this node has a relay that is not the recipient's node. */
   reaches(to: Contact): boolean
   /** Errors: those of the recipient's handler, `network-off`, `peer-unreachable`, `peer-stalled`. */

@@ -14,7 +14,7 @@ import { type Home, type Host, kuboProgram } from './internet.ts'
 export const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 200 })
 
 /** The first match of `pattern` in a program's output. Rejects if the program ends first. */
-const printed = (child: ChildProcess, pattern: RegExp): Promise<string> =>
+export const printed = (child: ChildProcess, pattern: RegExp): Promise<string> =>
   new Promise((resolve, reject) => {
     let output = ''
     for (const stream of [child.stdout, child.stderr])

@@ -62,7 +62,7 @@ export function receiveAnonymous(context: ContextWith<'clock' | 'records'>, { de
 
 export function anonymousHandlers(
   context: ContextWith<'random' | 'records'>,
-  { delivery, forwarder }: CirclesDeps,
+  { delivery, anonymousRoute }: CirclesDeps,
   issuer: Issuer,
 ): Handlers<typeof methods> {
   async function joined(account: Did, id: string): Promise<StoredCircle> {
@@ -79,11 +79,11 @@ export function anonymousHandlers(
     if (possibleAuthors(circle).length < MIN_POSSIBLE_AUTHORS) return 'too-few'
     const isVerifier = circle.owner === account && (await delivery.isHome(account))
     const owner = await delivery.contact(account, circle.owner)
-    if (!isVerifier && !(owner && forwarder.reaches(owner))) return 'needs-relay'
+    if (!isVerifier && !(owner && anonymousRoute.reaches(owner))) return 'needs-relay'
     const credential = await records.get(credentials, circle.id)
     const epochKey = await records.get(epochKeys, epochName(circle.id, circle.epoch.id))
     if (!epochKey || credential?.epoch !== circle.epoch.id || !hasCurrentKey(circle)) return 'waiting'
-    const send = (request: Uint8Array) => (owner && !isVerifier ? forwarder.send(owner, request) : issuer.accept(request))
+    const send = (request: Uint8Array) => (owner && !isVerifier ? anonymousRoute.send(owner, request) : issuer.accept(request))
     return { credential, epochKey: epochKey.key, send }
   }
 

@@ -24,16 +24,16 @@ const message = bytes.refine(({ length }) => length === PADDED_BYTES + HPKE_OVER
 const hop = z.object({ id: peerId, addresses: z.array(z.string().max(512)).max(20) })
 type Hop = z.output<typeof hop>
 
-/** To a relay. With `via`, the relay passes the message to that second relay. */
-const forward = defineRpc('anonymous/forward', z.object({ to: hop, via: hop.nullable(), message }), z.null(), FRAME_BYTES)
+/** To a relay. With `via`, the relay passes the message to that second relay. The name is part of the released protocol. */
+const passOn = defineRpc('anonymous/forward', z.object({ to: hop, via: hop.nullable(), message }), z.null(), FRAME_BYTES)
 /** From a relay to the recipient's node. */
 const receive = defineRpc('anonymous/receive', message, z.null(), FRAME_BYTES)
 
-export async function serveForwarding(peer: Peer, config: FeatureContext['config']): Promise<void> {
-  await serveRpc(peer, forward, async ({ to, via, message }, from) => {
+export async function serveAnonymousRoute(peer: Peer, config: FeatureContext['config']): Promise<void> {
+  await serveRpc(peer, passOn, async ({ to, via, message }, from) => {
     const signal = within(peer, HOP_TIMEOUT_MS)
     if (isMember(config, from))
-      return via ? callRpc(peer, via, forward, { to, via: null, message }, signal) : callRpc(peer, to, receive, message, signal)
+      return via ? callRpc(peer, via, passOn, { to, via: null, message }, signal) : callRpc(peer, to, receive, message, signal)
     // Anyone may reach a member, but only a member may name addresses for the relay to dial.
     if (via || !isMember(config, to.id)) throw new VivimError('peer-unreachable')
     return callRpc(peer, { id: to.id }, receive, message, signal)
@@ -50,7 +50,7 @@ function pad(request: Uint8Array): Buffer {
 const unpad = (padded: Buffer): Uint8Array => padded.subarray(2, 2 + padded.readUInt16BE())
 const hopOf = ({ id, addresses = [] }: PeerTarget): Hop => ({ id, addresses: [...addresses] })
 
-export function createForwarder({ instance }: ContextWith<'instance'>, host: PeerHost, tor: TorRoute) {
+export function createAnonymousRoute({ instance }: ContextWith<'instance'>, host: PeerHost, tor: TorRoute) {
   /** The recipient's own node would see the sender's peer id, so it never counts as a relay. */
   const relaysAvoiding = (addresses: readonly string[], to: Contact): Hop[] =>
     addresses.map((address) => hopOf(targetOf(address))).filter(({ id }) => id !== peerIdOf(to.instance) && id !== host.id)
@@ -79,7 +79,7 @@ export function createForwarder({ instance }: ContextWith<'instance'>, host: Pee
       for (const { first, via } of routesTo(to)) {
         try {
           const body = { to: { id: peerIdOf(to.instance), addresses }, via, message: sealed }
-          return void (await callRpc(peer, first, forward, body, within(peer, 2 * HOP_TIMEOUT_MS)))
+          return void (await callRpc(peer, first, passOn, body, within(peer, 2 * HOP_TIMEOUT_MS)))
         } catch (error) {
           if (!isVivimError(error, 'peer-unreachable', 'peer-stalled')) throw error
           failure = error
