@@ -20,8 +20,8 @@ import { decode } from 'multiformats/hashes/digest'
 import type { CrowdOptions } from './crowd.ts'
 
 const K = 20
-/** These stay for the whole run, and introduce the crowd to kubo. */
-const STABLE = 10
+/** These stay for the whole run, and introduce the crowd to kubo, which takes only 8 connections from one address. */
+const STABLE = 6
 const { size, address, silentAddress, kubos }: CrowdOptions = JSON.parse(process.argv[2] ?? '')
 
 interface Entry {
