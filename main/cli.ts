@@ -1,5 +1,6 @@
 /** Lets the app's executable serve as the `vivim` command. Its fuses forbid running it as Node. */
 import { app } from 'electron'
+import { attempt } from '../node-core/contract/attempt.ts'
 
 const FLAG = '--cli'
 
@@ -18,8 +19,12 @@ export function cliArguments(args: readonly string[]): string[] | undefined {
 }
 
 /** Runs one command without a window, then exits. */
-export async function runCli(args: readonly string[]): Promise<void> {
+export async function runCli(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<void> {
   app.dock?.hide()
+  // The portable app's launcher starts it in a temporary folder. `vivim.cmd` names the user's.
+  const folder = environment['VIVIM_WORKING_FOLDER']
+  if (environment['PORTABLE_EXECUTABLE_FILE'] && folder && !attempt(() => process.chdir(folder) === undefined))
+    delete environment['VIVIM_WORKING_FOLDER']
   const entry = new URL('../node/vivim.js', import.meta.url).href
   process.argv = [process.execPath, entry, ...args]
   await import(entry)

@@ -16,6 +16,7 @@ import {
   type SecondInstanceData,
 } from './options.ts'
 import { separateProfile } from './profile.ts'
+import { prepareSelfTest, runSelfTest } from './self-test/self-test.ts'
 import { disableDictionaryDownloads } from './spelling/spelling.ts'
 import { restartFile, takeRestartArguments } from './updates/restart.ts'
 import { guardContents } from './windows/guards.ts'
@@ -26,7 +27,9 @@ protocol.registerSchemesAsPrivileged([
 ])
 // The AppImage launcher adds this switch where user namespaces are blocked. Forcing the sandbox there would abort the app.
 if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox()
-if (!app.commandLine.hasSwitch('user-data-dir'))
+const command = cliArguments(process.argv)
+const selfTestFolder = !command && app.commandLine.hasSwitch('self-test') ? prepareSelfTest() : undefined
+if (!selfTestFolder && !app.commandLine.hasSwitch('user-data-dir'))
   app.setPath('userData', separateProfile(app.getPath('userData'), process.platform))
 guardContents()
 disableDictionaryDownloads()
@@ -45,8 +48,9 @@ const own = process.argv.slice(program)
 const started: SecondInstanceData = { args: own, folder: process.cwd() }
 
 announceCli(process.env)
-const command = cliArguments(process.argv)
-if (command) void runCli(command)
+const system = { now: () => Date.now(), random: (length: number) => randomBytes(length) }
+if (command) void runCli(command, process.env)
+else if (selfTestFolder) void runSelfTest(selfTestFolder, own, process.env, system)
 else if (app.requestSingleInstanceLock(started)) {
   // macOS delivers files and links as events, which can fire before the app is ready.
   app.on('open-file', (event, path) => {
@@ -74,8 +78,7 @@ async function run(): Promise<void> {
   const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin
   const environment = withoutForeignAppImage(process.env, process.execPath)
   createApp(options, initialLaunchRequest(args, process.cwd(), atLogin), handover, {
-    now: () => Date.now(),
-    random: (length) => randomBytes(length),
+    ...system,
     environment,
     restart(late) {
       const next = relaunchArguments(args, late)

@@ -255,11 +255,11 @@ export const features = featureList<Core>()
   })
   .add('push', {
     hosted: ['push'],
-    async create(context, { outbound, notifications, people, devices: { sessions } }) {
+    async create(context, { outbound, notifications, people, delivery: { publicUrl }, devices: { sessions } }) {
       const { createPush } = await import('../social/push/push.ts')
       const isSignedIn = (account: Did, owner: string) =>
         sessions.list(account).some(({ id, device }) => (device?.did ?? id) === owner)
-      return createPush(context, { http: outbound.createClient(() => {}), notifications, people, isSignedIn })
+      return createPush(context, { http: outbound.createClient(() => {}), notifications, people, publicUrl, isSignedIn })
     },
   })
   .add('activities', {

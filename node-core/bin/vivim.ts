@@ -6,6 +6,7 @@ import { createContext } from './cli/context.ts'
 import { helpOf, overview } from './cli/help.ts'
 import { findVersion } from './cli/installed.ts'
 import { fail } from './cli/outcome.ts'
+import { standardInput } from './cli/standard-input.ts'
 import { createTerminal } from './cli/terminal.ts'
 import { commands, topics } from './commands/index.ts'
 
@@ -29,9 +30,10 @@ process.exitCode = await main(process.argv.slice(2))
 setInterval(() => process.stdout.writableLength + process.stderr.writableLength === 0 && process.exit(), 2000).unref()
 
 async function main(args: readonly string[]): Promise<ExitCode> {
+  const input = standardInput()
   const terminalFor = (json: boolean) =>
     createTerminal(
-      { input: process.stdin, output: process.stdout, errors: process.stderr },
+      { input, output: process.stdout, errors: process.stderr },
       { json, environment: process.env, monotonic: () => performance.now() },
     )
   let terminal = terminalFor(args.includes('--json'))
@@ -51,6 +53,6 @@ async function main(args: readonly string[]): Promise<ExitCode> {
     return fail(error, terminal)
   } finally {
     // An open stdin would keep the process alive.
-    process.stdin.unref?.()
+    input.unref?.()
   }
 }

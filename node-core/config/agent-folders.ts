@@ -22,6 +22,8 @@ export function agentFolders(env: Readonly<Record<string, string | undefined>>, 
     opencodeData: join(given('XDG_DATA_HOME') ?? join(home, '.local', 'share'), 'opencode'),
     cursor: join(home, '.cursor'),
     claudeDesktop: join(apps, 'Claude'),
+    /** Where Windows keeps the private files of MSIX packages. */
+    windowsPackages: platform === 'win32' ? join(local, 'Packages') : undefined,
     /** A folder of the user's that is usually on the PATH. */
     commands: platform === 'win32' ? join(local, 'Microsoft', 'WindowsApps') : join(home, '.local', 'bin'),
   }

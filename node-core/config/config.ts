@@ -4,6 +4,7 @@ import { homedir, hostname, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
+import { builtSiteUrl, parseSiteUrl } from '../contract/site.ts'
 import { didPattern } from '../contract/ids.ts'
 import { MAX_NAMED_RELAYS, mailRelay, PUBLIC_MAIL_RELAYS } from '../contract/mail.ts'
 import { announceAddress, listenAddress, peerAddress, peerId } from '../contract/multiaddr.ts'
@@ -49,6 +50,11 @@ export const settings = z.strictObject({
   port: integerSetting(0, 65_535).default(4747).describe('Port to listen on; 0 picks a free port.'),
   names: z.array(hostText).default([]).describe('Additional host names to accept, such as a proxy’s.'),
   publicUrl: originText.optional().describe('The node’s public URL behind a proxy or tunnel.'),
+  siteUrl: z
+    .string()
+    .refine((text) => parseSiteUrl(text) !== undefined)
+    .optional()
+    .describe('The site that invites and shared files link to, instead of the build’s.'),
   tlsCert: z.string().min(1).optional().describe('TLS certificate file (PEM), reloaded when it changes.'),
   tlsKey: z.string().min(1).optional().describe('TLS private key file (PEM).'),
   localTls: z.boolean().default(false).describe('Serve HTTPS on the local network with the node’s own CA (vivim tls setup).'),
@@ -176,6 +182,7 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   port: 'a whole number from 0 to 65535',
   names: 'host names, like vivim.example.org or 192.168.1.5:4747',
   publicUrl: 'an address without a path, like https://vivim.example.org',
+  siteUrl: 'an https address, like https://example.org/vivim',
   tlsCert: 'the name of a file',
   tlsKey: 'the name of a file',
   localTls: 'true or false',
@@ -341,6 +348,7 @@ export function readConfig(
     throw new VivimError('bad-request', 's3Url needs an access key: set VIVIM_S3_CREDENTIALS_FILE.')
   return {
     ...parsed,
+    siteUrl: parseSiteUrl(parsed.siteUrl ?? '') ?? builtSiteUrl,
     dataDirectory,
     shortDirectory: env.XDG_RUNTIME_DIR && isAbsolute(env.XDG_RUNTIME_DIR) ? env.XDG_RUNTIME_DIR : tmpdir(),
     configDirectory: configDirectory(env, platform),

@@ -78,10 +78,10 @@ function BlockView({ block }: { block: Block }): ReactNode {
 }
 
 /** The content of the page's `body`. */
-export function staticPage({ language, blocks, plain, home, invite }: RenderJob): string {
+export function staticPage({ language, blocks, plain, home, invite, site }: RenderJob): string {
   const page = h(
     Frame,
-    { home, invite },
+    { home, invite, site },
     blocks.map((block, key) => h(BlockView, { key, block })),
   )
   return renderToStaticMarkup(

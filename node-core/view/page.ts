@@ -17,10 +17,12 @@ export interface FrameProps {
   home?: string | undefined
   /** The author's invite link. */
   invite?: { name: string; link: string } | undefined
+  /** Says how to get VIVIM: from this site, or from the source if it is null. */
+  site?: string | null | undefined
   children?: ReactNode
 }
 
-export function Frame({ home, invite, children }: FrameProps): ReactNode {
+export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
   const text = useText()
   return h(
     'div',
@@ -31,6 +33,8 @@ export function Frame({ home, invite, children }: FrameProps): ReactNode {
       'footer',
       null,
       h('p', null, text('content.page.about')),
+      site === null && h('p', null, text('content.page.source')),
+      site && h('p', null, h('a', { href: `${site}/`, rel: 'noreferrer' }, text('content.page.get'))),
       invite &&
         h('p', null, h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name }))),
     ),

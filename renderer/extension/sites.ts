@@ -99,9 +99,12 @@ async function claude(id: string): Promise<Read> {
   return { replies: [reply], links }
 }
 
+const hasSignInLink = (): boolean => document.querySelector('a[href^="https://accounts.google.com/ServiceLogin"]') !== null
+
 async function gemini(id: string): Promise<Read> {
   const at = /"SNlM0e":"([^"]+)"/.exec([...document.scripts].map(({ text }) => text).join())?.[1]
-  if (!at) throw new SiteError('signed-out')
+  // The page of a signed-in user may lack the token too. Its text is then saved instead.
+  if (!at) throw new SiteError(document.querySelector('user-query, model-response') || !hasSignInLink() ? 'changed' : 'signed-out')
   const user = /^\/u\/\d+/.exec(location.pathname)?.[0] ?? ''
   const input = [`c_${id}`, captureLimits.geminiTurns, null, 1, [1], [4], null, 1]
   const reply = await request(`${user}/_/BardChatUi/data/batchexecute?rpcids=hNvQHb&rt=c`, {

@@ -22,6 +22,7 @@ const tools = [
   'scripts/bundle-worker.mjs',
   'scripts/bundle-extension.mjs',
   'package/product.mjs',
+  'site/addresses.mjs',
 ].map((name) => `resources/${name}`)
 
 /**
@@ -72,7 +73,7 @@ function builtFrom(folder) {
 
 /** A hash of every file that the build reads. */
 function sourcesHash() {
-  const hash = createHash('sha256').update(`${process.platform}-${process.arch}`)
+  const hash = createHash('sha256').update(`${process.platform}-${process.arch}-${process.env['VIVIM_SITE_URL'] ?? ''}`)
   for (const path of [...sources, ...tools].flatMap(filesOf)) hash.update(`\0${path}\0`).update(readFileSync(join(root, path)))
   return hash.digest('hex')
 }

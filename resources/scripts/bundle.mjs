@@ -7,6 +7,7 @@ import { build as buildApp } from 'electron-vite'
 import { build } from 'vite'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
+import { siteUrlOf } from '../site/addresses.mjs'
 import { bundleExtension } from './bundle-extension.mjs'
 import { bundleWorker } from './bundle-worker.mjs'
 
@@ -57,7 +58,9 @@ const separateOpenPgp = {
   },
 }
 
-await buildApp({ root, logLevel: 'warn', build: { outDir: out } })
+const define = { VIVIM_SITE_URL: JSON.stringify(siteUrlOf(process.env) ?? '') }
+
+await buildApp({ root, logLevel: 'warn', define, build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))
 // After the service worker, which need not cache the extension.
 await bundleExtension(root, join(out, 'renderer'))
@@ -66,6 +69,7 @@ await build({
   configFile: false,
   logLevel: 'warn',
   plugins: [inlineStyles, lazyGetters, separateOpenPgp],
+  define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },
   build: {

@@ -1,6 +1,6 @@
 /** The app's executable as the `vivim` command. */
 import { execFile } from 'node:child_process'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { standIn } from '../electron/launch.ts'
@@ -13,12 +13,23 @@ it('runs a CLI command against the desktop app’s running node, and exits with 
   await machine.serve()
   const { args, environment } = await standIn()
   const app = [...args, join(import.meta.dirname, '../../out/main/main.js'), '--cli', '--']
-  const run = (...words: string[]) =>
+  const runWith = (variables: object, ...words: string[]) =>
     promisify(execFile)(process.execPath, [...app, ...words, '--data', machine.data], {
-      env: { ...machine.environment, ...environment },
+      env: { ...machine.environment, ...environment, ...variables },
     })
+  const run = (...words: string[]) => runWith({}, ...words)
   expect(JSON.parse((await run('list', '--json')).stdout)).toMatchObject({ items: [] })
   const { files } = JSON.parse((await run('setup', 'claude-desktop', '--preview', '--json')).stdout)
   expect(JSON.parse(files[0].content).mcpServers.vivim.args.join(' ')).toContain('--cli -- mcp --write')
   await expect(run('no-such-command')).rejects.toMatchObject({ code: 2 })
+
+  // The stand-in's `process.stdin` has ended, as Electron's has on Windows.
+  const mcp = run('mcp')
+  mcp.child.stdin?.end('{"jsonrpc":"2.0","id":1,"method":"tools/list"}\n')
+  expect((await mcp).stdout).toContain('read_conversation')
+
+  const portable = { PORTABLE_EXECUTABLE_FILE: 'VIVIM.exe' }
+  await expect(runWith(portable, 'share', '--last', '--link', '--yes')).rejects.toThrow('cannot tell which folder')
+  const named = { ...portable, VIVIM_WORKING_FOLDER: machine.folder }
+  await expect(runWith(named, 'share', '--last', '--link', '--yes')).rejects.toThrow(basename(machine.folder))
 })

@@ -78,12 +78,13 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
     ['usual', 'https://claude.ai/new', 'Open a conversation first'],
     ['usual', 'https://claude.ai/share/share01', 'Messages: 101.'],
     ['changed', chatUrls.deepseek, 'The site has changed'],
+    ['no-token', chatUrls.gemini, 'only the text on the page was saved'],
     ['usual', `https://chat.example/t/1?key=${SITE_SECRET}`, 'Messages may be missing'],
   ] as const) {
     sites.state.mode = mode
     expect((await capture(url)).text).toContain(message)
   }
-  expect((await ada.call('conversations.list', {})).items).toHaveLength(8)
+  expect((await ada.call('conversations.list', {})).items).toHaveLength(9)
   expect(sent.join()).toContain('Visible question')
   expect(sent.join()).not.toContain(SITE_SECRET)
   await ada.stop()

@@ -1,10 +1,11 @@
 /** The npm package: installed into an empty folder with an empty cache and no network, it is the whole node. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
+import type { PartResult } from '../../node-core/contract/self-test.ts'
 import { packHeadless } from '../../resources/package/headless.mjs'
-import { natives } from '../../resources/package/product.mjs'
+import { natives, optionalNatives } from '../../resources/package/product.mjs'
 import { fileFolder } from '../kit/cleanup.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -21,7 +22,8 @@ let archive: string
 beforeAll(() => {
   archive = packHeadless(join(folder, 'npm'))
   // The machine code comes from what is installed here, as links: the test asks no registry.
-  const code = readdirSync(join(root, 'node_modules/@napi-rs')).map((name) => `@napi-rs/${name}`)
+  const keyrings = readdirSync(join(root, 'node_modules/@napi-rs')).map((name) => `@napi-rs/${name}`)
+  const code = [...keyrings, ...optionalNatives.filter((name) => existsSync(join(root, 'node_modules', name)))]
   const needed = [...new Set([...natives, 'node-addon-api', ...code])].map((name) => join(root, 'node_modules', name))
   mkdirSync(join(folder, 'installed'))
   writeFileSync(join(folder, 'installed/package.json'), '{"private":true}')
@@ -46,6 +48,37 @@ it('starts a node from the installed headless package, which serves the web app 
   expect(await (await fetch(serving.origin)).text()).toContain('<title>VIVIM')
   expect((await machine.done(['status', '--json'])).json()).toMatchObject({ status: { version } })
   expect(await serving.stop()).toBe(0)
+})
+
+async function selfTest(code: number) {
+  const launcher = join(installed, 'vivim/resources/package/launcher.mjs')
+  await using machine = await newMachine({ place: ([node = '', , ...args]) => [node, launcher, ...args] })
+  const before = readdirSync(machine.folder, { recursive: true })
+  // A node that used this setting could not start.
+  machine.environment['VIVIM_TLS_CERT'] = 'missing.pem'
+  const result = await machine.vivim(['self-test', '--json'])
+  expect(result).toMatchObject({ code })
+  expect(readdirSync(machine.folder, { recursive: true })).toEqual(before)
+  expect(result.stdout).not.toContain(basename(folder))
+  return Object.fromEntries(result.json().parts.map(({ part, state }: PartResult) => [part, state]))
+}
+
+it('passes the self-test from the installed package, and leaves no file behind', { timeout: 300_000 }, async () => {
+  const { keychain, WebRTC, ...others } = await selfTest(0)
+  expect(new Set(Object.values(others))).toEqual(new Set(['ok']))
+  expect(Object.keys(others)).toEqual(expect.arrayContaining(['backup and restore', 'large share', 'QUIC']))
+  if (process.platform === 'linux') expect({ keychain, WebRTC }).toEqual({ keychain: 'unavailable', WebRTC: 'ok' })
+})
+
+it('fails the self-test and names each part when the native modules are removed', { timeout: 300_000 }, async () => {
+  using restore = new DisposableStack()
+  for (const name of ['better-sqlite3', '@napi-rs', '@chainsafe', '@node-datachannel']) {
+    renameSync(join(installed, name), join(installed, `${name}-removed`))
+    restore.defer(() => renameSync(join(installed, `${name}-removed`), join(installed, name)))
+  }
+  const states = await selfTest(1)
+  expect(states).toMatchObject({ database: 'failed', keychain: 'failed', QUIC: 'failed', node: 'skipped' })
+  expect(states['WebRTC']).not.toBe('ok')
 })
 
 it('the headless package’s launcher switches to its bundled Node.js when it is started with Node.js 20', async (test) => {

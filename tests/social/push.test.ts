@@ -28,7 +28,7 @@ async function say(text: string) {
 beforeAll(async () => {
   ;[ada, bo, service] = await Promise.all([
     socialNode({ handle: 'ada' }).then(withChats),
-    socialNode({ handle: 'bo' }).then(withChats),
+    socialNode({ handle: 'bo', settings: { siteUrl: 'https://example.org/vivim' } }).then(withChats),
     pushService(),
   ])
   await befriend(ada, bo)
@@ -104,3 +104,29 @@ it('refuses a Web Push subscription whose endpoint is not a public address or wh
   expect(await session('POST push', input())).toMatchObject({ code: 'bad-request' })
   expect(await browser('POST push', input({ p256dh: `B${'A'.repeat(86)}` }))).toMatchObject({ code: 'bad-request' })
 })
+
+it('reuses one VAPID token for successive pushes', async () => {
+  await say('One')
+  await say('Two')
+  expect(service.received).toHaveLength(2)
+  expect(new Set(service.received.map(({ headers }) => headers.authorization)).size).toBe(1)
+})
+
+it('reports a push that the service refused, until one is accepted', async () => {
+  service.status = 403
+  await say('One')
+  expect((await browser('GET push')).subscription.refused).toBe(403)
+  service.status = 201
+  await say('Two')
+  expect((await browser('GET push')).subscription.refused).toBeUndefined()
+})
+
+it.each(['localhost:4747', '127.0.0.1:4747', '[::1]', 'desk.local', '192.168.1.5'])(
+  'names the site as the VAPID contact when the app runs at %s, which Apple would refuse',
+  async (host) => {
+    await browser('POST push', input({ host }))
+    await say('One')
+    const claims = service.received[0]?.headers.authorization?.split('.')[1] ?? ''
+    expect(JSON.parse(Buffer.from(claims, 'base64url').toString()).sub).toBe('https://example.org/vivim')
+  },
+)

@@ -53,6 +53,11 @@ it('stores the node’s keys in the Windows Credential Manager instead of a file
   expect(JSON.stringify(await getOverPipe('status'))).toContain('Windows Credential Manager')
 })
 
+it('passes the self-test, and reports that Wine refuses QUIC’s sockets', async () => {
+  const { parts } = await ask('self-test')
+  expect(parts.filter(({ state }: { state: string }) => state !== 'ok')).toMatchObject([{ part: 'QUIC', state: 'unavailable' }])
+})
+
 it('imports a ChatGPT export from a Windows path with spaces and accents, and makes its messages searchable', async () => {
   await mkdir(windows.pathOf(documents))
   const { path, truth } = writeExport(windows.pathOf(documents), 'chatgpt', { seed: 1, conversations: 12 })

@@ -14,7 +14,7 @@ interface Deps extends Omit<InvitesDeps, 'acceptCircle'> {
 }
 
 export function createInvitesFeature(
-  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'config' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
   { hosting, ...deps }: Deps,
 ): ReturnType<typeof createInvites> {
   const { circles, people, delivery } = deps
@@ -28,5 +28,5 @@ export function createInvitesFeature(
     const profile = account && (await hosting.isActive(account)) ? await people.profileOf(account) : undefined
     return profile && (profile.name || profile.handle)
   }
-  return { ...createInvites(context, { ...deps, acceptCircle }), routes: invitePageRoute(delivery.publicUrl, nameOf) }
+  return { ...createInvites(context, { ...deps, acceptCircle }), routes: invitePageRoute(delivery.publicUrl, nameOf, context.config.siteUrl) }
 }

@@ -35,6 +35,8 @@ export interface Context {
   readonly signal: AbortSignal
   readonly account: Did | undefined
   readonly dataDirectory: string
+  /** The directory containing the entry point. */
+  readonly programFolder: string
   /** Reads the configuration. `given` overrides the file. Error: `bad-request`. */
   config(given?: SettingOverrides): Config
   /** Connects to the running node, or opens one in this process. */
@@ -63,6 +65,7 @@ export function createContext(needs: {
     terminal,
     signal,
     account,
+    programFolder: folder,
     dataDirectory: dataDirectoryOf(globals.data, environment),
     config: (given = {}) =>
       readConfig(

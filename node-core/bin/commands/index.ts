@@ -28,6 +28,7 @@ import { doctorCommand } from './server/doctor.ts'
 import { hostingCommands } from './server/hosting.ts'
 import { peersCommand } from './server/peers.ts'
 import { restoreCommand } from './server/restore.ts'
+import { selfTestCommand } from './server/self-test.ts'
 import { serveCommand } from './server/serve.ts'
 import { statusCommand } from './server/status.ts'
 import { tlsCommands } from './server/tls.ts'
@@ -66,7 +67,7 @@ export const topics: readonly Topic[] = [
       exportCommand,
     ],
   },
-  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand] },
+  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, selfTestCommand] },
   {
     title: 'Your account and devices',
     commands: [

@@ -193,3 +193,23 @@ describe('adding VIVIM to a coding agent’s settings', () => {
     },
   )
 })
+
+describe('setting up Claude Desktop on Windows', () => {
+  const usual = 'Roaming/Claude/claude_desktop_config.json'
+  const packaged = 'Local/Packages/Claude_abc123/LocalCache/Roaming/Claude/claude_desktop_config.json'
+  const marker = 'Local/Packages/Claude_abc123/Settings/settings.dat'
+
+  it.each([
+    ['the usual file without an MSIX package', [], [usual]],
+    ['the MSIX package’s file when no file exists', [marker], [packaged]],
+    ['the usual file when the MSIX package still reads it', [marker, usual], [usual]],
+    ['both files when both exist', [packaged, usual], [packaged, usual]],
+  ])('edits %s', async (_, existing, edited) => {
+    for (const name of existing) await put(name, '{}')
+    const variables = { USERPROFILE: home, APPDATA: join(home, 'Roaming'), LOCALAPPDATA: join(home, 'Local') }
+    const windows = { ...host, agentFolders: agentFolders(variables, 'win32') }
+    const { files } = await applySetup(windows, 'claude-desktop', undefined, true)
+    expect(files.map(({ path }) => path)).toEqual(edited.map((name) => join(home, name)))
+    for (const { path } of files) expect(JSON.parse(await readFile(path, 'utf8')).mcpServers).toHaveProperty('vivim')
+  })
+})

@@ -1,6 +1,6 @@
 /** Adds VIVIM to an agent program's settings, or removes it. If any file cannot be edited, none is changed. */
 import { isUtf8 } from 'node:buffer'
-import { existsSync } from 'node:fs'
+import { existsSync, globSync } from 'node:fs'
 import { chmod, readFile, realpath, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
@@ -16,6 +16,19 @@ const DESCRIPTION = 'Draft a VIVIM share of this conversation'
 const CONFIRMATION = 'Then tell me to review and confirm the draft under My shares in VIVIM. Do not send it yourself.'
 const SESSION_PROMPT = `Call the draft_session_share tool of the vivim MCP server once. ${CONFIRMATION}`
 const SNIPPET_PROMPT = `Save this conversation with the save_snippet tool of the vivim MCP server, and pass its id to draft_share. ${CONFIRMATION}`
+
+/**
+ * The MSIX build of Claude Desktop has a private copy of its folder. A file there hides the usual one, so it is created only
+ * if neither exists.
+ */
+function claudeDesktopSettings({ claudeDesktop, windowsPackages }: AgentHost['agentFolders']): string[] {
+  const packaged = windowsPackages
+    ? globSync('Claude_*', { cwd: windowsPackages }).map((name) => join(windowsPackages, name, 'LocalCache', 'Roaming', 'Claude'))
+    : []
+  const files = [...packaged, claudeDesktop].map((folder) => join(folder, 'claude_desktop_config.json'))
+  const existing = files.filter((file) => existsSync(file))
+  return existing.length > 0 ? existing : files.slice(0, 1)
+}
 
 function clientEdits(host: AgentHost, client: AgentClient, account: Did | undefined): Edit[] {
   const { agentFolders: folders, cliCommand, dataDirectory } = host
@@ -62,7 +75,7 @@ function clientEdits(host: AgentHost, client: AgentClient, account: Did | undefi
         fileEdit(join(folders.cursor, 'commands', 'vivim-share.md'), `${SNIPPET_PROMPT}\n\n<!-- ${OWN_FILE_MARK} -->\n`),
       ]
     case 'claude-desktop':
-      return [server(join(folders.claudeDesktop, 'claude_desktop_config.json'))]
+      return claudeDesktopSettings(folders).map(server)
   }
 }
 
@@ -83,7 +96,7 @@ function batchFile(line: string, dataDirectory: string, home: string): string {
     ...paths,
     'chcp %VIVIM_CODE_PAGE% >nul <nul',
   ]
-  const lines = [`rem ${OWN_FILE_MARK}`, 'setlocal', ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths), '%VIVIM_COMMAND% %*']
+  const lines = [`rem ${OWN_FILE_MARK}`, 'setlocal', 'set "VIVIM_WORKING_FOLDER=%CD%"', ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths), '%VIVIM_COMMAND% %*']
   return lines.map((one) => `@${one}\r\n`).join('')
 }
 

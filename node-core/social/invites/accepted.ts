@@ -27,6 +27,8 @@ const schema = z.object({
   /** The circle to join once its invitation arrives. */
   circle: z.string().nullable(),
   error: z.enum(inviteFailures).nullable(),
+  /** The link was for anyone, so the inviter does not follow back by itself. */
+  oneWay: z.boolean().optional(),
 })
 type Accepted = z.infer<typeof schema>
 /** Keyed by the inviter's DID. */
@@ -107,9 +109,9 @@ export function acceptInvites(
     return next
   }
 
-  async function view(account: Did, id: Did, { link, error }: Pick<Accepted, 'link' | 'error'>): Promise<FriendConnection> {
+  async function view(account: Did, id: Did, { link, error, oneWay }: Accepted): Promise<FriendConnection> {
     const pending = attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
-    return { id, person: await people.person(account, id), state: link ? pending : error ? 'failed' : 'connected', error }
+    return { id, person: await people.person(account, id), state: link ? pending : error ? 'failed' : 'connected', error, oneWay: oneWay === true && !(await people.isFollower(account, id)) }
   }
 
   async function accept(account: Did, text: string): Promise<FriendConnection> {
@@ -123,7 +125,7 @@ export function acceptInvites(
       throw new VivimError('network-off')
 
     await people.noteInviter(account, link)
-    const entry = { created: clock.now(), link, circle: null, error: null }
+    const entry = { created: clock.now(), link, circle: null, error: null, oneWay: !short?.once }
     const before = await records(account).update(async (batch) => {
       const old = await batch.get(accepted, inviter)
       if (!old && (await records(account).count(accepted)) >= MAX_ACCEPTED)

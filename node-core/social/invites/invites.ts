@@ -8,7 +8,7 @@ import type { InvitesDeps } from './deps.ts'
 import { issueInvites } from './issued.ts'
 
 export function createInvites(
-  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'config' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
   deps: InvitesDeps,
 ): Feature<typeof invites & typeof inviteLinks> {
   const { handlers, tasks } = acceptInvites(context, deps)

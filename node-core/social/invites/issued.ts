@@ -9,6 +9,7 @@ import type { FriendInvite, invites } from '../../contract/api/social/invites.ts
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { siteInviteLink } from '../../contract/site.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
@@ -34,7 +35,7 @@ const issued = defineCollection<Issued>({
 const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
-  { records, clock, random }: ContextWith<'clock' | 'random' | 'records'>,
+  { records, clock, random, config: { siteUrl } }: ContextWith<'clock' | 'config' | 'random' | 'records'>,
   { delivery, people, circles, host }: InvitesDeps,
 ) {
   const stateOf = ({ usedBy, revoked, expires }: Issued): FriendInvite['state'] =>
@@ -52,13 +53,14 @@ export function issueInvites(
     const { instance, urls, peers, relays } = await delivery.card(account)
     const profile = await people.profileOf(account)
     const circuits = relays.filter((relay) => !relay.endsWith(host.id)).map((relay) => `${relay}/p2p-circuit`)
-    const site = urls.find((url) => url.startsWith('https:'))
-    const page = site && profile && `${site}/invite/${profile.handle}`
+    // The project's site is preferred to the node's own page, because it also opens while the node is offline.
+    const origin = siteUrl ? undefined : urls.find((url) => url.startsWith('https:'))
+    const page = origin && profile && `${origin}/invite/${profile.handle}`
     // Another device knows only the home node's lasting addresses.
     const lasting = urls.length + relays.length > 0 ? 'internet' : 'none'
     const reach = (await delivery.isHome(account)) ? reachOf(host, delivery.publicUrl()) : lasting
     const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, once }, page)
-    return { link, reach, reachable: reach === 'internet' }
+    return { link: siteUrl ? siteInviteLink(siteUrl, link, profile ?? { handle: '' }) : link, reach, reachable: reach === 'internet' }
   }
 
   delivery.answer(redeemRequest, async ({ account, from, body }) => {

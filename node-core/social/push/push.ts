@@ -12,14 +12,16 @@ import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Notice, Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import { createVapidTokens, vapidSubject } from './vapid.ts'
 
-/** `owner` is a paired device, or a session from a sign-in link. */
-type Subscription = Input<(typeof push)['push.subscribe']> & { owner: string; created: number }
+/** `owner` is a paired device, or a session from a sign-in link. `refused` is the status of a refused last push. */
+type Subscription = Input<(typeof push)['push.subscribe']> & { owner: string; created: number; refused?: number | undefined }
 
 interface PushDeps {
   http: Pick<HttpClient, 'check' | 'request'> & { close(): void }
   notifications: Pick<Notifications, 'onNotice'>
   people: Pick<People, 'person'>
+  publicUrl(): string | undefined
   /** Whether the device or session is still signed in. */
   isSignedIn(account: Did, owner: string): boolean
 }
@@ -49,12 +51,13 @@ function ownerOf({ session, device }: { session?: string | undefined; device?: D
 }
 
 export function createPush(
-  context: ContextWith<'accounts' | 'clock' | 'failed' | 'scheduler' | 'storage'>,
-  { http, notifications, people, isSignedIn }: PushDeps,
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'scheduler' | 'storage'>,
+  { http, notifications, people, publicUrl, isSignedIn }: PushDeps,
 ): Feature<typeof push> {
   const { clock } = context
   const tasks = context.scheduler.scope('sending a push')
   const exclusive = createLocks()
+  const tokenFor = createVapidTokens(clock)
   const mayPushFrom = createRateLimiter(clock, PUSHES_PER_SENDER_AND_HOUR)
   const mayPush = createRateLimiter(clock, PUSHES_PER_HOUR)
   const subscriptions = createCache<Subscription>(context, {
@@ -95,9 +98,10 @@ export function createPush(
     const { headers, body } = (await loadWebPush()).generateRequestDetails(
       { endpoint, keys: { p256dh, auth } },
       await payloadOf(account, kind, notice, subscription),
-      { TTL: lifetimeSeconds[kind], urgency: 'high', vapidDetails: { subject: `https://${host}`, ...(await keysOf(account)) } },
+      { TTL: lifetimeSeconds[kind], urgency: 'high' },
     )
-    const sent = Object.entries(headers).filter(([name]) => name !== 'Content-Length')
+    const authorization = await tokenFor(endpoint, vapidSubject(host, context.config.siteUrl, publicUrl()), await keysOf(account))
+    const sent = Object.entries({ ...headers, authorization }).filter(([name]) => name !== 'Content-Length')
     try {
       const { status } = await http.request(endpoint, {
         body,
@@ -105,9 +109,13 @@ export function createPush(
         limit: 16_384,
         signal: tasks.signal,
       })
-      const isGone = status === 404 || status === 410
-      if (isGone && (await subscriptions.get(account, owner))?.endpoint === endpoint) await subscriptions.delete(account, owner)
-      return status !== 429 && status < 500
+      if (status === 429 || status >= 500) return false
+      const current = await subscriptions.get(account, owner)
+      if (current?.endpoint !== endpoint) return true
+      const refused = status >= 300 ? status : undefined
+      if (status === 404 || status === 410) await subscriptions.delete(account, owner)
+      else if (refused !== current.refused) await subscriptions.put(account, owner, { ...current, refused })
+      return true
     } catch (error) {
       if (!isVivimError(error)) throw error
       return !error.retryable
@@ -148,7 +156,7 @@ export function createPush(
       async 'push.get'(_, call) {
         const own = await subscriptions.get(call.account, ownerOf(call))
         const { publicKey } = await keysOf(call.account)
-        return { publicKey, subscription: own ? { endpoint: own.endpoint, content: own.content } : null }
+        return { publicKey, subscription: own ? { endpoint: own.endpoint, content: own.content, refused: own.refused } : null }
       },
       async 'push.subscribe'(input, call) {
         const { account } = call

@@ -1,16 +1,16 @@
 /** The “Add a friend” dialog: send an invite, or paste one. */
 import { useState } from 'react'
-import { Link, useLocation } from 'wouter'
-import { type FriendConnection, invites } from '../../../node-core/contract/api/social/invites.ts'
+import { useLocation } from 'wouter'
+import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, type ButtonProps } from '../../components/button.tsx'
-import { ActionButton, Form, Modal, TextArea } from '../../components/social/controls.tsx'
+import { Form, Modal, TextArea } from '../../components/social/controls.tsx'
 import { NeedsProfile } from '../../components/social/profile-form.tsx'
 import css from '../../components/social/social.module.css'
-import { useItems } from '../../queries/social.ts'
 import { ConnectOverInternet, useNetworkStatus } from './connect.tsx'
+import { ConnectionProgress, useShownConnections } from './connections.tsx'
 import { HelpOffers } from './help.tsx'
 import { SendInvite } from './send-invite.tsx'
 
@@ -52,12 +52,7 @@ function AddFriendDialog({ close, invite, circle }: Props & { close: () => void 
 function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => void }) {
   const text = useText()
   const [, navigate] = useLocation()
-  const { data: connections = [] } = useItems(invites['invites.connections'], { watch: true })
-  const [added, setAdded] = useState<string[]>([])
-  const show = (id: string): void => setAdded((ids) => [...ids, id])
-  // A connection that was in progress here stays in view once it is done.
-  const unfinished = connections.find(({ id, state }) => state !== 'connected' && !added.includes(id))
-  if (unfinished) show(unfinished.id)
+  const { shown, show } = useShownConnections()
   return (
     <div className={css.card}>
       <Form
@@ -73,35 +68,10 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
         <TextArea label={text('friends.paste')} name="invite" required maxLength={MAX_PASTED_LENGTH} defaultValue={invite} />
       </Form>
       <div role="status" className={css.stack}>
-        {connections
-          .filter(({ id }) => added.includes(id))
-          .map((connection) => (
-            <Progress key={connection.id} connection={connection} close={close} />
+        {shown.map((connection) => (
+            <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />
           ))}
       </div>
-    </div>
-  )
-}
-
-function Progress({ connection: { id, person, state, error }, close }: { connection: FriendConnection; close: () => void }) {
-  const text = useText()
-  return (
-    <div className={css.row}>
-      <p>
-        {state === 'failed' ? text(`error.${error ?? 'internal'}`) : text(`friends.progress.${state}`, { name: person.name })}
-      </p>
-      {state === 'connected' && (
-        <Link href={`/people?${new URLSearchParams({ id })}`} onClick={close}>
-          {text('friends.progress.open')}
-        </Link>
-      )}
-      {(state === 'waiting' || state === 'failed') && (
-        <ActionButton
-          kind="quiet"
-          label={text('friends.progress.dismiss')}
-          action={(call) => call(invites['invites.dismiss'], { id })}
-        />
-      )}
     </div>
   )
 }

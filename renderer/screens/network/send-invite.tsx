@@ -24,6 +24,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
   const current = all.find(({ id }) => id === made?.id)
   const open = all.filter(({ state }) => state === 'open')
+  /** An invite page says how to get VIVIM. */
+  const isPage = made?.link.startsWith('http')
   if (reach === undefined || (reach === 'none' && isHome)) return null
   return (
     <div className={css.card}>
@@ -31,8 +33,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
         <>
           <p>{text('friends.invite.send')}</p>
           {!made.reachable && <p>{text('friends.invite.nearby')}</p>}
-          <InviteLink link={made.link} message={text('friends.invite.message', { name, link: made.link })} />
-          <p className={css.soft}>{text('friends.invite.installer')}</p>
+          <InviteLink link={made.link} message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link: made.link })} />
+          {!isPage && <p className={css.soft}>{text('friends.invite.source')}</p>}
         </>
       ) : (
         <Form

@@ -1,4 +1,4 @@
-import { useLocation, useSearch } from 'wouter'
+import { Redirect, useLocation, useSearch } from 'wouter'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Empty } from '../../components/empty.tsx'
@@ -12,6 +12,7 @@ import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useProfile } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { ConnectOverInternet } from '../network/connect.tsx'
+import { WaitingInvites } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
 import { FollowButton } from './follow-button.tsx'
 import { ProfilePage } from './profile.tsx'
@@ -33,11 +34,14 @@ function Overview() {
   const [, navigate] = useLocation()
   const query = new URLSearchParams(useSearch())
   const invite = query.get('invite')
-  const profile = useProfile().data?.profile
+  const { data: own } = useProfile()
+  const profile = own?.profile
   const relation = relations.find((one) => one === query.get('list')) ?? 'following'
   const pages = usePages(people['people.list'], { relation })
   const counts: Partial<Record<typeof relation, number>> = profile ?? {}
   const isContact = relation === 'following' || relation === 'followers'
+  // An invite link can be what opens a new installation.
+  if (invite && own && !profile) return <Redirect to={`/welcome?${new URLSearchParams({ invite })}`} replace />
   return (
     <SocialPage
       title={text('social.nav.people')}
@@ -46,6 +50,7 @@ function Overview() {
       <NetworkOff>
         <ConnectOverInternet />
       </NetworkOff>
+      <WaitingInvites />
       <HelpOffers />
       <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
       <Tabs

@@ -32,7 +32,7 @@ function PushForm() {
       // Either side can have dropped the subscription.
       const isOn = subscription && subscription.endpoint === (await browserSubscription())?.endpoint
       const mode: Mode = isOn ? (subscription.content ? 'content' : 'plain') : 'off'
-      return { publicKey, mode }
+      return { publicKey, mode, refused: isOn ? subscription.refused : undefined }
     },
   })
   const change = useMutation({
@@ -60,6 +60,11 @@ function PushForm() {
           change={(mode) => change.mutate({ mode, publicKey: data.publicKey })}
           options={modes.map((value) => ({ value, label: text(`push.${value}`), more: text(`push.${value}.more`) }))}
         />
+      )}
+      {data?.refused && (
+        <Notice kind="warning">
+          <p>{text('push.refused.service', { status: String(data.refused) })}</p>
+        </Notice>
       )}
       {error instanceof PushRefused ? (
         <Notice kind="warning">

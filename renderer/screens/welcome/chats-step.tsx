@@ -3,6 +3,7 @@ import { DropArea } from '../../components/forms/drop-area.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { ActiveImports } from '../imports/active-imports.tsx'
+import { OneConversation } from '../imports/one-conversation.tsx'
 import { PastImports } from '../imports/past-imports.tsx'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
 import css from './welcome.module.css'
@@ -17,6 +18,7 @@ export function ChatsStep() {
         <DropArea />
         <SampleOffer />
       </div>
+      <OneConversation />
       <ActiveImports />
       <PastImports />
       <WatchedFolders />

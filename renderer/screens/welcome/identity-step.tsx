@@ -1,38 +1,89 @@
-import { useState } from 'react'
-import { Link } from 'wouter'
+import { useEffect, useState } from 'react'
+import { Link, useSearch } from 'wouter'
+import { network, overInternet } from '../../../node-core/contract/api/network.ts'
+import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
+import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
+import type { Client } from '../../client.ts'
+import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { Field } from '../../components/social/controls.tsx'
+import { Field, TextArea } from '../../components/social/controls.tsx'
+import { profilePath } from '../../components/social/person.tsx'
 import { useAction, useProfile } from '../../queries/social.ts'
-import { ConnectOverInternet, NetworkChoices } from '../network/connect.tsx'
+import { ConnectOverInternet, NetworkChoices, useNetworkStatus } from '../network/connect.tsx'
+import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import css from './welcome.module.css'
 
-const suggestHandle = (name: string): string => name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30)
+/** A name in another script gives no letters for a handle. */
+const suggestHandle = (name: string): string =>
+  name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30) || (name.trim() && 'user')
 
-/** Onboarding step: name and network mode. Submitting an empty form creates no profile. */
-export function IdentityStep({ formId, next }: { formId: string; next: () => void }) {
+/** The node checks the invite first, so a damaged one never turns the network on. */
+async function acceptInvite(call: Client['call'], text: string, mayConnect: boolean): Promise<string> {
+  const accept = async (): Promise<string> => (await call(invites['invites.accept'], { text })).id
+  try {
+    return await accept()
+  } catch (error) {
+    if (!mayConnect || !isVivimError(error, 'network-off')) throw error
+    await call(network['network.configure'], overInternet)
+    return await accept()
+  }
+}
+
+interface Props {
+  next(): void
+  /** Ends the introduction at this path. */
+  finish(path: string): void
+}
+
+/** Onboarding step: name, invite and network mode. Submitting an empty form creates no profile. */
+export function IdentityStep({ next, finish }: Props) {
   const text = useText()
   const profile = useProfile().data?.profile
-  const { mutate, error } = useAction()
+  const status = useNetworkStatus().data
+  const linked = new URLSearchParams(useSearch()).get('invite')
+  const { mutate, error, isPending } = useAction()
   const [typedName, setName] = useState<string>()
   const [typedHandle, setHandle] = useState<string>()
+  const [invite, setInvite] = useState(linked ? `vivim://invite/${linked}` : undefined)
+  const [inviter, setInviter] = useState<string>()
+  const connection = useConnections().find(({ id }) => id === inviter)
   const name = typedName ?? profile?.name ?? ''
   const handle = typedHandle ?? profile?.username ?? suggestHandle(name)
+  const hasInvite = invite !== undefined
+  const isWaiting = connection !== undefined && connection.state !== 'failed'
+  const accepts = Boolean(invite?.trim()) && !isWaiting
+  /** Whether accepting may connect over the internet. The form then says what that means. */
+  const mayConnect = hasInvite && status?.mode === 'off' && !status.torOnly
+
+  // After a one-way link, the step stays in view to say so.
+  const friend = connection?.state === 'connected' && !connection.oneWay ? connection.id : undefined
+  useEffect(() => {
+    if (friend) finish(profilePath(friend))
+  }, [friend, finish])
+
+  const saveThen = (onSuccess: () => void): void =>
+    handle ? mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess }) : onSuccess()
+  function submit(): void {
+    if (isPending) return
+    if (!accepts) saveThen(next)
+    else
+      mutate(async (call) => {
+        await call(people['profile.set'], { name, handle })
+        setInviter(await acceptInvite(call, invite ?? '', mayConnect))
+      })
+  }
+
   return (
-    <div className={css.content}>
+    <form className={css.content} onSubmit={handleSubmit(submit)}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
-      <form
-        id={formId}
-        className={css.identity}
-        onSubmit={handleSubmit(() => {
-          if (handle) mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess: next })
-          else next()
-        })}
-      >
+      <div className={css.identity}>
         <Field
           label={text('social.profile.name')}
+          required={accepts && !handle}
           maxLength={MAX_NAME_LENGTH}
           value={name}
           onChange={(event) => setName(event.target.value)}
@@ -44,9 +95,55 @@ export function IdentityStep({ formId, next }: { formId: string; next: () => voi
           value={handle}
           onChange={(event) => setHandle(event.target.value)}
         />
-      </form>
+        {hasInvite ? (
+          <TextArea
+            label={text('welcome.invite.paste')}
+            autoFocus={!linked}
+            maxLength={MAX_PASTED_LENGTH}
+            readOnly={isWaiting}
+            value={invite}
+            onChange={(event) => setInvite(event.target.value)}
+          />
+        ) : (
+          <div>
+            <Button onClick={() => setInvite('')}>{text('welcome.invite')}</Button>
+          </div>
+        )}
+      </div>
       {error && <ErrorNotice error={error} />}
-      <ConnectOverInternet />
+      {hasInvite && (
+        <div role="status">
+          {isPending && accepts ? (
+            <p>{text('welcome.invite.looking')}</p>
+          ) : (
+            connection && <ConnectionProgress connection={connection} onLeave={() => finish(profilePath(connection.id))} />
+          )}
+        </div>
+      )}
+      {mayConnect ? (
+        <p className={css.soft}>
+          {text('welcome.invite.connects')} {text('friends.connect.privacy')}
+        </p>
+      ) : (
+        <ConnectOverInternet />
+      )}
+      <div className={css.actions}>
+        <Button kind="quiet" className={css.skip} onClick={({ currentTarget: { form } }) => (!handle || form?.reportValidity()) && saveThen(() => finish('/'))}>
+          {text('welcome.skip-all')}
+        </Button>
+        <Button kind="primary" type="submit" aria-busy={isPending}>
+          {text(accepts ? 'friends.paste.submit' : 'welcome.next')}
+        </Button>
+      </div>
+    </form>
+  )
+}
+
+/** The less common choices of the first step. They hold forms of their own. */
+export function OtherStarts() {
+  const text = useText()
+  return (
+    <div className={css.section}>
       <NetworkChoices />
       <p>
         <Link href="/restore">{text('restore.link')}</Link>

@@ -22,6 +22,13 @@ export function StartStep({ toImport }: { toImport: () => void }) {
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.start.text')}</p>
       <section className={css.card}>
+        <h2>{text('welcome.friend')}</h2>
+        <p>{text('welcome.friend.text')}</p>
+        <Actions>
+          <AddFriendButton />
+        </Actions>
+      </section>
+      <section className={css.card}>
         <h2>{text('welcome.share')}</h2>
         <p>{text(data?.items.length === 0 ? 'welcome.share.none' : 'welcome.share.text')}</p>
         {data?.items.map(({ id, title }) => (
@@ -38,13 +45,6 @@ export function StartStep({ toImport }: { toImport: () => void }) {
             <SampleOffer />
           </>
         )}
-      </section>
-      <section className={css.card}>
-        <h2>{text('welcome.friend')}</h2>
-        <p>{text('welcome.friend.text')}</p>
-        <Actions>
-          <AddFriendButton />
-        </Actions>
       </section>
     </div>
   )

@@ -1,4 +1,4 @@
-/** Onboarding: name and network, import, recovery, then sharing. Shown once, and every step is optional. */
+/** Onboarding: name, invite and network, import, recovery, then sharing. Shown once, and every step is optional. */
 import { type ReactNode, useEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { useEntryState } from '../../app/entry-state.ts'
@@ -10,22 +10,21 @@ import type { MessageId } from '../../messages/shape.ts'
 import { useImports } from '../../queries/library/imports.ts'
 import { BackupStep } from './backup-step.tsx'
 import { ChatsStep } from './chats-step.tsx'
-import { IdentityStep } from './identity-step.tsx'
+import { IdentityStep, OtherStarts } from './identity-step.tsx'
 import { StartStep } from './start-step.tsx'
 import css from './welcome.module.css'
 
 interface Step {
   readonly name: MessageId
   readonly title: MessageId
-  readonly content: (move: (to: number) => void) => ReactNode
+  readonly content: (move: (to: number) => void, finish: (path: string) => void) => ReactNode
 }
-const formId = 'welcome-profile'
 const chats = 1
 const steps: readonly Step[] = [
   {
     name: 'welcome.identity',
     title: 'welcome.identity.title',
-    content: (move) => <IdentityStep formId={formId} next={() => move(chats)} />,
+    content: (move, finish) => (<><IdentityStep next={() => move(chats)} finish={finish} /><OtherStarts /></>),
   },
   { name: 'welcome.chats', title: 'welcome.chats.title', content: () => <ChatsStep /> },
   { name: 'welcome.safe', title: 'welcome.safe.title', content: () => <BackupStep /> },
@@ -54,9 +53,9 @@ export default function Welcome() {
     moved.current = true
     setAt(to)
   }
-  const finish = () => {
+  const finish = (path: string) => {
     change({ welcomed: true })
-    go('/')
+    go(path)
   }
   if (!step) return null
   return (
@@ -73,24 +72,15 @@ export default function Welcome() {
       <h1 className={css.title} ref={title} tabIndex={-1}>
         {text(step.title)}
       </h1>
-      {step.content(move)}
-      <div className={css.actions}>
-        {at > 0 && <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>}
-        {at === 0 && (
-          <Button kind="quiet" className={css.skip} onClick={finish}>
-            {text('welcome.skip-all')}
-          </Button>
-        )}
-        {at === 0 ? (
-          <Button key="submit" kind="primary" type="submit" form={formId}>
-            {text('welcome.next')}
-          </Button>
-        ) : (
-          <Button kind="primary" onClick={() => (at < last ? move(at + 1) : finish())}>
+      {step.content(move, finish)}
+      {at > 0 && (
+        <div className={css.actions}>
+          <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>
+          <Button kind="primary" onClick={() => (at < last ? move(at + 1) : finish('/'))}>
             {text(at === last ? 'welcome.finish' : at === chats && runs?.length === 0 ? 'welcome.skip' : 'welcome.next')}
           </Button>
-        )}
-      </div>
+        </div>
+      )}
     </Page>
   )
 }

@@ -134,7 +134,7 @@ const chatPage = (host: string): string => `<!doctype html><title>${host} title<
 <div data-message-author-role="user" data-key="${SITE_SECRET}"><p>Visible question</p></div>
 <div data-message-author-role="assistant"><p>Visible <b>answer</b></p><button>Copy</button></div></main>`
 
-type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge'
+type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge' | 'no-token'
 
 function publicReply({ host, pathname }: URL, count: number): unknown {
   if (pathname === '/share/share01' && host === 'chatgpt.com') return chatgptSharePage(siteReplies.chatgpt(count))
@@ -191,7 +191,8 @@ export async function chatSites() {
     const url = new URL(`https://${request.headers.host}${request.url}`)
     if (request.headers['sec-fetch-dest'] === 'document') {
       const cookie = `session=${SITE_SECRET}; Path=/; HttpOnly; Secure`
-      return response.writeHead(200, { 'content-type': 'text/html', 'set-cookie': cookie }).end(chatPage(url.host))
+      const page = state.mode === 'no-token' ? chatPage(url.host).replace('SNlM0e', 'renamed') : chatPage(url.host)
+      return response.writeHead(200, { 'content-type': 'text/html', 'set-cookie': cookie }).end(page)
     }
     if (hosts.includes(url.host) && url.pathname !== '/favicon.ico') state.requests.push(url.host + url.pathname)
     if (state.mode === 'challenge') return response.writeHead(403, { 'cf-mitigated': 'challenge' }).end('<html>Just a moment')

@@ -8,6 +8,7 @@ import type { ConversationId } from '../../../contract/ids.ts'
 import type { AgentHost } from '../../../library/agents/host.ts'
 import { sessionFinders } from '../../../library/agents/last-session.ts'
 import type { NodeClient, OutputOf } from '../../client/client.ts'
+import { workingFolder } from '../working-folder.ts'
 
 interface Candidate {
   program: string
@@ -71,7 +72,7 @@ export async function importLastSession(
   signal: AbortSignal,
   only?: AgentClient,
 ): Promise<{ id: ConversationId; program: string; title: string | null; warnings: string[] }> {
-  const folder = process.cwd()
+  const folder = workingFolder()
   const candidates = Object.entries(sessionFinders).flatMap(([program, find]): Candidate[] => {
     const file = (only ?? program) === program && find(host, folder)
     return file

@@ -7,6 +7,7 @@ import { type Command, command } from '../../cli/arguments.ts'
 import { number } from '../../cli/format.ts'
 import { oneOf } from '../../cli/social.ts'
 import { validators } from '../../cli/values/validators.ts'
+import { workingFolder } from '../../cli/working-folder.ts'
 
 const setup = command({
   name: 'setup',
@@ -81,7 +82,7 @@ const continueCommand = command({
     const { writeSession } = await import('../../../library/agents/new-session.ts')
     const session =
       program &&
-      (await writeSession(program, history, { host: config(), folder: process.cwd(), now: Date.now(), random: systemRandom }))
+      (await writeSession(program, history, { host: config(), folder: workingFolder(), now: Date.now(), random: systemRandom }))
     if (terminal.json) {
       terminal.printJson(session ?? history)
       return 0

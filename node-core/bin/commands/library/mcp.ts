@@ -25,7 +25,7 @@ export const mcpCommand = command({
     ...accessOptions,
   },
   examples: [['mcp --tag work', 'read-only, and only conversations tagged “work”']],
-  async run({ values, context: { signal, connect, config } }) {
+  async run({ values, context: { signal, connect, config, terminal } }) {
     const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
       import('../../../library/assistant/mcp-server.ts'),
       import('@modelcontextprotocol/sdk/server/stdio.js'),
@@ -63,8 +63,9 @@ export const mcpCommand = command({
             ),
           ),
       )
-    await server.connect(new StdioServerTransport())
-    await Promise.allSettled([finished(process.stdin, { signal, writable: false })])
+    const { input: requests } = terminal.streams
+    await server.connect(new StdioServerTransport(requests))
+    await Promise.allSettled([finished(requests, { signal, writable: false })])
     await exclusive.idle()
     await server.close()
     return 0

@@ -26,6 +26,7 @@ const connection = z
     person,
     state: z.enum(['looking', 'waiting', 'connected', 'failed']).describe('waiting: the inviter is offline, and is tried again.'),
     error: z.enum(inviteFailures).nullable(),
+    oneWay: z.boolean().optional().describe('True if the link was for anyone, and the inviter does not follow you.'),
   })
   .meta({ id: 'FriendConnection' })
 export type FriendConnection = z.output<typeof connection>

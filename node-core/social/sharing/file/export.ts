@@ -41,6 +41,7 @@ export async function exportShare(
     },
     {
       language,
+      site: deps.context.config.siteUrl,
       signer: profile && (await signerFor(deps, call.account)),
       invite: withInvite ? decoded(await deps.invite({}, call)).link : undefined,
     },

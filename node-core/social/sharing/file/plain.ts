@@ -8,6 +8,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { postLimits } from '../../../contract/social/post.ts'
 import type { SharePackage } from '../../../contract/social/share-package.ts'
 import { DATA_BLOCK, type FileSigner, pageHash, signManifest } from '../../../library/share-file/index.ts'
+import { siteInviteLink } from '../../../contract/site.ts'
 import { isImage } from '../../../render/job.ts'
 import { type PageLanguage, pageMessages } from '../../../render/language.ts'
 import { renderPage } from '../../../render/render-page.ts'
@@ -17,12 +18,14 @@ interface FileOptions {
   language: PageLanguage
   signer?: FileSigner | undefined
   invite?: string | undefined
+  /** Where to get VIVIM. */
+  site?: string | undefined
 }
 
 /** Error: `too-large`. */
 export async function writeShareFile(
   { files, ...share }: SharePackage,
-  { language, signer, invite }: FileOptions,
+  { language, signer, invite, site }: FileOptions,
 ): Promise<string> {
   const { content, author, published } = share
   if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
@@ -34,7 +37,8 @@ export async function writeShareFile(
   const name = author && (author.name || author.handle)
   const body = await renderPage({
     language,
-    invite: name && invite ? { name, link: invite } : undefined,
+    site: site ?? null,
+    invite: name && invite ? { name, link: site ? siteInviteLink(site, invite, author) : invite } : undefined,
     blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
   })
   const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
