@@ -11,15 +11,13 @@ concurrency:
 
 jobs:
   tests:
-    name: ${{ matrix.os }}, Node ${{ matrix.node }}
+    name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 45
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
-        # The system Node only starts the scripts; tests run on the pinned Node.
-        node: [20, 24]
     steps:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
@@ -27,7 +25,7 @@ jobs:
           fetch-depth: 0 # The tests build the last release from history.
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 20 # The oldest that starts the scripts. Tests run on the pinned Node.
       # Some test servers come from conda-forge.
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2

@@ -57,11 +57,11 @@ jobs:
       - if: runner.os == 'Linux'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends rpm xvfb xauth libgtk-3-0t64 libgbm1 libasound2t64
       - run: npm run dist
-      - name: start the packed app and ask its node
-        if: runner.os == 'Linux'
+        env:
+          # electron-builder would not sign a pull request, even ad hoc. This job has no keys.
+          CSC_FOR_PULL_REQUEST: true
+      - name: install one package and run its self-test
+        shell: bash
         run: |
-          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          (umask 077 && echo 'correct horse battery staple' >"$RUNNER_TEMP/passphrase")
-          xvfb-run -a dist/packages/linux-unpacked/vivim-desktop \
-            --data="$RUNNER_TEMP/data" --port=4747 --passphrase-file="$RUNNER_TEMP/passphrase" &
-          curl --fail --silent --show-error --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:4747/readyz
+          shopt -s nullglob
+          bash resources/package/try-package.sh dist/packages/{*-amd64.deb,*.dmg,*-win-x64.exe}

@@ -1,9 +1,17 @@
+# A version tag builds the packages, runs each on its own system, and attaches them to a draft release.
+# Started by hand on a branch, it does everything but the draft. See docs/releasing.md.
 name: Release
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 permissions:
   contents: read
+defaults:
+  run:
+    shell: bash
+env:
+  SITE_URL: ${{ vars.VIVIM_SITE_URL }}
 
 jobs:
   headless:
@@ -14,30 +22,34 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - name: check that the tag names the package's version
+      - name: check that the tag names the package's version, and that the changelog has it
+        if: github.ref_type == 'tag'
         run: |
           version=$(jq -r .version package.json)
           if [ "$GITHUB_REF_NAME" != "v$version" ]; then
             echo "::error::The tag is $GITHUB_REF_NAME, but package.json has version $version."
             exit 1
           fi
+          if ! grep -qxF "## $version" CHANGELOG.md; then
+            echo "::error::CHANGELOG.md has no section for $version."
+            exit 1
+          fi
+      - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
       - run: npm run dist:npm
-      - run: sha256sum vivim-*.tgz vivim.cdx.json >SHA256SUMS-headless
-        working-directory: dist
       - uses: actions/upload-artifact@v4
         with:
           name: headless
           if-no-files-found: error
           path: |
             dist/vivim-*.tgz
+            dist/vivim-extension-*.zip
             dist/vivim.cdx.json
-            dist/SHA256SUMS-headless
 
   installers:
     name: installers on ${{ matrix.os }}
     needs: headless
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -50,8 +62,30 @@ jobs:
           node-version: 24
       - if: runner.os == 'Linux'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends rpm
-      # Also writes SHA256SUMS-<system>.
-      - run: npm run dist
+      - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
+      # A secret that does not exist is empty, and the build then does without it.
+      - name: build, and sign if there are keys
+        env:
+          CSC_LINK: ${{ runner.os == 'macOS' && secrets.MAC_CERTIFICATE || '' }}
+          CSC_KEY_PASSWORD: ${{ runner.os == 'macOS' && secrets.MAC_CERTIFICATE_PASSWORD || '' }}
+          APPLE_KEY: ${{ runner.os == 'macOS' && secrets.APPLE_API_KEY || '' }}
+          APPLE_API_KEY_ID: ${{ secrets.APPLE_API_KEY_ID }}
+          APPLE_API_ISSUER: ${{ secrets.APPLE_API_ISSUER }}
+          WIN_CSC_LINK: ${{ runner.os == 'Windows' && secrets.WINDOWS_CERTIFICATE || '' }}
+          WIN_CSC_KEY_PASSWORD: ${{ runner.os == 'Windows' && secrets.WINDOWS_CERTIFICATE_PASSWORD || '' }}
+          UPDATES_SIGNING_KEY: ${{ secrets.UPDATES_SIGNING_KEY }}
+          VIVIM_UPDATES_KEY: ${{ vars.VIVIM_UPDATES_KEY }}
+          VIVIM_MAINTAINER: ${{ vars.VIVIM_MAINTAINER }}
+        run: |
+          if [ -n "$APPLE_KEY" ]; then
+            export APPLE_API_KEY="$RUNNER_TEMP/apple.p8"
+            echo "$APPLE_KEY" >"$APPLE_API_KEY"
+          fi
+          if [ -n "$UPDATES_SIGNING_KEY" ]; then
+            export VIVIM_UPDATES_SIGNING_KEY_FILE="$RUNNER_TEMP/updates.pem"
+            echo "$UPDATES_SIGNING_KEY" >"$VIVIM_UPDATES_SIGNING_KEY_FILE"
+          fi
+          npm run dist
       - uses: actions/upload-artifact@v4
         with:
           name: installers-${{ runner.os }}
@@ -59,5 +93,64 @@ jobs:
           compression-level: 0
           path: |
             dist/packages/VIVIM-*
-            dist/packages/SHA256SUMS-*
-            dist/vivim-desktop.cdx.json
+            dist/packages/stable-*.json
+            dist/packages/beta-*.json
+      - if: runner.os == 'Linux'
+        uses: actions/upload-artifact@v4
+        with:
+          name: bill-of-materials
+          path: dist/vivim-desktop.cdx.json
+
+  self-test:
+    name: ${{ matrix.files }} on ${{ matrix.os }}
+    needs: installers
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, files: "*-amd64.deb *-x86_64.AppImage *-x86_64.rpm" }
+          - { os: ubuntu-24.04-arm, files: "*-arm64.deb *-arm64.AppImage *-aarch64.rpm" }
+          - { os: macos-15, files: "*.dmg VIVIM-*.zip" }
+          - { os: macos-15-intel, files: "*.dmg VIVIM-*.zip" }
+          - { os: windows-2025, files: "*-win-x64.exe *-portable-x64.exe" }
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: "{headless,installers-${{ runner.os }}}"
+          merge-multiple: true
+          path: packages
+      - if: runner.os == 'Linux'
+        run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends xvfb xauth fuse3
+      - run: bash ../resources/package/try-package.sh ./*.tgz ${{ matrix.files }}
+        working-directory: packages
+
+  draft:
+    if: github.ref_type == 'tag'
+    needs: self-test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          merge-multiple: true
+          path: packages
+      - name: attach the packages and their checksums to a draft release
+        working-directory: packages
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          sha256sum -- * >../SHA256SUMS
+          awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { inside = $0 == title; next } inside' ../CHANGELOG.md >../notes.md
+          options=(--draft --verify-tag --title "VIVIM ${GITHUB_REF_NAME#v}" --notes-file ../notes.md)
+          if [[ $GITHUB_REF_NAME == *-* ]]; then options+=(--prerelease); fi
+          gh release create "$GITHUB_REF_NAME" "${options[@]}" ./* ../SHA256SUMS

@@ -38,7 +38,10 @@ export function prepareSelfTest(): string {
 /** Runs `vivim self-test` in a utility process, which is where the app's node runs. */
 async function testInUtilityProcess(signal: AbortSignal): Promise<PartResult[]> {
   const entry = join(import.meta.dirname, '../node/vivim.js')
-  const child = utilityProcess.fork(entry, ['self-test', '--json'], { serviceName: 'VIVIM self-test', stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = utilityProcess.fork(entry, ['self-test', '--json'], {
+    serviceName: 'VIVIM self-test',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   child.on('error', () => undefined)
   child.stderr?.resume()
   const exited = new Promise<number>((resolve) => child.once('exit', resolve))

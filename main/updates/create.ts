@@ -4,8 +4,10 @@ import { join } from 'node:path'
 import { app, net, powerMonitor } from 'electron'
 import type { Start } from '../../node-core/contract/desktop/desktop.ts'
 import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
+import { builtSiteUrl } from '../../node-core/contract/site.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
 import { argumentsOf, relaunchArguments } from '../options.ts'
+import { newerVersionIn } from './announced.ts'
 import { type IdleDeps, isIdle } from './idle.ts'
 import { parseUpdateFeed, type UpdateFeed, updatedByOf } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
@@ -42,6 +44,7 @@ export function createAppUpdates(needs: AppUpdateDeps): Updates {
     environment,
     store: process.mas === true || process.windowsStore === true,
     keyed: place !== undefined,
+    hasSite: builtSiteUrl !== undefined,
   })
   const updates = createUpdates({
     by,
@@ -52,6 +55,10 @@ export function createAppUpdates(needs: AppUpdateDeps): Updates {
             installation: { version: app.getVersion(), system, arch: process.arch },
             appImage: environment['APPIMAGE'],
           })
+        : undefined,
+    announcements:
+      by === 'download' && builtSiteUrl
+        ? { site: builtSiteUrl, find: async () => newerVersionIn(await read(new URL(`${builtSiteUrl}/version.json`)), app.getVersion()) }
         : undefined,
     choices: createUpdateSettings(file),
     later,

@@ -35,3 +35,11 @@ it('reads the update URL and signing key from package.json, and returns neither 
   ])
     expect(parseUpdateFeed(text)).toBeUndefined()
 })
+
+it('sends an installation that cannot update itself to the site, unless a store updates it', () => {
+  const built = { ...image, hasSite: true }
+  expect(updatedByOf(built)).toBe('app')
+  expect(updatedByOf({ ...built, platform: 'darwin', environment: {}, keyed: false })).toBe('download')
+  expect(updatedByOf({ ...built, environment: {} })).toBe('download')
+  expect(updatedByOf({ ...built, environment: { SNAP: 'x' } })).toBe('system')
+})

@@ -22,13 +22,15 @@ export interface InstallationFacts {
   readonly store: boolean
   /** Whether the package has an update URL and public key. */
   readonly keyed: boolean
+  /** Whether the build names a site that announces new versions. */
+  readonly hasSite?: boolean
 }
 
-/** Determines the update mechanism. On Linux only an AppImage updates itself; other formats use the package manager. */
-export function updatedByOf({ packaged, platform, environment, store, keyed }: InstallationFacts): UpdatedBy {
+/** Determines the update mechanism. On Linux only an AppImage updates itself. An unsigned Mac app is built without a key. */
+export function updatedByOf({ packaged, platform, environment, store, keyed, hasSite }: InstallationFacts): UpdatedBy {
   if (!packaged) return 'source'
   if (store || environment['SNAP'] || environment['FLATPAK_ID']) return 'system'
-  if (platform === 'linux' && !environment['APPIMAGE']) return 'system'
-  if (environment['PORTABLE_EXECUTABLE_DIR']) return 'portable'
-  return keyed ? 'app' : 'keyless'
+  if (platform === 'linux' && !environment['APPIMAGE']) return hasSite ? 'download' : 'system'
+  if (environment['PORTABLE_EXECUTABLE_DIR']) return hasSite ? 'download' : 'portable'
+  return keyed ? 'app' : hasSite ? 'download' : 'keyless'
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { UpdatesState } from '../../node-core/contract/desktop/updates.ts'
 import { fileFolder } from '../../tests/kit/cleanup.ts'
+import { newerVersionIn } from './announced.ts'
 import { type Offer, UpdateRefused } from './release.ts'
 import { createUpdateSettings } from './settings.ts'
 import { createUpdates, type Engine } from './updates.ts'
@@ -14,7 +15,7 @@ const from = { sender: {} } as never
 
 let files = 0
 /** Updates whose time, network and idleness the test moves by hand. */
-function stage(change: Partial<Engine> = {}, { on = true, engine = true, version = '1.0.0', kept = {} } = {}) {
+function stage(change: Partial<Engine> = {}, { on = true, engine = true, version = '1.0.0', kept = {}, announcement = '' } = {}) {
   const file = join(folder, `${files++}.json`)
   writeFileSync(file, JSON.stringify({ on, channel: 'stable', looked: null, ...kept }))
   const done: string[] = []
@@ -39,6 +40,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
           ...change,
         }
       : undefined,
+    announcements: announcement ? { site: 'https://example.org', find: async () => newerVersionIn(announcement, version) } : undefined,
     choices: createUpdateSettings(file),
     later: (milliseconds, work) => {
       const timer = { at: world.now + milliseconds, work }
@@ -250,4 +252,14 @@ it('turns update checks off when the update settings file is empty or invalid', 
     writeFileSync(file, text)
     expect(createUpdateSettings(file).kept()).toEqual({ on: false, channel: 'stable', looked: null })
   }
+})
+
+it.each([
+  ['{"version":"1.1.0","site":"https://elsewhere.example"}', { is: 'announced', version: '1.1.0', site: 'https://example.org' }],
+  ['{"version":"1.0.0"}', { is: 'idle' }],
+  ['{"version":"2. Call this number"}', { is: 'failed', why: 'unreachable' }],
+])('takes only a newer version number from the site’s announcement %s', async (announcement, phase) => {
+  const { updates } = stage({}, { engine: false, announcement })
+  updates.look()
+  await expect.poll(() => updates.state().phase).toEqual(phase)
 })

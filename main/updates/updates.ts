@@ -25,6 +25,8 @@ export interface UpdateDeps {
   readonly version: string
   /** Absent where the app does not update itself. */
   readonly engine: Engine | undefined
+  /** Instead of `engine`: the site, and how to ask it for a newer version. */
+  readonly announcements?: { readonly site: string; find(): Promise<string | undefined> } | undefined
   readonly choices: UpdateSettingsStore
   readonly later: ScheduleTimeout
   /** Milliseconds since 1970. */
@@ -68,7 +70,7 @@ const idleCheckIntervalMs = 10 * 60_000
 const updaterTimeoutMs = 30_000
 
 export function createUpdates(parts: UpdateDeps): Updates {
-  const { by, version, engine, choices, later, now, unattended, idle, quit, restarting, tell } = parts
+  const { by, version, engine, announcements, choices, later, now, unattended, idle, quit, restarting, tell } = parts
   // The installer runs after exit, so a failure shows only as an unchanged version at the next start.
   const tried = choices.kept().installed?.version
   const refused = engine && tried !== undefined && compareVersions(tried, version) > 0 ? tried : undefined
@@ -88,15 +90,17 @@ export function createUpdates(parts: UpdateDeps): Updates {
   }
 
   async function look(): Promise<void> {
-    if (!engine || ['looking', 'loading', 'ready'].includes(phase.is)) return
+    if (!(engine || announcements) || ['looking', 'loading', 'ready'].includes(phase.is)) return
     current = new AbortController()
     const { signal } = current
     become({ is: 'looking' })
     choices.keep({ looked: now() })
     try {
-      const offer = await engine.find(choices.kept().channel)
+      const offer = await engine?.find(choices.kept().channel)
+      const announced = await announcements?.find()
       if (signal.aborted) return
-      if (!offer) return become({ is: 'idle' })
+      if (announcements && announced) return become({ is: 'announced', version: announced, site: announcements.site })
+      if (!engine || !offer) return become({ is: 'idle' })
       const loading = (share: number) => {
         if (!signal.aborted) become({ is: 'loading', version: offer.version, share })
       }
@@ -127,11 +131,13 @@ export function createUpdates(parts: UpdateDeps): Updates {
   function rounds(wait: number): void {
     later(wait, () => {
       const { on, looked } = choices.kept()
-      if (on && (looked === null || now() - looked >= day || now() < looked)) void look()
+      // An announcement is not stored, so it is asked for again after each start.
+      const isForgotten = announcements && wait === firstCheckDelayMs
+      if (on && (isForgotten || looked === null || now() - looked >= day || now() < looked)) void look()
       rounds(dueCheckIntervalMs)
     })
   }
-  if (engine) rounds(firstCheckDelayMs)
+  if (engine || announcements) rounds(firstCheckDelayMs)
 
   return {
     handlers: {

@@ -76,5 +76,9 @@ export function formatSelfTest({ ok, version, system, parts }: SelfTestReport): 
     ({ part, state, milliseconds, detail }) => `${state.padEnd(12)}${part.padEnd(width)}  ${detail ?? `${milliseconds} ms`}`,
   )
   const failed = parts.filter(({ state }) => state === 'failed').map(({ part }) => part)
-  return [`VIVIM ${version} on ${system}`, ...lines, ok ? 'The self-test passed.' : `The self-test failed: ${failed.join(', ')}.`].join('\n')
+  return [
+    `VIVIM ${version} on ${system}`,
+    ...lines,
+    ok ? 'The self-test passed.' : `The self-test failed: ${failed.join(', ')}.`,
+  ].join('\n')
 }

@@ -104,7 +104,8 @@ const hasSignInLink = (): boolean => document.querySelector('a[href^="https://ac
 async function gemini(id: string): Promise<Read> {
   const at = /"SNlM0e":"([^"]+)"/.exec([...document.scripts].map(({ text }) => text).join())?.[1]
   // The page of a signed-in user may lack the token too. Its text is then saved instead.
-  if (!at) throw new SiteError(document.querySelector('user-query, model-response') || !hasSignInLink() ? 'changed' : 'signed-out')
+  if (!at)
+    throw new SiteError(document.querySelector('user-query, model-response') || !hasSignInLink() ? 'changed' : 'signed-out')
   const user = /^\/u\/\d+/.exec(location.pathname)?.[0] ?? ''
   const input = [`c_${id}`, captureLimits.geminiTurns, null, 1, [1], [4], null, 1]
   const reply = await request(`${user}/_/BardChatUi/data/batchexecute?rpcids=hNvQHb&rt=c`, {

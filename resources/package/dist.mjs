@@ -4,11 +4,12 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { bundleExtension } from '../scripts/bundle-extension.mjs'
 import { cache, fail, root, say } from '../scripts/runtime.mjs'
 import { checkPackages } from './check.mjs'
 import { packHeadless } from './headless.mjs'
 import { pack } from './pack.mjs'
-import { targets } from './product.mjs'
+import { downloads, targets } from './product.mjs'
 import { writeReleases } from './release.mjs'
 import { billOfMaterials } from './sbom.mjs'
 import { stage } from './stage.mjs'
@@ -16,6 +17,7 @@ import { updatesOf } from './updates.mjs'
 import { addWindowsRuntime } from './windows-runtime.mjs'
 
 const dist = join(root, 'dist')
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** @returns {Promise<number>} the exit code */
 export async function distCheck() {
@@ -29,8 +31,12 @@ export async function distCheck() {
 export async function makePackages() {
   const system = process.platform
   if (!isTarget(system)) fail(`Packages are made on ${Object.keys(targets).join(', ')}, not on ${system}.`)
-  const updates = updatesOf(process.env)
-  const notarise = system === 'darwin' && Boolean(process.env['APPLE_API_KEY'])
+  // CI passes a missing secret as an empty variable, which electron-builder would read as a file name.
+  for (const [name, value] of Object.entries(process.env)) if (value === '' && /CSC_|^APPLE_/.test(name)) delete process.env[name]
+  const adHoc = system === 'darwin' && !process.env['CSC_LINK'] && !process.env['CSC_NAME']
+  // macOS installs an update only if the same certificate signed it.
+  const updates = adHoc ? undefined : updatesOf(process.env)
+  const notarise = system === 'darwin' && !adHoc && Boolean(process.env['APPLE_API_KEY'])
   for (const line of warnings(system, updates !== undefined, notarise)) say(`ATTENTION: ${line}`)
   const app = join(dist, 'app')
   stage(system, app, { updates, fetch: fetchPackage })
@@ -38,11 +44,13 @@ export async function makePackages() {
     addWindowsRuntime(app, process.env['VIVIM_VC_RUNTIME'] ?? join(process.env['SystemRoot'] ?? 'C:/Windows', 'System32'))
   writeSbom(join(dist, 'vivim-desktop.cdx.json'), true)
   const output = join(dist, 'packages')
-  const made = await pack(system, { app, output, updatesUrl: updates?.url, notarise }).catch((error) =>
+  const made = await pack(system, { app, output, updatesUrl: updates?.url, notarise, adHoc }).catch((error) =>
     // electron-builder has already printed the details, so omit the stack trace.
     fail(`Packaging failed: ${error instanceof Error ? error.message : error}`),
   )
   const files = made.filter((path) => statSync(path).isFile()).sort()
+  const lacking = downloads(version)[system].files.find(({ file }) => !files.some((path) => basename(path) === file))
+  if (lacking) fail(`The site offers ${lacking.file}, which was not made.`)
   const sums = files.map((path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${basename(path)}\n`)
   writeFileSync(join(output, `SHA256SUMS-${system}`), sums.join(''))
   say(`Made ${files.map((path) => basename(path)).join(', ')} in dist/packages.`)
@@ -61,20 +69,20 @@ function signRelease(system, key, folder, files) {
   const notes = process.env['VIVIM_UPDATES_NOTES_FILE']
   if (!secret)
     return say('ATTENTION: there is no VIVIM_UPDATES_SIGNING_KEY_FILE, so installed apps will NOT BE NOTIFIED of this release.')
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const text = notes ? readFileSync(notes, 'utf8') : ''
   const made = writeReleases({ folder, files, system, version, notes: text, secret: readFileSync(secret, 'utf8'), key })
   say(`Signed ${made.map((path) => basename(path)).join(' and ')}. Publish them with the packages.`)
 }
 
 /**
- * Builds the headless npm package.
+ * Builds the headless npm package, and the extension for each browser's store.
  * @returns {Promise<number>} the exit code
  */
 export async function makeHeadless() {
   mkdirSync(dist, { recursive: true })
   writeSbom(join(dist, 'vivim.cdx.json'), false)
-  say(`Made ${basename(packHeadless(join(dist, 'npm')))} in dist.`)
+  for (const browser of /** @type {const} */ (['chromium', 'firefox'])) await bundleExtension(root, dist, browser)
+  say(`Made ${basename(packHeadless(join(dist, 'npm')))} and the extension’s ZIP files in dist.`)
   return 0
 }
 
@@ -89,7 +97,7 @@ function warnings(system, updates, notarise) {
   return [
     ...(system !== 'linux' && !signs ? ['there is no CSC_LINK, so the packages are NOT SIGNED.'] : []),
     ...(system === 'darwin' && !notarise ? ['there is no APPLE_API_KEY, so the app is NOT NOTARISED.'] : []),
-    ...(updates ? [] : ['there is no VIVIM_UPDATES_URL and VIVIM_UPDATES_KEY, so these packages NEVER UPDATE themselves.']),
+    ...(updates ? [] : ['these packages NEVER UPDATE themselves: that needs VIVIM_UPDATES_URL, VIVIM_UPDATES_KEY and, on macOS, CSC_LINK.']),
   ]
 }
 

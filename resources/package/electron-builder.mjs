@@ -11,18 +11,19 @@ const exported = [
   { ext: 'json', name: 'Conversation export', role: 'Viewer', rank: 'Alternate' },
   { ext: 'jsonl', name: 'Conversation log', role: 'Viewer', rank: 'Alternate' },
 ]
-const summary = 'Import, search and read your AI conversations on your own computer'
+const entitlements = (/** @type {boolean} */ adHoc) => `resources/package/entitlements.mac${adHoc ? '-ad-hoc' : ''}.plist`
+const summary = 'Keep your AI conversations, and share them with friends'
 
 /**
  * Signing uses CSC_LINK and CSC_KEY_PASSWORD (WIN_CSC_LINK and WIN_CSC_KEY_PASSWORD on Windows). Notarization uses
  * APPLE_API_KEY, APPLE_API_KEY_ID and APPLE_API_ISSUER.
  * `app` is the staged folder. `updatesUrl` only goes into the updater's config file. `electronDist` is a local Electron to
- * use instead of the published one.
+ * use instead of the published one. `adHoc` signs the Mac app without a certificate, which Apple silicon needs to start it.
  * @param {{ app: string, output: string, electronVersion: string, updatesUrl?: string | undefined, notarise?: boolean,
- * electronDist?: string | undefined }} options
+ * adHoc?: boolean, electronDist?: string | undefined }} options
  * @returns {import('electron-builder').Configuration}
  */
-export const configuration = ({ app, output, electronVersion, updatesUrl, notarise = false, electronDist }) => ({
+export const configuration = ({ app, output, electronVersion, updatesUrl, notarise = false, adHoc = false, electronDist }) => ({
   appId: product.id,
   productName: product.name,
   copyright: `Copyright © the ${product.name} authors`,
@@ -80,8 +81,9 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     minimumSystemVersion: '13.0',
     hardenedRuntime: true,
     gatekeeperAssess: false,
-    entitlements: 'resources/package/entitlements.mac.plist',
-    entitlementsInherit: 'resources/package/entitlements.mac.plist',
+    ...(adHoc && { identity: '-' }),
+    entitlements: entitlements(adHoc),
+    entitlementsInherit: entitlements(adHoc),
     notarize: notarise,
     fileAssociations: exported,
     extendInfo: {
@@ -118,6 +120,10 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
     differentialPackage: true,
     include: 'installer.nsh',
   },
-  // biome-ignore lint/suspicious/noTemplateCurlyInString: electron-builder fills these in
-  portable: { artifactName: '${productName}-${version}-portable-${arch}.${ext}' },
+  portable: {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: electron-builder fills these in
+    artifactName: '${productName}-${version}-portable-${arch}.${ext}',
+    // A folder for each launch. Otherwise a command, or a second launch, deletes the running app's files.
+    unpackDirName: true,
+  },
 })

@@ -22,7 +22,7 @@ const platforms = { linux: Platform.LINUX, darwin: Platform.MAC, win32: Platform
  * building the package.
  * @param {import('./stage.mjs').System} system
  * @param {{ app: string, output: string, only?: Record<string, string[]>, entry?: (name: string, text: string) => void,
- * electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean }} options
+ * electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean, adHoc?: boolean }} options
  */
 export async function pack(system, { app, output, only, entry, ...rest }) {
   const electronVersion = lockedPackage('electron').version

@@ -9,8 +9,32 @@ export const product = {
   executable: 'vivim-desktop',
   scheme: 'vivim',
   // Packages require these fields. Publishers override the `.invalid` placeholders.
-  maintainer: process.env['VIVIM_MAINTAINER'] ?? 'VIVIM maintainers <maintainers@vivim.invalid>',
+  maintainer: process.env['VIVIM_MAINTAINER'] || 'VIVIM maintainers <maintainers@vivim.invalid>',
   homepage: process.env['VIVIM_HOMEPAGE'] ?? 'https://vivim.invalid',
+}
+
+/**
+ * The packages that the site offers, the usual one first. The names follow `artifactName` in electron-builder.mjs, and
+ * `npm run dist` fails if it has not made one.
+ * @param {string} version
+ */
+export function downloads(version) {
+  const one = (/** @type {string} */ ending, /** @type {string} */ label) => ({ file: `VIVIM-${version}-${ending}`, label })
+  return {
+    win32: { name: 'Windows', files: [one('win-x64.exe', '(.exe)')] },
+    darwin: { name: 'macOS', files: [one('mac-universal.dmg', '(.dmg)')] },
+    linux: {
+      name: 'Linux',
+      files: [
+        one('linux-amd64.deb', '(.deb)'),
+        one('linux-x86_64.rpm', '.rpm'),
+        one('linux-x86_64.AppImage', 'AppImage'),
+        one('linux-arm64.deb', 'ARM .deb'),
+        one('linux-aarch64.rpm', 'ARM .rpm'),
+        one('linux-arm64.AppImage', 'ARM AppImage'),
+      ],
+    },
+  }
 }
 
 /** Native modules, the only dependencies that are not bundled. */

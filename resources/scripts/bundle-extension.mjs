@@ -10,8 +10,9 @@ import { ZipFile } from 'yazl'
  * Writes `vivim-extension.zip` beside the built page, where the app offers it.
  * @param {string} root of the project
  * @param {string} folder the built page
+ * @param {'chromium' | 'firefox'} [browser] writes a file for this browser's store instead, without the other's manifest keys
  */
-export async function bundleExtension(root, folder) {
+export async function bundleExtension(root, folder, browser) {
   const read = (/** @type {string} */ path) => readFileSync(join(root, path))
   const zip = new ZipFile()
   // A fixed local time makes the file the same in every build.
@@ -37,7 +38,9 @@ export async function bundleExtension(root, folder) {
   for (const name of ['options.html', 'popup.html', 'style.css']) add(name, read(`renderer/extension/${name}`))
   for (const size of [32, 128]) add(`icon-${size}.png`, read(`resources/package/icons/${size}x${size}.png`))
   const { version } = JSON.parse(read('package.json').toString())
-  add('manifest.json', JSON.stringify({ ...JSON.parse(read('renderer/extension/manifest.json').toString()), version }, null, 2))
+  const manifest = { ...JSON.parse(read('renderer/extension/manifest.json').toString()), version }
+  const foreign = { chromium: ['scripts', 'browser_specific_settings'], firefox: ['service_worker', 'minimum_chrome_version'] }
+  add('manifest.json', JSON.stringify(manifest, (key, value) => (browser && foreign[browser].includes(key) ? undefined : value), 2))
   zip.end()
-  await pipeline(zip.outputStream, createWriteStream(join(folder, 'vivim-extension.zip')))
+  await pipeline(zip.outputStream, createWriteStream(join(folder, browser ? `vivim-extension-${browser}-${version}.zip` : 'vivim-extension.zip')))
 }

@@ -71,6 +71,7 @@ const commands = {
     await ensureBuilt()
     return await runNode([join(root, 'out/node/vivim.js'), ...args], { cwd: callerFolder })
   },
+  site: (args) => runNode([join(root, 'resources/site/build.mjs'), ...args], { cwd: callerFolder }),
   dev,
   bench,
   screens,

@@ -8,7 +8,9 @@ import { standIn } from '../electron/launch.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
-it('tests the node, opens a window and speaks MCP, without creating the user’s library or profile', { timeout: 400_000 }, async (context) => {
+it('tests the node, opens a window and speaks MCP, without creating the user’s library or profile', {
+  timeout: 400_000,
+}, async (context) => {
   await requires(context, 'chromium')
   await using machine = await newMachine()
   const { args, environment } = await standIn({ headless: true })
@@ -16,7 +18,9 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   const app = [...args, join(import.meta.dirname, '../../out/main/main.js'), '--self-test', `--report=${report}`]
   // A node that used this setting could not start.
   const env = { ...machine.environment, ...environment, VIVIM_TLS_CERT: 'missing.pem', VIVIM_TLS_KEY: 'missing.key' }
-  const { stdout } = await promisify(execFile)(process.execPath, app, { env }).catch((error) => expect.fail(error.stdout + error.stderr))
+  const { stdout } = await promisify(execFile)(process.execPath, app, { env }).catch((error) =>
+    expect.fail(error.stdout + error.stderr),
+  )
   for (const part of ['large share', 'window', 'MCP']) expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
   expect(await readFile(report, 'utf8')).toBe(stdout)
   const files = await readdir(machine.folder, { recursive: true })

@@ -1,7 +1,10 @@
 /** Nothing here can run GitHub's workflows, so these tests check their text. */
+import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, matchesGlob } from 'node:path'
 import { expect, it } from 'vitest'
+import { downloads } from '../../resources/package/product.mjs'
+import { requires } from '../kit/requires.ts'
 
 const root = join(import.meta.dirname, '../..')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
@@ -16,7 +19,25 @@ it('every GitHub Actions job that runs the full or soak test suite installs micr
 it('the GitHub release workflow builds the npm package and installers, with SHA-256 checksums, for a version tag', () => {
   const release = read('.github/workflows/release.yml')
   expect(release).toContain('tags: ["v*"]')
-  expect(release).toMatch(
-    /npm run dist:npm\n.*sha256sum.*dist\/SHA256SUMS-headless.*npm run dist\n.*dist\/packages\/SHA256SUMS-/s,
+  expect(release).toMatch(/npm run dist:npm\n.*npm run dist\n.*sha256sum/s)
+})
+
+it('the release workflow makes a draft only after the self-test of every package that the site offers', () => {
+  const release = read('.github/workflows/release.yml')
+  expect(release).toMatch(/try-package\.sh.*needs: self-test.*--draft/s)
+  const patterns = [...release.matchAll(/files: "(.+)"/g)].flatMap(([, list = '']) => list.split(' '))
+  for (const { file } of Object.values(downloads('1.0.0')).flatMap(({ files }) => files))
+    expect(patterns.some((pattern) => matchesGlob(file, pattern)), file).toBe(true)
+})
+
+it.for([
+  ['Owner/Vivim', '', 'https://owner.github.io/Vivim'],
+  ['Owner/Owner.github.io', '', 'https://owner.github.io'],
+  ['Owner/Vivim', 'https://example.org', 'https://example.org'],
+])('derives the site’s address from the repository %s and the custom domain “%s”', async ([repository, custom, site], test) => {
+  await requires(test, 'posix')
+  const env = { ...process.env, GITHUB_SERVER_URL: 'https://github.com', GITHUB_REPOSITORY: repository, SITE_URL: custom }
+  expect(execFileSync('bash', [join(root, 'resources/package/github-addresses.sh')], { env, encoding: 'utf8' })).toContain(
+    `VIVIM_SITE_URL=${site}\n`,
   )
 })

@@ -126,3 +126,14 @@ it('enables app updates only when the build has both an HTTPS update URL and a v
   expect(() => updatesOf({ VIVIM_UPDATES_URL: 'http://updates.example/', VIVIM_UPDATES_KEY: key })).toThrow()
   expect(() => updatesOf({ VIVIM_UPDATES_URL: url, VIVIM_UPDATES_KEY: 'c2hvcnQ=' })).toThrow()
 })
+
+it('turns library validation off for an ad hoc Mac signature only, and gives both signatures the same other entitlements', () => {
+  const [adHoc = [], signed = []] = [true, false].map((adHoc) => {
+    const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0', adHoc })
+    expect(mac).toMatchObject({ entitlementsInherit: mac?.entitlements, ...(adHoc && { identity: '-' }) })
+    return readFileSync(join(import.meta.dirname, '../..', mac?.entitlements ?? ''), 'utf8').match(/com\.apple\.security[\w.-]+/g) ?? []
+  })
+  const exception = 'com.apple.security.cs.disable-library-validation'
+  expect(signed).not.toContain(exception)
+  expect(adHoc.toSorted()).toEqual([...signed, exception].sort())
+})

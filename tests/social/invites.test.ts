@@ -113,7 +113,7 @@ it('points an invite link at a page that names the inviter, when the node has a 
   expect(link).toMatch(/^https:\/\/ada\.example\.org\/invite\/ada#[\w-]+$/)
   const page = await (await fetch(`${ada.url}/invite/ada`)).text()
   expect(page).toMatch(/<bdi>Ada &(lt|#60);b&(gt|#62);<\/bdi> invites you/)
-  expect(page).toMatch(/Ask <bdi>Ada.*for the VIVIM installer/)
+  expect(page).toMatch(/source code from <bdi>Ada.*npm start/)
   expect((await fetch(`${ada.url}/invite/nobody`)).status).toBe(404)
 })
 
@@ -122,4 +122,23 @@ it('reports the node as reachable only on the local network when it listens only
   await using ada = await socialNode({ handle: 'ada', settings })
   expect(await ada.call('network.status', {})).toMatchObject({ reach: 'lan' })
   expect(await ada.call('delivery.invite', {})).toMatchObject({ reachable: false, reach: 'lan' })
+})
+
+it('links invites and shared files to the site, and says that the link in a file works one way', async () => {
+  await using ada = await socialNode({ handle: 'ada', settings: { siteUrl: 'https://example.org/vivim/' } })
+  await using bo = await socialNode({ handle: 'bo' })
+  await ada.call('profile.set', { name: 'Ada (vivim://invite/x)' })
+  const { link } = await ada.call('invites.create', {})
+  expect(link).toMatch(/^https:\/\/example\.org\/vivim\/invite\/#Ada%20%28[\w%]+\/vivim:\/\/invite\/[\w-]+$/)
+  expect(parse(link).account).toBe(ada.did)
+
+  const { html } = await ada.call('shares.file', { comment: 'Hello', withInvite: true })
+  expect(html).toContain('href="https://example.org/vivim/"')
+  const [text = ''] = /https:\/\/example\.org\/vivim\/invite\/#[^"]+/.exec(html) ?? []
+  expect(await bo.call('invites.accept', { text })).toMatchObject({ state: 'connected', oneWay: true })
+  await ada.call('people.follow', { who: await bo.invite() })
+  await settled(ada, bo)
+  expect((await bo.call('invites.connections', {})).items).toMatchObject([{ oneWay: false }])
+
+  expect((await bo.call('shares.file', { comment: 'Hello' })).html).toContain('npm start')
 })

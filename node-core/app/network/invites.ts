@@ -28,5 +28,8 @@ export function createInvitesFeature(
     const profile = account && (await hosting.isActive(account)) ? await people.profileOf(account) : undefined
     return profile && (profile.name || profile.handle)
   }
-  return { ...createInvites(context, { ...deps, acceptCircle }), routes: invitePageRoute(delivery.publicUrl, nameOf, context.config.siteUrl) }
+  return {
+    ...createInvites(context, { ...deps, acceptCircle }),
+    routes: invitePageRoute(delivery.publicUrl, nameOf, context.config.siteUrl),
+  }
 }

@@ -54,7 +54,11 @@ export async function checkNode({ check }: Checker, folder: string, page: string
   let items: ConversationId[]
 
   await check('passphrase file', [], async () => {
-    keychain = await openFileKeychain({ directory: join(folder, 'keys'), passphrase: Buffer.from(Buffer.from(random(16)).toString('hex')), random })
+    keychain = await openFileKeychain({
+      directory: join(folder, 'keys'),
+      passphrase: Buffer.from(Buffer.from(random(16)).toString('hex')),
+      random,
+    })
     await keychain.set('self-test', random(32))
   })
   await check('database', [], async () => {
@@ -128,6 +132,8 @@ export async function checkNode({ check }: Checker, folder: string, page: string
     const { did } = await reader.call('account.get', {}, signal)
     const { id } = await author.call('chats.open', { who: did }, signal)
     await author.call('chats.send', { chat: id, text: SAMPLE_WORD }, signal)
-    await until(signal, async () => (await reader.call('chats.messages', {}, signal)).items.some(({ text }) => text === SAMPLE_WORD))
+    await until(signal, async () =>
+      (await reader.call('chats.messages', {}, signal)).items.some(({ text }) => text === SAMPLE_WORD),
+    )
   })
 }

@@ -9,7 +9,11 @@ const WORDS_PER_MESSAGE = 1000
 /** Letters that compress badly, so that the share needs a package and many frames on the wire. */
 const filler = (message: number): string =>
   Array.from({ length: WORDS_PER_MESSAGE }, (_, word) =>
-    String.fromCharCode(...hash('sha256', `${message} ${word}`, 'buffer').subarray(0, 7).map((byte) => 97 + (byte % 26))),
+    String.fromCharCode(
+      ...hash('sha256', `${message} ${word}`, 'buffer')
+        .subarray(0, 7)
+        .map((byte) => 97 + (byte % 26)),
+    ),
   ).join(' ')
 
 export const SAMPLE_ENDING = filler(MESSAGES - 1).slice(-40)
@@ -23,5 +27,7 @@ export function sampleExport(): string {
     text: index === 0 ? opening : filler(index),
     created_at: created,
   }))
-  return JSON.stringify([{ uuid: 'self-test', name: 'Self-test', created_at: created, updated_at: created, chat_messages: messages }])
+  return JSON.stringify([
+    { uuid: 'self-test', name: 'Self-test', created_at: created, updated_at: created, chat_messages: messages },
+  ])
 }

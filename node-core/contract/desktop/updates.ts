@@ -7,6 +7,8 @@ export type UpdateChannel = (typeof updateChannels)[number]
 /** How this installation is updated. */
 export const updatedBy = z.enum([
   'app',
+  /** By downloading it from the site. The app only says that there is a new version. */
+  'download',
   /** By a package manager or app store. */
   'system',
   /** Manually, for a portable build. */
@@ -28,6 +30,8 @@ const notes = z.string().max(20_000)
 const phase = z.discriminatedUnion('is', [
   z.strictObject({ is: z.literal('idle') }),
   z.strictObject({ is: z.literal('looking') }),
+  /** The user can download it from `site`. */
+  z.strictObject({ is: z.literal('announced'), version, site: z.string() }),
   /** `share` is download progress from 0 to 1. */
   z.strictObject({ is: z.literal('loading'), version, share: z.number().min(0).max(1) }),
   /** Installed when the app quits. */

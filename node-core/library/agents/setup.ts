@@ -96,7 +96,13 @@ function batchFile(line: string, dataDirectory: string, home: string): string {
     ...paths,
     'chcp %VIVIM_CODE_PAGE% >nul <nul',
   ]
-  const lines = [`rem ${OWN_FILE_MARK}`, 'setlocal', 'set "VIVIM_WORKING_FOLDER=%CD%"', ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths), '%VIVIM_COMMAND% %*']
+  const lines = [
+    `rem ${OWN_FILE_MARK}`,
+    'setlocal',
+    'set "VIVIM_WORKING_FOLDER=%CD%"',
+    ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths),
+    '%VIVIM_COMMAND% %*',
+  ]
   return lines.map((one) => `@${one}\r\n`).join('')
 }
 

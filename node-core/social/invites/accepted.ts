@@ -111,7 +111,13 @@ export function acceptInvites(
 
   async function view(account: Did, id: Did, { link, error, oneWay }: Accepted): Promise<FriendConnection> {
     const pending = attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
-    return { id, person: await people.person(account, id), state: link ? pending : error ? 'failed' : 'connected', error, oneWay: oneWay === true && !(await people.isFollower(account, id)) }
+    return {
+      id,
+      person: await people.person(account, id),
+      state: link ? pending : error ? 'failed' : 'connected',
+      error,
+      oneWay: oneWay === true && !(await people.isFollower(account, id)),
+    }
   }
 
   async function accept(account: Did, text: string): Promise<FriendConnection> {

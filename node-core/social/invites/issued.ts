@@ -60,7 +60,11 @@ export function issueInvites(
     const lasting = urls.length + relays.length > 0 ? 'internet' : 'none'
     const reach = (await delivery.isHome(account)) ? reachOf(host, delivery.publicUrl()) : lasting
     const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, once }, page)
-    return { link: siteUrl ? siteInviteLink(siteUrl, link, profile ?? { handle: '' }) : link, reach, reachable: reach === 'internet' }
+    return {
+      link: siteUrl ? siteInviteLink(siteUrl, link, profile ?? { handle: '' }) : link,
+      reach,
+      reachable: reach === 'internet',
+    }
   }
 
   delivery.answer(redeemRequest, async ({ account, from, body }) => {

@@ -47,7 +47,9 @@ export interface SharingServices {
 
 /** Shared by the modules of this feature. */
 export interface SharingDeps extends SharingServices {
-  context: ContextWith<'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>
+  context: ContextWith<
+    'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'
+  >
   announce: Announcer
   readers: Readers
 }

@@ -69,8 +69,8 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
       </Form>
       <div role="status" className={css.stack}>
         {shown.map((connection) => (
-            <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />
-          ))}
+          <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />
+        ))}
       </div>
     </div>
   )

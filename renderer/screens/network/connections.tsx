@@ -8,7 +8,8 @@ import { profilePath } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { useItems } from '../../queries/social.ts'
 
-export const useConnections = (): readonly FriendConnection[] => useItems(invites['invites.connections'], { watch: true }).data ?? []
+export const useConnections = (): readonly FriendConnection[] =>
+  useItems(invites['invites.connections'], { watch: true }).data ?? []
 
 /** The invites that are unfinished, or were while this was shown. `show` adds one. */
 export function useShownConnections() {

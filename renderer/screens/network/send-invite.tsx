@@ -33,7 +33,10 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
         <>
           <p>{text('friends.invite.send')}</p>
           {!made.reachable && <p>{text('friends.invite.nearby')}</p>}
-          <InviteLink link={made.link} message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link: made.link })} />
+          <InviteLink
+            link={made.link}
+            message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link: made.link })}
+          />
           {!isPage && <p className={css.soft}>{text('friends.invite.source')}</p>}
         </>
       ) : (

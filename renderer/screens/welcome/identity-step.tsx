@@ -128,7 +128,11 @@ export function IdentityStep({ next, finish }: Props) {
         <ConnectOverInternet />
       )}
       <div className={css.actions}>
-        <Button kind="quiet" className={css.skip} onClick={({ currentTarget: { form } }) => (!handle || form?.reportValidity()) && saveThen(() => finish('/'))}>
+        <Button
+          kind="quiet"
+          className={css.skip}
+          onClick={({ currentTarget: { form } }) => (!handle || form?.reportValidity()) && saveThen(() => finish('/'))}
+        >
           {text('welcome.skip-all')}
         </Button>
         <Button kind="primary" type="submit" aria-busy={isPending}>

@@ -24,7 +24,12 @@ const steps: readonly Step[] = [
   {
     name: 'welcome.identity',
     title: 'welcome.identity.title',
-    content: (move, finish) => (<><IdentityStep next={() => move(chats)} finish={finish} /><OtherStarts /></>),
+    content: (move, finish) => (
+      <>
+        <IdentityStep next={() => move(chats)} finish={finish} />
+        <OtherStarts />
+      </>
+    ),
   },
   { name: 'welcome.chats', title: 'welcome.chats.title', content: () => <ChatsStep /> },
   { name: 'welcome.safe', title: 'welcome.safe.title', content: () => <BackupStep /> },

@@ -142,8 +142,9 @@ const follow = command({
       async (node, signal) => {
         const found = findInvite(who)
         if (!found) return await node.call('people.follow', { who }, signal)
-        const { id, state } = await node.call('invites.accept', { text: found.link }, signal)
+        const { id, state, oneWay } = await node.call('invites.accept', { text: found.link }, signal)
         if (state !== 'connected') context.terminal.say('Waiting for your friend to come online. The node keeps trying.')
+        if (oneWay) context.terminal.say('This link works one way. To be friends, ask them to follow you back.')
         return await node.call('people.get', { person: id }, signal)
       },
       personLine,

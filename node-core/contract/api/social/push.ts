@@ -26,7 +26,13 @@ export const push = defineMethods({
     input: z.strictObject({}),
     output: z.object({
       publicKey: z.string().describe('The VAPID key, in base64url.'),
-      subscription: z.object({ endpoint: z.string(), content: z.boolean(), refused: z.int().optional().describe('The HTTP status with which the push service refused the last push.') }).nullable(),
+      subscription: z
+        .object({
+          endpoint: z.string(),
+          content: z.boolean(),
+          refused: z.int().optional().describe('The HTTP status with which the push service refused the last push.'),
+        })
+        .nullable(),
     }),
     errors: [],
   },

@@ -6,7 +6,11 @@ import { noticePage, pagePolicy } from './pages.ts'
 
 /** `nameOf` gives the display name for a handle whose profile is public. */
 export const invitePageRoute =
-  (publicUrl: () => string | undefined, nameOf: (handle: string) => Promise<string | undefined>, site: string | undefined): FastifyPluginAsync =>
+  (
+    publicUrl: () => string | undefined,
+    nameOf: (handle: string) => Promise<string | undefined>,
+    site: string | undefined,
+  ): FastifyPluginAsync =>
   async (app) => {
     app.get<{ Params: { handle: string } }>('/invite/:handle', async ({ params: { handle } }, reply) => {
       const origin = publicUrl()

@@ -43,18 +43,18 @@ export function UpdatesPart() {
   return (
     <PageSection title={text('settings.updates')}>
       <HelpText>{text(`settings.updates.by.${state.by}`, { version: state.version })}</HelpText>
-      {state.by === 'app' && (
+      {(state.by === 'app' || state.by === 'download') && (
         <>
           <Choice
             name={text('settings.updates.choice')}
             value={state.on ? 'on' : 'off'}
             change={(value) => choose({ on: value === 'on' })}
             options={[
-              { value: 'on', label: text('settings.updates.choice.on'), more: text('settings.updates.choice.on.more') },
+              { value: 'on', label: text('settings.updates.choice.on'), more: text(state.by === 'app' ? 'settings.updates.choice.on.more' : 'settings.updates.choice.on.site') },
               { value: 'off', label: text('settings.updates.choice.off') },
             ]}
           />
-          <Choice
+          {state.by === 'app' && <Choice
             name={text('settings.updates.channel')}
             value={state.channel}
             change={(channel) => choose({ channel })}
@@ -63,7 +63,7 @@ export function UpdatesPart() {
               label: text(`settings.updates.channel.${value}`),
               more: text(`settings.updates.channel.${value}.more`),
             }))}
-          />
+          />}
           <UpdateStatus state={state} />
           {state.notes && state.phase.is === 'idle' && <ReleaseNotes markdown={state.notes} />}
         </>
@@ -98,6 +98,15 @@ function UpdateStatus({ state: { phase, looked } }: { state: UpdatesState }) {
             {text('settings.updates.restart')}
           </Button>
         </Actions>
+      </Notice>
+    )
+  if (phase.is === 'announced')
+    return (
+      <Notice>
+        <p role="status">{text('settings.updates.announced', { version: phase.version })}</p>
+        <a href={`${phase.site}/`} target="_blank" rel="noreferrer">
+          {text('settings.updates.download')}
+        </a>
       </Notice>
     )
   if (phase.is === 'loading') {
