@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { renameSync } from './small-file.ts'
 
-/** The files that release 0.1.0 and its Chromium wrote into the library. Nothing else is ever moved. */
+/** The files that the library-only release and its Chromium wrote into the library. Nothing else is ever moved. */
 const profileEntries = [
   ...[
     'capture',

@@ -58,7 +58,10 @@ export function createAppUpdates(needs: AppUpdateDeps): Updates {
         : undefined,
     announcements:
       by === 'download' && builtSiteUrl
-        ? { site: builtSiteUrl, find: async () => newerVersionIn(await read(new URL(`${builtSiteUrl}/version.json`)), app.getVersion()) }
+        ? {
+            site: builtSiteUrl,
+            find: async () => newerVersionIn(await read(new URL(`${builtSiteUrl}/version.json`)), app.getVersion()),
+          }
         : undefined,
     choices: createUpdateSettings(file),
     later,

@@ -40,7 +40,9 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
           ...change,
         }
       : undefined,
-    announcements: announcement ? { site: 'https://example.org', find: async () => newerVersionIn(announcement, version) } : undefined,
+    announcements: announcement
+      ? { site: 'https://example.org', find: async () => newerVersionIn(announcement, version) }
+      : undefined,
     choices: createUpdateSettings(file),
     later: (milliseconds, work) => {
       const timer = { at: world.now + milliseconds, work }

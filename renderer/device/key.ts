@@ -10,7 +10,7 @@ export type Purpose = 'event' | 'challenge' | 'pairing'
 export interface DeviceKeys {
   readonly did: Did
   readonly signing: CryptoKey
-  /** A non-extractable AES-KW key that unwraps `wrappedAgreement`. In pairings of release 0.1.0, the X25519 key itself. */
+  /** A non-extractable AES-KW key that unwraps `wrappedAgreement`. In pairings of the library-only release, the X25519 key itself. */
   readonly agreement: CryptoKey
   /** The 32-byte X25519 private key, wrapped. Safari cannot read back an IndexedDB record that holds an X25519 CryptoKey. */
   readonly wrappedAgreement?: ArrayBuffer

@@ -97,7 +97,9 @@ function warnings(system, updates, notarise) {
   return [
     ...(system !== 'linux' && !signs ? ['there is no CSC_LINK, so the packages are NOT SIGNED.'] : []),
     ...(system === 'darwin' && !notarise ? ['there is no APPLE_API_KEY, so the app is NOT NOTARISED.'] : []),
-    ...(updates ? [] : ['these packages NEVER UPDATE themselves: that needs VIVIM_UPDATES_URL, VIVIM_UPDATES_KEY and, on macOS, CSC_LINK.']),
+    ...(updates
+      ? []
+      : ['these packages NEVER UPDATE themselves: that needs VIVIM_UPDATES_URL, VIVIM_UPDATES_KEY and, on macOS, CSC_LINK.']),
   ]
 }
 

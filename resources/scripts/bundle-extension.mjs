@@ -40,7 +40,13 @@ export async function bundleExtension(root, folder, browser) {
   const { version } = JSON.parse(read('package.json').toString())
   const manifest = { ...JSON.parse(read('renderer/extension/manifest.json').toString()), version }
   const foreign = { chromium: ['scripts', 'browser_specific_settings'], firefox: ['service_worker', 'minimum_chrome_version'] }
-  add('manifest.json', JSON.stringify(manifest, (key, value) => (browser && foreign[browser].includes(key) ? undefined : value), 2))
+  add(
+    'manifest.json',
+    JSON.stringify(manifest, (key, value) => (browser && foreign[browser].includes(key) ? undefined : value), 2),
+  )
   zip.end()
-  await pipeline(zip.outputStream, createWriteStream(join(folder, browser ? `vivim-extension-${browser}-${version}.zip` : 'vivim-extension.zip')))
+  await pipeline(
+    zip.outputStream,
+    createWriteStream(join(folder, browser ? `vivim-extension-${browser}-${version}.zip` : 'vivim-extension.zip')),
+  )
 }

@@ -26,6 +26,13 @@ if (!release.repository) say('There is no VIVIM_REPOSITORY_URL, so it offers no 
 if (values.serve !== undefined) {
   const { preview } = await import('vite')
   const options = { host: '127.0.0.1', port: Number(values.serve), strictPort: true }
-  const server = await preview({ configFile: false, root: folder, appType: 'mpa', build: { outDir: '.' }, preview: options, logLevel: 'error' })
+  const server = await preview({
+    configFile: false,
+    root: folder,
+    appType: 'mpa',
+    build: { outDir: '.' },
+    preview: options,
+    logLevel: 'error',
+  })
   process.stdout.write(`${server.resolvedUrls?.local[0]}\n`)
 }

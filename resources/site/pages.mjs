@@ -31,7 +31,9 @@ function getting({ version, repository }) {
   const systems = Object.entries(downloads(version)).map(([system, { name, files }]) => {
     const links = files.map(({ file, label }, index) => {
       const href = `href="${escaped(`${repository}/releases/download/v${version}/${file}`)}"`
-      return index === 0 ? `<a class="button" ${href}>${say('span', 'download')} <bdi>${label}</bdi></a>` : `<a ${href}><bdi>${label}</bdi></a>`
+      return index === 0
+        ? `<a class="button" ${href}>${say('span', 'download')} <bdi>${label}</bdi></a>`
+        : `<a ${href}><bdi>${label}</bdi></a>`
     })
     return `<details data-system="${system}"><summary>${name}</summary><p class="row">${links.join('\n')}</p>
 ${say('p', `${system}.install`)}${system === 'linux' ? '' : say('p', `${system}.warning`)}</details>`

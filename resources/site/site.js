@@ -4,7 +4,7 @@
 const MAX_NAME_LENGTH = 60
 const CHECKSUM_BYTES = 3
 const MAX_CARD_BYTES = 65_536
-/** Where a one-time invite has its expiry, in minutes since 1970. docs/protocol.md has the format. */
+/** Where a one-time invite has its expiry, in minutes since 1970. */
 const ONCE = { kind: 7, expiryAt: 78 }
 
 const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id))
@@ -71,7 +71,8 @@ async function showInvite() {
   const problem = link ? await problemOf(payload).catch(() => 'damaged') : fragment ? 'damaged' : 'missing'
   const name = nameOf(encodedName)
   const [before = '', after = ''] = text('invite.from').split('{name}')
-  if (name) element('invitation').replaceChildren(before, Object.assign(document.createElement('bdi'), { textContent: name }), after)
+  if (name)
+    element('invitation').replaceChildren(before, Object.assign(document.createElement('bdi'), { textContent: name }), after)
   Object.assign(element('problem'), { hidden: !problem, textContent: problem ? text(`invite.${problem}`) : '' })
   // The visitor's clock may be wrong, so the app has the last word on an expired invite.
   if (problem && problem !== 'expired') return

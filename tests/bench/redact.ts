@@ -1,4 +1,4 @@
-/** Redacts 2 million characters of several kinds, against the two libraries that release 0.1.0 ran on plain text. */
+/** Redacts 2 million characters of several kinds, against the two libraries that release 3a448a35 ran on plain text. */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { lintSource } from '@secretlint/core'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'

@@ -17,7 +17,13 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
 
-const shot = async (page: Page, name: string) => { if (!process.env['SHOTS']) return; for (const width of [390, 1280]) { await page.setViewportSize({ width, height: 800 }); await page.screenshot({ path: `/tmp/release-shots/${name}-${width}.png`, fullPage: true }) } }
+const shot = async (page: Page, name: string) => {
+  if (!process.env['SHOTS']) return
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ width, height: 800 })
+    await page.screenshot({ path: `/tmp/release-shots/${name}-${width}.png`, fullPage: true })
+  }
+}
 const folder = fileFolder()
 const repository = 'https://example.org/owner/vivim'
 const types: Record<string, string> = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' }
@@ -28,7 +34,9 @@ let ada: SocialNode
 
 setUpWith('chromium', async (cleanup) => {
   const build = join(import.meta.dirname, '../../resources/site/build.mjs')
-  await promisify(execFile)(process.execPath, [build, '--out', join(folder, 'vivim')], { env: { VIVIM_REPOSITORY_URL: repository } })
+  await promisify(execFile)(process.execPath, [build, '--out', join(folder, 'vivim')], {
+    env: { VIVIM_REPOSITORY_URL: repository },
+  })
   const server = createServer(async ({ url = '' }, response) => {
     const body = await readFile(join(folder, url.replace(/\/$/, '/index.html'))).catch(() => undefined)
     served.push({ path: url, bytes: body?.length ?? 0 })
@@ -52,14 +60,19 @@ it('leads from an invite link through the site and the welcome to the friend’s
   const node = await machine.serve(['--allow-loopback-peers'])
   const { id: circle } = await ada.call('circles.create', { name: 'Friends' })
   const { link } = await ada.call('invites.create', { circle })
-  await using context = await browser.newContext({ userAgent: 'Mozilla/5.0 (Macintosh)', permissions: ['clipboard-read', 'clipboard-write'] })
+  await using context = await browser.newContext({
+    userAgent: 'Mozilla/5.0 (Macintosh)',
+    permissions: ['clipboard-read', 'clipboard-write'],
+  })
   const page = await context.newPage()
   const requested: string[] = []
   page.on('request', (request) => requested.push(request.url()))
 
   await page.goto(link)
   await page.getByRole('heading', { name: 'Ada L. invites you to VIVIM' }).waitFor()
-  expect(await page.getByRole('link', { name: /^Download/ }).getAttribute('href')).toMatch(/^https:\/\/example\.org\/owner\/vivim\/releases\/download\/.*\.dmg$/)
+  expect(await page.getByRole('link', { name: /^Download/ }).getAttribute('href')).toMatch(
+    /^https:\/\/example\.org\/owner\/vivim\/releases\/download\/.*\.dmg$/,
+  )
   expect(await page.getByText('Open Anyway').isVisible()).toBe(true)
   await press(page, 'Copy invite')
   await page.getByText('Copied.').waitFor()
@@ -93,7 +106,11 @@ it('leads from an invite link through the site and the welcome to the friend’s
   await people.close()
   await ada.start()
   await page.getByRole('heading', { name: 'Ada L.' }).waitFor()
-  await expect.poll(async () => (await ada.call('circles.get', { circle })).members.filter(({ state }) => state === 'active'), { timeout: 30_000 }).toHaveLength(2)
+  await expect
+    .poll(async () => (await ada.call('circles.get', { circle })).members.filter(({ state }) => state === 'active'), {
+      timeout: 30_000,
+    })
+    .toHaveLength(2)
   await ada.call('shares.create', { comment: 'Take the ferry', policy: { circles: [circle] } })
   await page.getByText('Take the ferry').waitFor()
   await shot(page, 'friend')

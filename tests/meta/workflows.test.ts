@@ -27,7 +27,10 @@ it('the release workflow makes a draft only after the self-test of every package
   expect(release).toMatch(/try-package\.sh.*needs: self-test.*--draft/s)
   const patterns = [...release.matchAll(/files: "(.+)"/g)].flatMap(([, list = '']) => list.split(' '))
   for (const { file } of Object.values(downloads('1.0.0')).flatMap(({ files }) => files))
-    expect(patterns.some((pattern) => matchesGlob(file, pattern)), file).toBe(true)
+    expect(
+      patterns.some((pattern) => matchesGlob(file, pattern)),
+      file,
+    ).toBe(true)
 })
 
 it.for([

@@ -131,7 +131,10 @@ it('turns library validation off for an ad hoc Mac signature only, and gives bot
   const [adHoc = [], signed = []] = [true, false].map((adHoc) => {
     const { mac } = configuration({ app, output: folder, electronVersion: '0.0.0', adHoc })
     expect(mac).toMatchObject({ entitlementsInherit: mac?.entitlements, ...(adHoc && { identity: '-' }) })
-    return readFileSync(join(import.meta.dirname, '../..', mac?.entitlements ?? ''), 'utf8').match(/com\.apple\.security[\w.-]+/g) ?? []
+    return (
+      readFileSync(join(import.meta.dirname, '../..', mac?.entitlements ?? ''), 'utf8').match(/com\.apple\.security[\w.-]+/g) ??
+      []
+    )
   })
   const exception = 'com.apple.security.cs.disable-library-validation'
   expect(signed).not.toContain(exception)

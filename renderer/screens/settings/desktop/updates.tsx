@@ -50,20 +50,26 @@ export function UpdatesPart() {
             value={state.on ? 'on' : 'off'}
             change={(value) => choose({ on: value === 'on' })}
             options={[
-              { value: 'on', label: text('settings.updates.choice.on'), more: text(state.by === 'app' ? 'settings.updates.choice.on.more' : 'settings.updates.choice.on.site') },
+              {
+                value: 'on',
+                label: text('settings.updates.choice.on'),
+                more: text(state.by === 'app' ? 'settings.updates.choice.on.more' : 'settings.updates.choice.on.site'),
+              },
               { value: 'off', label: text('settings.updates.choice.off') },
             ]}
           />
-          {state.by === 'app' && <Choice
-            name={text('settings.updates.channel')}
-            value={state.channel}
-            change={(channel) => choose({ channel })}
-            options={updateChannels.map((value) => ({
-              value,
-              label: text(`settings.updates.channel.${value}`),
-              more: text(`settings.updates.channel.${value}.more`),
-            }))}
-          />}
+          {state.by === 'app' && (
+            <Choice
+              name={text('settings.updates.channel')}
+              value={state.channel}
+              change={(channel) => choose({ channel })}
+              options={updateChannels.map((value) => ({
+                value,
+                label: text(`settings.updates.channel.${value}`),
+                more: text(`settings.updates.channel.${value}.more`),
+              }))}
+            />
+          )}
           <UpdateStatus state={state} />
           {state.notes && state.phase.is === 'idle' && <ReleaseNotes markdown={state.notes} />}
         </>
