@@ -17,13 +17,6 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
 
-const shot = async (page: Page, name: string) => {
-  if (!process.env['SHOTS']) return
-  for (const width of [390, 1280]) {
-    await page.setViewportSize({ width, height: 800 })
-    await page.screenshot({ path: `/tmp/release-shots/${name}-${width}.png`, fullPage: true })
-  }
-}
 const folder = fileFolder()
 const repository = 'https://example.org/owner/vivim'
 const types: Record<string, string> = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml' }
@@ -82,17 +75,14 @@ it('leads from an invite link through the site and the welcome to the friend’s
   expect(requested.filter((url) => !url.startsWith(`${site}/`))).toEqual([])
   expect(served.filter(({ path }) => !/^\/vivim\/(invite\/|site\.(js|css)|icon\.svg)$/.test(path))).toEqual([])
   expect(served.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(100_000)
-  await shot(page, 'invite')
 
   await page.goto(node.link)
   await page.getByLabel('Display name').fill('ボー')
-  await shot(page, 'welcome')
   await press(page, 'I have an invite')
   await page.keyboard.insertText(copied.slice(0, -9))
   await press(page, 'Accept invite')
   await page.getByRole('alert').waitFor()
   expect(await axeFindings(page, ['light'])).toEqual([])
-  await shot(page, 'welcome-invite')
 
   // The inviter is offline at first.
   await ada.stop()
@@ -102,7 +92,6 @@ it('leads from an invite link through the site and the welcome to the friend’s
   const people = await context.newPage()
   await people.goto(`${node.origin}/people`)
   await people.getByRole('region', { name: 'Invites you accepted' }).getByText('Waiting for ada').waitFor()
-  await shot(people, 'people')
   await people.close()
   await ada.start()
   await page.getByRole('heading', { name: 'Ada L.' }).waitFor()
@@ -113,7 +102,6 @@ it('leads from an invite link through the site and the welcome to the friend’s
     .toHaveLength(2)
   await ada.call('shares.create', { comment: 'Take the ferry', policy: { circles: [circle] } })
   await page.getByText('Take the ferry').waitFor()
-  await shot(page, 'friend')
 })
 
 it('opens the welcome with a linked invite in a new installation, and keeps the name when the rest is skipped', async () => {
@@ -126,7 +114,6 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
   await page.goto(`${node.origin}/people?invite=abc`)
   expect(await page.getByLabel('Paste the invite').inputValue()).toBe('vivim://invite/abc')
   await page.getByText('Accepting connects VIVIM over the internet.').waitFor()
-  await shot(page, 'welcome-linked')
   await page.getByLabel('Display name').fill('Bo')
   await press(page, 'Skip the introduction')
   await page.waitForURL(`${node.origin}/`)
@@ -135,7 +122,6 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
   await press(page, 'Continue')
   await page.getByLabel('Paste a share link').waitFor()
   await page.getByRole('link', { name: /browser extension/ }).waitFor()
-  await shot(page, 'chats')
 })
 
 it('explains a damaged, missing or expired invite on the site, and shows a hostile name as text', async () => {
@@ -167,7 +153,6 @@ it('shows the site’s home page in the visitor’s language, and tells a phone 
   await page.goto(`${site}/`)
   await page.locator('html[dir=rtl] #phone').waitFor()
   expect(await axeFindings(page, ['light'])).toEqual([])
-  await shot(page, 'home-ar')
   const all = JSON.parse((await page.locator('#messages').textContent()) ?? '')
   for (const language of ['ar', 'de', 'es', 'ja']) expect(Object.keys(all[language])).toEqual(Object.keys(all.en))
 })
