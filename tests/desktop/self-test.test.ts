@@ -15,7 +15,16 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   await using machine = await newMachine()
   const { args, environment } = await standIn({ headless: true })
   const report = join(machine.folder, 'report.txt')
-  const app = [...args, join(import.meta.dirname, '../../out/main/main.js'), '--self-test', `--report=${report}`]
+  // The app starts its executable again. The stand-in hides its variable from what it starts, so an argument restores it.
+  const restore = `data:text/javascript,${encodeURIComponent(`Object.assign(process.env, ${JSON.stringify(environment)})`)}`
+  const app = [
+    '--import',
+    restore,
+    ...args,
+    join(import.meta.dirname, '../../out/main/main.js'),
+    '--self-test',
+    `--report=${report}`,
+  ]
   // A node that used this setting could not start.
   const env = { ...machine.environment, ...environment, VIVIM_TLS_CERT: 'missing.pem', VIVIM_TLS_KEY: 'missing.key' }
   const { stdout } = await promisify(execFile)(process.execPath, app, { env }).catch((error) =>

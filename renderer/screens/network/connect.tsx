@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react'
 import { network, overInternet } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
+import type { Client } from '../../client.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
@@ -11,6 +12,17 @@ import { NetworkMode } from './network-mode.tsx'
 export const useNetworkStatus = () => useRead(network['network.status'], {}, { watch: true })
 
 const parts = ['portMapping', 'ipfs', 'publicStun'] as const
+
+/** Call it only where {@link ConnectConsent} is shown. */
+export async function connectOverInternet(call: Client['call']): Promise<void> {
+  await call(network['network.configure'], overInternet)
+}
+
+/** What the user agrees to by connecting over the internet. */
+export function ConnectConsent() {
+  const text = useText()
+  return <p className={css.soft}>{text('friends.connect.privacy')}</p>
+}
 
 /** The one recommended way to become reachable, then who can reach the user. */
 export function ConnectOverInternet() {
@@ -23,13 +35,9 @@ export function ConnectOverInternet() {
   const offer = (
     <>
       <div>
-        <ActionButton
-          kind="primary"
-          label={text('friends.connect')}
-          action={(call) => call(network['network.configure'], overInternet)}
-        />
+        <ActionButton kind="primary" label={text('friends.connect')} action={connectOverInternet} />
       </div>
-      <p className={css.soft}>{text('friends.connect.privacy')}</p>
+      <ConnectConsent />
     </>
   )
   return (

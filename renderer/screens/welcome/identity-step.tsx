@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'react'
 import { Link, useSearch } from 'wouter'
-import { network, overInternet } from '../../../node-core/contract/api/network.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -13,7 +12,13 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { Field, TextArea } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import { useAction, useProfile } from '../../queries/social.ts'
-import { ConnectOverInternet, NetworkChoices, useNetworkStatus } from '../network/connect.tsx'
+import {
+  ConnectConsent,
+  ConnectOverInternet,
+  connectOverInternet,
+  NetworkChoices,
+  useNetworkStatus,
+} from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import css from './welcome.module.css'
 
@@ -28,7 +33,7 @@ async function acceptInvite(call: Client['call'], text: string, mayConnect: bool
     return await accept()
   } catch (error) {
     if (!mayConnect || !isVivimError(error, 'network-off')) throw error
-    await call(network['network.configure'], overInternet)
+    await connectOverInternet(call)
     return await accept()
   }
 }
@@ -78,7 +83,7 @@ export function IdentityStep({ next, finish }: Props) {
   }
 
   return (
-    <form className={css.content} onSubmit={handleSubmit(submit)}>
+    <form className={css.first} onSubmit={handleSubmit(submit)}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
         <Field
@@ -112,7 +117,7 @@ export function IdentityStep({ next, finish }: Props) {
       </div>
       {error && <ErrorNotice error={error} />}
       {hasInvite && (
-        <div role="status">
+        <div role="status" className={css.progress}>
           {isPending && accepts ? (
             <p>{text('welcome.invite.looking')}</p>
           ) : (
@@ -121,9 +126,10 @@ export function IdentityStep({ next, finish }: Props) {
         </div>
       )}
       {mayConnect ? (
-        <p className={css.soft}>
-          {text('welcome.invite.connects')} {text('friends.connect.privacy')}
-        </p>
+        <div>
+          <p>{text('welcome.invite.connects')}</p>
+          <ConnectConsent />
+        </div>
       ) : (
         <ConnectOverInternet />
       )}
