@@ -14,40 +14,47 @@ export type Answer = Redacted | { code: ErrorCode; detail: string | undefined }
 
 /** A post this short takes less time than starting the thread, and should not wait behind a long one. */
 const INLINE_CHARACTERS = 2000
+/** A capital after the first word, or a script without capitals. Such text needs the lists of names, which only the thread loads. */
+const mayHoldName = /\P{L}\p{Lu}[\p{L}'’]|\p{Lo}|\bmy |\bi'?m /u
 const MAX_WAITING = 32
 const IDLE_MS = 30_000
+const TIME_LIMIT_MS = 120_000
 const entry = new URL(import.meta.url.endsWith('.ts') ? './redact-thread.ts' : './redact-thread.js', import.meta.url)
 
 const exclusive = createLock()
 let waiting = 0
 let idle: { worker: Worker; timer: NodeJS.Timeout } | undefined
 
-async function inThread(job: Job): Promise<Answer> {
+async function inThread(job: Job, timeLimit: number): Promise<Answer> {
   clearTimeout(idle?.timer)
   const worker = idle?.worker ?? new Worker(entry, { name: 'redact', execArgv: [] })
   idle = undefined
   worker.ref()
   worker.postMessage(job)
-  // This rejects if the thread crashes, and the next job starts a new one.
-  const [answer] = await once(worker, 'message')
-  worker.unref()
   const end = (): void => {
     idle = undefined
     void worker.terminate()
   }
+  // After a crash or a timeout, the next job starts a new thread.
+  const [answer] = await once(worker, 'message', { signal: AbortSignal.timeout(timeLimit) }).catch((cause: unknown) => {
+    end()
+    throw new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause })
+  })
+  worker.unref()
   idle = { worker, timer: setTimeout(end, IDLE_MS).unref() }
   return answer
 }
 
-/** Errors: `too-large`, `too-many-requests`, `bad-request`. */
-export async function redactFields(given: readonly Field[], options: RedactOptions): Promise<Redacted> {
+/** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
+export async function redactFields(given: readonly Field[], options: RedactOptions, timeLimit = TIME_LIMIT_MS): Promise<Redacted> {
   const fields = given.map((field) => ({ ...field }))
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
-  if (size <= INLINE_CHARACTERS) return (await import('./redact.ts')).redact(fields, options)
+  if (size <= INLINE_CHARACTERS && !fields.some(({ text }) => mayHoldName.test(text)))
+    return (await import('./redact.ts')).redact(fields, { ...options, withoutLexicon: true })
   if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
   waiting++
-  const answer = await exclusive(() => inThread({ fields, options })).finally(() => waiting--)
+  const answer = await exclusive(() => inThread({ fields, options }, timeLimit)).finally(() => waiting--)
   if ('code' in answer) throw new VivimError(answer.code, answer.detail)
   return answer
 }

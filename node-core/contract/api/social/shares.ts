@@ -40,6 +40,15 @@ export const shareSource = z.object({
   quote: postId.optional(),
   keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
   accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds to redact.'),
+  hidePersonal: z
+    .boolean()
+    .optional()
+    .describe('Redacts every personal detail in `uncertain` that `keep` does not list. Default: the account’s setting.'),
+  unchecked: z
+    .array(unitId)
+    .max(postLimits.attachments)
+    .optional()
+    .describe('The files that may be sent although their content cannot be checked. Absent: all of them.'),
   redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
   region: z
     .string()
@@ -62,13 +71,18 @@ export const policyInput = z
   .describe('Omitted fields keep their current or default value.')
 export type PolicyInput = z.output<typeof policyInput>
 
-const redaction = z.object({
+export const redaction = z.object({
   id: z.string(),
   kind: z.enum(['secret', 'email', 'phone', 'custom']),
   detail: z
     .enum(['home', 'user', 'name', 'iban', 'card', 'id', 'ip', 'model'])
     .optional()
     .describe('The type of personal detail, for a `secret` that is no credential.'),
+  personal: z
+    .enum(['name', 'organization', 'health', 'money', 'address', 'birth', 'mac'])
+    .optional()
+    .describe('The kind of a person or thing, whose spellings share this entry. `organization`: an employer or a school.'),
+  forms: z.array(z.string()).optional().describe('Up to 10 other spellings, such as a first name alone.'),
   text: z.string().describe('The original text. Recipients do not get it while `applied` is true.'),
   replacement: z.string().describe('The text that stands in its place, such as “[redacted email]”.'),
   count,
@@ -95,7 +109,7 @@ const sharePreview = z
     content: postContent,
     digest,
     redactions: z.array(redaction),
-    uncertain: z.array(redaction).describe('Up to 100 finds that may be secrets. They are sent unless `accept` lists them.'),
+    uncertain: z.array(redaction).describe('Up to 100 possible secrets, then up to 400 `personal` details. They are sent unless `accept` lists them.'),
     parts: z
       .object({ shared: count, total: count })
       .describe('The units in the share, and those on the same branches of its conversations.'),

@@ -5,6 +5,8 @@ export interface Decoded {
   text: string
   /** The same span in the encoded text. It never splits an escape. */
   source(span: Span): Span
+  /** The same position in the encoded text. */
+  position(at: number): number
 }
 export interface Range {
   start: number
@@ -42,6 +44,7 @@ function decode(encoded: string, ranges: readonly Range[], pattern: RegExp, plai
   const map = (at: number): number => at + (shifts[countUpTo(positions, at) - 1] ?? 0)
   return {
     text: pieces.join('') + encoded.slice(copied),
+    position: map,
     source: (span) => (positions.length === 0 ? span : { ...span, start: map(span.start), end: map(span.end) }),
   }
 }
@@ -83,3 +86,7 @@ function unescapeAny(found: string): string {
 
 /** Decodes string, shell, Markdown, URL and HTML escapes, joins continued lines, and drops invisible characters. */
 export const decodeEscapes = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], escapes, unescapeAny)
+
+/** Replaces Arabic, Persian and full-width digits. Positions stay the same. */
+export const withAsciiDigits = (text: string): string =>
+  text.replaceAll(/[\u0660-\u0669\u06f0-\u06f9\uff10-\uff19]/g, (digit) => String(digit.charCodeAt(0) % 16))

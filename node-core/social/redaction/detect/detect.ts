@@ -1,17 +1,21 @@
 /** Runs every rule on what a reader would see, and returns spans of the original text. */
 import { isSupportedCountry } from 'libphonenumber-js'
 import { VivimError } from '../../../contract/errors.ts'
+import { createReading, type Voice } from '../people/context.ts'
+import { findPeople, type PeopleOptions } from '../people/people.ts'
+import { findAddresses } from './addresses.ts'
+import { findDetails } from './details.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
-import { decodeEscapes, decodeJson, type Range } from './decode.ts'
+import { decodeEscapes, decodeJson, type Range, withAsciiDigits } from './decode.ts'
 import { findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
 import { literal, matchSpans, occurrences, type Span } from './spans.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
 
-export interface DetectOptions {
-  /** Defaults to the system's country. */
+export interface DetectOptions extends PeopleOptions {
+  /** A country whose national phone numbers count in any language. Defaults to the system's. */
   region?: string | undefined
   /** Found wherever they occur. */
   redact?: readonly string[] | undefined
@@ -35,13 +39,15 @@ function recurrences(text: string, spans: readonly Span[]): Span[] {
 }
 
 /** `json` are the ranges of `source` that are JSON documents. Spans may overlap. Error: `bad-request` for an unknown region. */
-export async function detect(source: string, json: readonly Range[], options: DetectOptions): Promise<Span[]> {
+export async function detect(source: string, json: readonly Range[], voiceAt: (at: number) => Voice, options: DetectOptions): Promise<Span[]> {
   const { region, redact = [], words = [] } = options
   if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
   const country = region ?? systemCountry
   const written = decodeJson(source, json)
   const read = decodeEscapes(written.text)
-  const { text } = read
+  const text = withAsciiDigits(read.text)
+  const reading = createReading(text, (at) => voiceAt(written.position(read.position(at))))
+  const addresses = findAddresses(reading)
   const phrases = [...redact.map(phraseSource), ...words.map(wordSource)].map((pattern) => new RegExp(pattern, 'gi'))
   const inBothForms = (form: string): Span[] => [
     ...findMentions(form),
@@ -64,11 +70,13 @@ export async function detect(source: string, json: readonly Range[], options: De
     ...recurrences(text, secrets),
     ...findPhrases(text),
     ...findNumbers(text),
-    ...findAuthors(text),
+    ...findDetails(reading),
+    ...addresses,
+    ...(await findPeople(reading, { authors: findAuthors(text), addresses }, options)),
     ...findEmails(text),
     ...findPhones(text, isSupportedCountry(country) ? country : undefined),
     ...inBothForms(text),
   ].map(read.source)
   const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
-  return [...spans, ...undecoded, ...findHomes(written.text)].map(written.source)
+  return [...spans, ...undecoded, ...findHomes(written.text, options.known?.login)].map(written.source)
 }

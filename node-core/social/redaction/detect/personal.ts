@@ -17,18 +17,32 @@ const home = new RegExp(
 const namedFolder = /(?:[/\\\s"'`](?:[A-Z]-)?-(?:Users|home)-|projects\/(?:Users|home)-|\/run\/media\/)([\p{L}\d_]{2,40})/dgu
 const sharedAccount = new RegExp(
   `^${anyOf(String.raw`user username user_?name your[\w-]* you me name example foo shared public default all\sUsers runner runneradmin
-    node ubuntu vscode linuxbrew ec2-user vagrant jovyan app appuser git www \d+ \w+\.(?:html?|php|[jt]sx?|vue|css)`)}$`,
+    root node ubuntu vscode linuxbrew ec2-user vagrant jovyan app appuser git www \d+ \w+\.(?:html?|php|[jt]sx?|vue|css)`)}$`,
   'i',
 )
 const isWordAt = (text: string, { start, end }: Span): boolean =>
   !/[\p{L}\d]/u.test((text[start - 2] === '\\' ? '' : (text[start - 1] ?? '')) + (text[end] ?? ''))
 
-/** Takes text whose backslashes are not decoded, because `C:\Users\nina` holds no line break. */
-export function findHomes(text: string): Span[] {
-  if (!/home|users|settings|media/i.test(text)) return []
-  const spans = matchSpans(text, namedFolder, 'user', (name) => !sharedAccount.test(name))
+/** A shell's prompt, the owner in a long listing, and the output of `id` and `whoami`. */
+const loginPlaces = [
+  /@(?<=(?:^|[\s\0"[(`─])([a-z_][\w.-]{1,31})@)[\w.-]{1,63}(?::[~/][^\s$#]{0,200} ?[$#]|:[\w.-]{1,60} \w{1,32}\$| [^\s\]]{1,100}\][$#]| [^\s%]{1,100} % | MINGW\d\d | ~[^\s>]{0,100}>)/dg,
+  /[r-][w-][xsStT-][r-][w-][xsStT-][r-][w-][xtT-][@+.]? {1,9}\d{1,5} {1,9}([a-z_][\w.-]{1,31}) {1,20}[\w.-]{1,32} {1,20}\d/dg,
+  /\buid=\d{3,10}\(([a-z_][\w.-]{1,31})\)|\bwhoami\r?\n(?:[\w-]{1,30}\\)?([a-z_][\w.-]{1,31})(?=[\r\n\0]|$)|\b(?:LOGNAME|SUDO_USER)=([a-z_][\w.-]{1,31})/dg,
+]
+const serviceAccount = /^(?:admin|postgres|mysql|redis|nginx|www-data|nobody|daemon|deploy|docker|jenkins|pi|kali|dev|test|staff|_\w+)$/
+
+/** Takes text whose backslashes are not decoded, because `C:\Users\nina` holds no line break. `login` is the user's own. */
+export function findHomes(text: string, login: string | undefined): Span[] {
+  const isPerson = (name: string): boolean => !sharedAccount.test(name) && !serviceAccount.test(name)
+  const mayHaveHome = /home|users|settings|media/i.test(text)
+  const spans = [
+    ...(mayHaveHome ? matchSpans(text, namedFolder, 'user', (name) => !sharedAccount.test(name)) : []),
+    ...loginPlaces.flatMap((pattern) => matchSpans(text, pattern, 'user', isPerson)),
+  ]
   const names = new Set(spans.map(({ start, end }) => text.slice(start, end)))
-  for (const { 0: path, 1: spaced, 2: plain, index } of text.matchAll(home)) {
+  const seen = new Set(names)
+  if (login && isPerson(login)) names.add(login)
+  for (const { 0: path, 1: spaced, 2: plain, index } of mayHaveHome ? text.matchAll(home) : []) {
     const name = spaced ?? plain ?? ''
     if (
       sharedAccount.test(name) ||
@@ -37,13 +51,14 @@ export function findHomes(text: string): Span[] {
       continue
     spans.push({ kind: 'home', start: index, end: index + path.length, identity: name.toLowerCase() })
     names.add(name)
+    seen.add(name)
   }
   // The name recurs in prompts, listings and other paths. One that is also a word counts only in such places.
   const repeats = occurrences(text, names, 'user').filter((span) => {
     const name = text.slice(span.start, span.end)
     const isWord =
       /^[a-z]+$/i.test(name) &&
-      (name.length < 5 || commonWords.has(name.toLowerCase()) || /^(?:admin|developer|deploy|build|guest)/i.test(name))
+      (name.length < 5 || !seen.has(name) || commonWords.has(name.toLowerCase()) || /^(?:admin|developer|deploy|build|guest)/i.test(name))
     const isPlace = (): boolean =>
       text[span.end] === '@' ||
       /(?:(?:home|Users)[\\/-]+|USER(?:NAME)?=|~|[rwx-]{9}\S? +\d+ +(?:\S+ +)?|uid=\d+\()$/.test(before(text, span.start, 50))
@@ -65,10 +80,8 @@ const authors = [
 ].map((source) => new RegExp(source, 'dgu'))
 
 export function findAuthors(text: string): Span[] {
-  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|me$)\b|bot$/i.test(name)
-  const spans = authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
-  const names = spans.map(({ start, end }) => text.slice(start, end)).filter((name) => name.includes(' '))
-  return [...spans, ...occurrences(text, new Set(names), 'name').filter((span) => isWordAt(text, span))]
+  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|Test|Example|J(?:ohn|ane) Doe|me$)\b|bot$/i.test(name)
+  return authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
 }
 
 const compact = (text: string): string => text.replaceAll(/[ -]/g, '').toUpperCase()
@@ -96,8 +109,12 @@ function findIbans(text: string): Span[] {
   })
 }
 
+/** The numbers that payment providers publish for tests: a repeated group, mostly zeros, or one of a few others. */
+const testCard = /^(\d\d)\1{6}|1{10}|0{7}|^5{8}|^(?:378282246310005|371449635398431|378734493671000|4012888888881881|5105105105105100|5200828282828210|2223003122003222|6011000990139424|3530111333300000|3566002020360505|30569309025904|38520000023237)$/
+
 function isCard(written: string): boolean {
   const digits = compact(written)
+  if (testCard.test(digits)) return false
   if (!/^(?:(?:4\d|5[1-5]|2[2-7]|35|6[0245])\d{14}|3[47]\d{13}|3[068]\d{12})$/.test(digits)) return false
   const sum = [...digits].reverse().reduce((total, digit, at) => total + Number(at % 2 ? '0246813579'[Number(digit)] : digit), 0)
   return sum % 10 === 0

@@ -2,11 +2,15 @@
 import type { Redaction } from '../../../contract/api/social/shares.ts'
 
 export interface Span {
-  kind: Redaction['kind'] | NonNullable<Redaction['detail']> | 'uncertain'
+  kind: Redaction['kind'] | NonNullable<Redaction['detail'] | Redaction['personal']> | 'uncertain'
   start: number
   end: number
   /** Equal for different spellings of one thing, which then get the same stand-in. */
   identity?: string
+  /** A personal detail that is only listed, and is sent unless the user accepts it. */
+  isListed?: boolean
+  /** Found only because the same text was recognized elsewhere. */
+  recurs?: boolean
 }
 
 /** The matches of `pattern` that `accept` allows. With the `d` flag, the first group that matched is the span. */
@@ -49,20 +53,18 @@ export function disjoint<One extends Span>(spans: readonly One[]): One[] {
   return joined
 }
 
-const PREFIX = 3
-const prefixAt = (text: string, at: number): number =>
-  (text.charCodeAt(at) * 1681 + text.charCodeAt(at + 1) * 41 + text.charCodeAt(at + 2)) & 0xffff
-
-/** Every occurrence of `known`, in one pass however many there are. Strings under three characters are ignored. */
-export function occurrences(text: string, known: ReadonlySet<string>, kind: Span['kind']): Span[] {
+/** Every occurrence of `known`, in one pass however many there are. Strings under `shortest` characters are ignored. */
+export function occurrences(text: string, known: ReadonlySet<string>, kind: Span['kind'], shortest: 2 | 3 = 3): Span[] {
   if (known.size === 0) return []
+  const prefixAt = (within: string, at: number): number =>
+    (within.charCodeAt(at) * 1681 + within.charCodeAt(at + 1) * 41 + (shortest > 2 ? within.charCodeAt(at + 2) : 0)) & 0xffff
   const lengths = new Array<Set<number> | undefined>(0x10000).fill(undefined)
   for (const one of known) {
     const prefix = prefixAt(one, 0)
-    if (one.length >= PREFIX) lengths[prefix] = (lengths[prefix] ?? new Set()).add(one.length)
+    if (one.length >= shortest) lengths[prefix] = (lengths[prefix] ?? new Set()).add(one.length)
   }
   const spans: Span[] = []
-  for (let start = 0; start <= text.length - PREFIX; start++) {
+  for (let start = 0; start <= text.length - shortest; start++) {
     const candidates = lengths[prefixAt(text, start)]
     if (!candidates) continue
     let longest = 0
@@ -72,4 +74,27 @@ export function occurrences(text: string, known: ReadonlySet<string>, kind: Span
     start += longest - 1
   }
   return spans
+}
+
+const continuesWord = /[\p{sc=Latin}\p{sc=Cyrillic}\d]/u
+
+/** Adds the other places where any of a span's `formsOf` stands as whole words. Spans that share a form are one thing. */
+export function withRecurrences(text: string, spans: readonly Span[], formsOf: (found: string) => string[]): Span[] {
+  const things = new Map<string, Pick<Span, 'kind'> & { identity: string }>()
+  const first = spans
+    .toSorted((a, b) => a.start - b.start)
+    .map((span) => {
+      const found = text.slice(span.start, span.end)
+      const forms = things.has(found) ? [found] : [found, ...formsOf(found)]
+      const thing = forms.map((form) => things.get(form)).find(Boolean) ?? { kind: span.kind, identity: found }
+      for (const form of forms) if (!things.has(form)) things.set(form, thing)
+      return { ...span, identity: thing.identity }
+    })
+  const again = occurrences(text, new Set(things.keys()), 'custom', 2).flatMap(({ start, end }) => {
+    const joins = (inner: number, outer: number): boolean => continuesWord.test(text.charAt(inner)) && continuesWord.test(text.charAt(outer))
+    const thing = things.get(text.slice(start, end))
+    const isPart = joins(start, start - 1) || joins(end - 1, end) || /^\d[.,]\d/.test(text.slice(end - 1, end + 2))
+    return thing && !isPart ? { ...thing, start, end, recurs: true } : []
+  })
+  return [...first, ...again]
 }

@@ -1,0 +1,82 @@
+/** Given names, ordinary words and well-known people. Most come from Faker's locale data, which only the thread loads. */
+import { commonWords } from '../detect/tokens.ts'
+
+/** Every entry is folded. */
+export interface Lexicon {
+  givenNames: ReadonlySet<string>
+  /** Japanese and Arabic only, where no capital marks a name. */
+  surnames: ReadonlySet<string>
+  /** Words and places, some of which are also names. */
+  words: ReadonlySet<string>
+  publicFigures: ReadonlySet<string>
+}
+
+export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/[\u0300-\u036f]/g, '').normalize()
+export const fold = (text: string): string => (/^[ -~]*$/.test(text) ? text : withoutAccents(text)).toLowerCase()
+export const setOf = (list: string): Set<string> => new Set(list.trim().split(/\s+/).map((one) => fold(one).replaceAll('~', ' ')))
+
+/** Names that are more often something else: months, products, languages and short words. */
+const otherMeanings = setOf(`
+  april may june august mai avril abril julio mayo domingo will mark bill grace hope joy faith rose lily ivy dawn summer autumn max min pat sue rob
+  art ray guy don dean chase hunter mason carter miles frank jack ruby pearl crystal amber jade julia ada pascal haskell perl rust swift django
+  hugo jenkins travis jasmine mocha cassandra kafka maven alexa siri claude gemini bard tesla mercedes ford harvard stanford christian jesus
+  santa san victoria paris london sydney florence sofia austin dallas houston orlando charlotte madison valencia santiago lima nancy pierre
+  english french german roman latin ben bin ali mal mir war hat die das der den man nur als oft mit una uno sin con por sol mar luz paz ante
+  les des son mon ton ami une elle pas sur bon dan any an al el la le ma me mi so do go no he hi in is it on or to us root admin test dev
+  aime juste ernst else eve chad dale glen lane reed wade norm page lee kim tan long young king brown green white gray grey hall hill wood`)
+const wellKnown = setOf(`
+  john~doe jane~doe john~smith jane~smith joe~bloggs max~mustermann erika~mustermann jean~dupont juan~pérez foo~bar 山田太郎
+  who strange pepper seuss dre oz phil house watson jekyll hyde frankenstein darcy bennet bean robot beast rogers spock martens oetker doubtfire dalloway bovary fauci
+  albert~einstein isaac~newton marie~curie charles~darwin alan~turing ada~lovelace stephen~hawking richard~feynman sigmund~freud carl~jung karl~marx adam~smith
+  martin~luther martin~luther~king abraham~lincoln george~washington winston~churchill nelson~mandela barack~obama michelle~obama donald~trump joe~biden kamala~harris
+  angela~merkel olaf~scholz friedrich~merz emmanuel~macron pedro~sánchez keir~starmer vladimir~putin elon~musk bill~gates steve~jobs jeff~bezos mark~zuckerberg tim~cook
+  sam~altman warren~buffett linus~torvalds lionel~messi cristiano~ronaldo michael~jordan serena~williams tom~hanks tom~cruise harry~potter sherlock~holmes james~bond
+  victor~hugo pablo~picasso frida~kahlo leonardo~da~vinci julius~caesar gordon~ramsay jamie~oliver andrew~huberman jordan~peterson joe~rogan dave~ramsey`)
+
+const basic: Lexicon = {
+  givenNames: new Set(),
+  surnames: new Set(),
+  words: new Set([...commonWords, ...otherMeanings]),
+  publicFigures: wellKnown,
+}
+
+/** Every string in one of Faker's lists, which may be split by gender or kind. */
+const entriesOf = (list: unknown): string[] =>
+  typeof list === 'string' ? [fold(list)] : Object.values(list ?? {}).flatMap(entriesOf)
+
+async function load(): Promise<Lexicon> {
+  const modules = await Promise.all([
+    import('@faker-js/faker/locale/en'),
+    import('@faker-js/faker/locale/ja'),
+    import('@faker-js/faker/locale/ar'),
+    import('@faker-js/faker/locale/de'),
+    import('@faker-js/faker/locale/es'),
+    import('@faker-js/faker/locale/es_MX'),
+    import('@faker-js/faker/locale/fr'),
+    import('@faker-js/faker/locale/it'),
+    import('@faker-js/faker/locale/nl'),
+    import('@faker-js/faker/locale/pl'),
+    import('@faker-js/faker/locale/pt_BR'),
+    import('@faker-js/faker/locale/sv'),
+    import('@faker-js/faker/locale/tr'),
+    import('@faker-js/faker/locale/en_IN'),
+    import('@faker-js/faker/locale/en_NG'),
+    import('@faker-js/faker/locale/en_ZA'),
+  ])
+  const locales = modules.map(({ faker }) => faker.rawDefinitions)
+  const [en, ja, ar, de] = locales
+  const { country, state, continent } = en?.location ?? {}
+  return {
+    givenNames: new Set(entriesOf(locales.map(({ person }) => person?.first_name))),
+    surnames: new Set(entriesOf([ja?.person?.last_name, ar?.person?.last_name])),
+    words: new Set([...basic.words, ...entriesOf([en?.word, de?.word?.noun, country, state, continent, en?.color?.human])]),
+    publicFigures: new Set([...wellKnown, ...entriesOf([en?.book?.author, en?.music?.artist]).filter((one) => one.includes(' '))]),
+  }
+}
+
+let loaded: Promise<Lexicon> | undefined
+export async function lexiconFor(needsNames: boolean): Promise<Lexicon> {
+  if (!needsNames) return basic
+  loaded ??= load()
+  return await loaded
+}

@@ -1,0 +1,107 @@
+/** Finds passages about the health or the money of the writer or a relative. A general question has no such subject. */
+import { countUpTo, type Range } from '../detect/decode.ts'
+import { matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
+import { arabicRelative, firstPerson, japaneseRelative, my, precededBy, type Reading, relative, sentenceEnd, words } from './context.ts'
+import { amount, hardship, healthCue, healthTerm, moneyTerm } from './health-words.ts'
+
+/** A longer sentence is read in pieces. */
+const LONGEST = 600
+
+const aboutRelative = new RegExp(
+  String.raw`${my} (?:[\p{L}\d-]{1,15} ){0,2}${relative}|${words('mum mom dad grand[mp]a')}|${japaneseRelative}[はがものに、（]|${arabicRelative}`,
+  'iu',
+)
+const aboutSelf = new RegExp(
+  `${words(`
+    i(?:['’]ve|['’]?m|~(?:also~|still~|just~|recently~|now~|currently~)?(?:have|had|am|was|got|get|take|took|suffer|started|stopped|live~with|tested|struggle|use|need|went|developed))
+    (?:diagnosed|prescribed|put|gave|told)~me ich~(?:habe?|hatte|bin|war|nehme|leide|bekomme) (?:habe|hatte|bin|nehme|leide)~ich bei~mir mir~wurde tengo tuve tomo estoy soy padezco sufro me~(?:diagnostic|recet|oper|detect|han~)\\p{L}*
+    j['’](?:ai|avais) je~(?:suis|prends|souffre|fais) m['’]a`)}|^\\W{0,4}(?:diagnos\\p{L}+|medications?|conditions?|allergies|medikamente|traitement)\\W{0,2}:|私|僕|診断され|服用して|通院|患って|持病|[أا]عاني|عندي|لدي|أنا|تشخيصي|[أآ]تناول`,
+  'iu',
+)
+const aboutOther = new RegExp(words('she he her his him sie er ihr ihm ella él le su tiene toma elle il lui'), 'iu')
+const isOwned = precededBy(String.raw`${my} (?:[\p{L}\d'’-]{1,15} ){0,2}\p{L}{0,20}`)
+const general = new RegExp(
+  `${words(`
+    (?:a|some)~questions?~(?:about|on) curious wondering~(?:what|how|why) (?:reading|writing|learning|studying|researching|read|heard)~(?:about|that|an?|up|for) essay thesis exam article presentation homework dataset
+    (?:if|suppose)~(?:i|someone) nursing~student medical~student referat hausarbeit frage~zu pregunta~sobre question~sur exposé dog cat hund katze perro gato chien`)}|great depression|システム障害`,
+  'iu',
+)
+
+const letter = /[\p{sc=Latin}\p{sc=Arabic}\p{M}]/u
+/** Extends a match to whole words. */
+function wholeWord(text: string, { start, end }: Range): Range {
+  const range = { start, end }
+  while (start - range.start < 30 && letter.test(text[range.start - 1] ?? '')) range.start--
+  while (range.end - end < 30 && letter.test(text[range.end] ?? '')) range.end++
+  return range
+}
+const qualifiers =
+  /(?:(?:type|typ|stage|grade|severe|mild|major|chronic|acute|clinical|postpartum|postnatal|gestational|rheumatoid|ulcerative|multiple|generali[sz]ed|social|breast|lung|prostate|bowel|colon|skin|ovarian|pancreatic|brain|peanut|nut|atrial|weeks?|months?|\d{1,3}|[IV]{1,3})[ -]){1,4}$/i
+const clauseEnd =
+  /[,;:()、،—]| (?:and|but|so|since|because|which|last|in|at|when|und|aber|seit|y|pero|desde|hace|et|mais|depuis|منذ) | و(?=[أيتن])|[ぁ-ん]{2}|$/
+
+/** Conditions and drugs in one sentence: those in the lists, and those that a cue announces. */
+function conditionsIn(sentence: string): Range[] {
+  const found = matchSpans(sentence, healthTerm, 'health').map((span) => wholeWord(sentence, span))
+  for (const { 0: cue, index, groups } of sentence.matchAll(healthCue)) {
+    const start = index + cue.length
+    const object = groups?.['after'] && /(?:\p{Lu}[\p{L}\d-]{2,30} ){1,2}$|[一-龯ァ-ヺーA-Z\d]{2,20}$/u.exec(sentence.slice(Math.max(0, index - 60), index))
+    if (object) found.push({ start: index - object[0].length, end: index - Number(object[0].endsWith(' ')) })
+    else if (groups?.['dose']) found.push({ start: index, end: start }, { start: index, end: index + cue.indexOf(' ') })
+    else if (!groups?.['after']) found.push({ start, end: start + sentence.slice(start, start + 60).search(clauseEnd) })
+  }
+  return found.filter(({ start, end }) => end > start).sort((a, b) => a.start - b.start)
+}
+
+function* sentences(text: string): Iterable<Range> {
+  let start = 0
+  for (const { index } of `${text}\n`.matchAll(sentenceEnd)) {
+    for (; start < index; start += LONGEST) yield { start, end: Math.min(index, start + LONGEST) }
+    start = index + 1
+  }
+}
+
+/** `names` are the people in the text, in order. A passage's condition or amount is also found wherever it recurs. */
+export function findPassages({ text, voiceAt, isFiction }: Reading, names: readonly Span[]): Span[] {
+  const nameStarts = names.map(({ start }) => start)
+  const health: Span[] = []
+  const money: Span[] = []
+  const terms = new Map<string, string[]>()
+  /** Where someone was last named. “She” and “he” soon after mean that person. */
+  let named = -Infinity
+  for (const { start, end } of sentences(text)) {
+    if (end - start < 6 || voiceAt(start) !== 'user') continue
+    const sentence = text.slice(start, end)
+    const isOwn = firstPerson.test(sentence)
+    const isRelative = countUpTo(nameStarts, end) > countUpTo(nameStarts, start - 1) || aboutRelative.test(sentence)
+    if (isRelative) named = end
+    const isOther = isRelative || (start - named < 400 && (aboutOther.test(sentence) || /[ぁ-ん\u0621-\u064a]/.test(sentence)))
+    const isSelf = aboutSelf.test(sentence)
+    const isImplied = /年収|月収|手取り|借金|貯金|راتبي|دخلي|ديون|قرض|\b(?:gano|cobro|debo|pago)\b/i.test(sentence)
+    if (!(isOwn || isOther || isSelf || isImplied) || isFiction(start)) continue
+
+    const conditions = conditionsIn(sentence).filter((one) => isOther || isSelf || isOwned(sentence, one.start))
+    const sums = sentence.search(moneyTerm) < 0 ? [] : matchSpans(sentence, amount, 'money')
+    const troubles = matchSpans(sentence, hardship, 'money')
+    if (conditions.length + sums.length + troubles.length === 0 || general.test(sentence)) continue
+    for (const one of [...sums, ...troubles]) money.push({ kind: 'money', start: start + one.start, end: start + one.end })
+    let passage: Span | undefined
+    for (const one of conditions) {
+      const from = start + one.start - (qualifiers.exec(sentence.slice(Math.max(0, one.start - 50), one.start))?.[0].length ?? 0)
+      const rest = sentence.slice(one.end, one.end + 40)
+      const suffix = /^(?: (?:disorder|disease|syndrome|(?:de )?(?:typ|type|tipo) \w{1,2}|de (?:mama|pulmón|próstata|colon)|du (?:sein|poumon|côlon)|\d[\d.,]* ?(?:mg|mcg|µg)))+/i.exec(rest)
+      const to = start + one.end + (suffix?.[0].length ?? 0)
+      if (passage && from <= passage.end + 1) passage.end = Math.max(passage.end, to)
+      else health.push((passage = { kind: 'health', start: from, end: to }))
+      const key = text.slice(passage.start, passage.end)
+      terms.set(key, [...new Set([...(terms.get(key) ?? []), sentence.slice(one.start, one.end)])])
+    }
+  }
+  const healthForms = (found: string): string[] =>
+    [...(terms.get(found) ?? []), ...conditionsIn(found).map(({ start, end }) => found.slice(start, end)), found].flatMap((form) => [
+      form,
+      form.toLowerCase(),
+      form.charAt(0).toUpperCase() + form.slice(1),
+    ])
+  return [...withRecurrences(text, health, healthForms), ...withRecurrences(text, money, (found) => [found])]
+}

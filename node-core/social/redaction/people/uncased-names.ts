@@ -1,0 +1,81 @@
+/** Finds Japanese and Arabic names, which no capital marks. */
+import { matchSpans, type Span } from '../detect/spans.ts'
+import { arabicRelative, japaneseRelative, type Reading } from './context.ts'
+import { fold, type Lexicon, setOf } from './lexicon.ts'
+
+const kanji = '[一-龯々ヶ]'
+const katakana = '[ァ-ヺー・]'
+const written = `(?:${kanji}{1,5}(?:[ \u3000]${kanji}{1,3})?|${katakana}{2,16})`
+const afterKanji = `(?<!${kanji}|${katakana})`
+const statedName = new RegExp(
+  `(?:名前は|(?:氏名|名前|患者名|契約者|名義|差出人|担当者?)[:：] ?)(${written}|[ぁ-ん]{2,4}(?=です))|${afterKanji}(${written})(?=と申します|といいます|と言います)`,
+  'dg',
+)
+const withHonorific = new RegExp(
+  `${afterKanji}(${written})(?= ?(?:さん|様|さま|先生|くん|君|ちゃん|部長|課長|社長|医師))|(?<=[のはと、。\\s])([ぁ-ん]{2,3})(?=ちゃん|くん)`,
+  'dg',
+)
+const afterRelation = new RegExp(
+  `(?:${japaneseRelative}|上司|同僚|友人|友達|大家|担任|部下|先輩|後輩)[の、（(](${written}|[ぁ-ん]{3}(?=[はが（(]))`,
+  'dg',
+)
+/** A name that ends a self-introduction, or stands on a line of its own as a signature or a speaker. */
+const standingAlone = new RegExp(`${afterKanji}(${written})(?=です)|(?<=^|[\\n\\0\\t])(${written})(?=$|[\\n\\0\\t:：])`, 'dg')
+const notJapaneseName =
+  /^(?:皆|客|奥|神|王|仕|同|模|多|異|一|各|貴|諸|赤|嬢|子|坊|叔[父母]|伯[父母]|[父母兄姉弟妹娘孫嫁]|息子|旦那|主人|大家|担任|担当|上司|同僚|先輩|友達|苦労|世話|馳走|愁傷|疲|何|業者|営業|人事|総務|ユーザー?|スタッフ|ママ|パパ|おば[あ]?|おじ[い]?|あか|たく|みな)$|[者屋員師士家医社校様]$/
+const givenNameEnd = /[郎太介翔斗人也樹輝平真大希子美香奈菜花衣愛咲乃里恵音葵凛蓮陽結]$/
+
+/** The surname that a Japanese name starts with. */
+export const surnameOf = (name: string, { surnames }: Lexicon): string | undefined =>
+  [3, 2, 1].map((length) => name.slice(0, length)).find((start) => surnames.has(start))
+
+function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
+  const hasSurname = (name: string): boolean => (surnameOf(name, lexicon)?.length ?? 0) > 1
+  const isGiven = (name: string): boolean =>
+    lexicon.givenNames.has(name) || (name.length <= 3 && givenNameEnd.test(name) && !/^(?:[様調椅帽菓]子|[友恋知本大]人|写真)$/.test(name))
+  return [
+    ...matchSpans(text, statedName, 'name'),
+    ...matchSpans(text, withHonorific, 'name', (name, start) => voiceAt(start) === 'user' || hasSurname(name)),
+    ...matchSpans(
+      text,
+      afterRelation,
+      'name',
+      (name, start) => hasSurname(name) || isGiven(name) || /^[（(]\d+[歳才]/.test(text.slice(start + name.length, start + name.length + 5)),
+    ).map((span) => ({ ...span, end: span.end - (/(?:先生|部長|課長|社長|様|君)$/.exec(text.slice(span.start, span.end))?.[0].length ?? 0) })),
+    ...matchSpans(text, standingAlone, 'name', (name) => {
+      const given = name.slice(surnameOf(name, lexicon)?.length).trim()
+      return hasSurname(name) && (given === '' || isGiven(given) || /\s/.test(name))
+    }),
+  ].filter(({ start, end }) => !notJapaneseName.test(text.slice(start, end)))
+}
+
+const arabicWord = '[\u0621-\u0652]{2,15}'
+const arabicCue = new RegExp(
+  `(?<![\u0621-\u064a])[ولب]?(?:(اسمي|إسمي|اسمه|اسمها|[يت]دعى|الاسم(?: الكامل)?:|اسم ${arabicWord}:)|((?:ال|ل)(?:سيدة?|دكتورة?|[أا]ستاذة?|مهندسة?|آنسة)|د\\.|تحياتي،?|التحية،?)|${arabicRelative}|صديقي|صديقتي|مديري|مديرتي|زميلي|زميلتي|جاري|جارتي|عزيزي|عزيزتي|أنا|مرحبا|يا)[ /،\\n]{1,3}(?:هو )?(?=(${arabicWord}(?: ${arabicWord}){0,3}))`,
+  'g',
+)
+/** Common names that the library lacks. */
+const arabicNames = setOf(`محمد أحمد احمد محمود علي عمر خالد يوسف حسن حسين إبراهيم ابراهيم مصطفى سعيد سامي طارق ياسر كريم ماجد فهد سلمان ناصر فيصل وليد هشام زياد رامي آدم حمزة بلال عمرو
+  فاطمة عائشة مريم سارة ليلى نور هدى زينب خديجة سلمى ريم رنا دينا منى هند لينا ياسمين نورة أمل هبة رانيا جنى لمى دانة سعاد نادية`)
+const notArabicName = /^(?:ال(?:ذي|تي|يوم|آن|عزيزة?|محترمة?|فاضلة?|كريمة?|صغيرة?|كبيرة?|مديرة?|رئيس|بالغة?|مالك)|في|من|على|عن|أن|إن|هو|هي|لا|ما|قال|قالت|لي)$/
+
+function findArabic({ text }: Reading, { givenNames, surnames }: Lexicon): Span[] {
+  const isKnown = (word: string): boolean =>
+    [arabicNames, givenNames, surnames].some((names) => names.has(fold(word))) || /^(?:عبد|بن$|بنت$|أبو$)/.test(word)
+  return Array.from(text.matchAll(arabicCue)).flatMap(({ 0: cue, 1: stated, 2: titled, 3: following = '', index }): Span[] => {
+    const all = following.split(' ')
+    const count = all.findIndex(
+      (word, at) =>
+        notArabicName.test(word) ||
+        !(isKnown(word) || (at === 0 ? stated || (titled && !/^[يت]/.test(word)) : /^ال/.test(word) && (at < 2 || isKnown(all[at - 1] ?? '')))),
+    )
+    const name = all.slice(0, count < 0 ? undefined : count).join(' ')
+    return name ? [{ kind: 'name', start: index + cue.length, end: index + cue.length + name.length }] : []
+  })
+}
+
+export const findUncasedNames = (reading: Reading, lexicon: Lexicon): Span[] =>
+  [
+    ...(/[ぁ-ヺ一-龯]/.test(reading.text) ? findJapanese(reading, lexicon) : []),
+    ...(/[\u0621-\u064a]/.test(reading.text) ? findArabic(reading, lexicon) : []),
+  ].filter(({ start }) => !reading.isFiction(start))
