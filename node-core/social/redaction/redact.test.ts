@@ -94,7 +94,7 @@ it('rejects two large texts as “too-large” to scan, but accepts them when on
 
 it('redacts the secrets in JSON tool input without making the JSON invalid', async () => {
   const content = `sk-proj-${filler(48)}\nDB_PASSWORD=hunter22\nPORT=80\n`
-  const input = { file_path: 'C:\\Users\\nina\\.env', content, card: 4111111111111111, lines: ['a', 'b'] }
+  const input = { file_path: 'C:\\Users\\nina\\.env', content, card: 4539578763621486, lines: ['a', 'b'] }
   expect(JSON.parse((await redacted(JSON.stringify(input, null, 2), { redact: ['a", "b', '{'] })) ?? '')).toEqual({
     file_path: '~\\.env',
     content: '[redacted secret]\nDB_PASSWORD=[redacted secret]\nPORT=80\n',

@@ -105,3 +105,27 @@ export async function score(file: string, seed: number) {
   }
   return { total: templates.length, failed }
 }
+
+/**
+ * Scores everyday chats, in which ` » ` starts the other speaker's turn. With every find accepted, a marked detail counts if none
+ * of its words is left. A chat without marks counts as one, if it is unchanged and has no find.
+ */
+export async function scoreChats(file: string, seed: number) {
+  const generate = generator(seed)
+  const failed: string[] = []
+  let total = 0
+  for (const template of readFileSync(new URL(file, import.meta.url), 'utf8').trim().split('\n')) {
+    const marked = template.replaceAll('⏎', '\n').replace(/⟨(\w+)⟩/g, (_, name) => generate(name))
+    const turns = marked.replace(/[⟦⟧]/g, '').split(' » ')
+    const fields = turns.map((text, at) => ({ text, voice: at % 2 ? ('assistant' as const) : ('user' as const) }))
+    const { texts, redactions, uncertain } = await redact(fields, { region: 'US', hidePersonal: true })
+    const result = texts.join(' » ').replaceAll(/\[redacted[^\]]*\]/g, '█')
+    const details = new Set(Array.from(marked.matchAll(/⟦(.*?)⟧/gs), ([, detail = '']) => detail))
+    total += details.size || 1
+    if (details.size === 0 && redactions.length + uncertain.length > 0) failed.push(JSON.stringify(result))
+    for (const detail of details)
+      if ([detail, ...(detail.match(/[\p{L}\p{N}]{4,}/gu) ?? [])].some((word) => result.includes(word)))
+        failed.push(`${detail} in ${JSON.stringify(result)}`)
+  }
+  return { total, failed }
+}

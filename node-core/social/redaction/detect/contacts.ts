@@ -67,7 +67,7 @@ const nationalLayout =
 const otherNumber =
   /(?:order|invoice|tracking|isbn|serial|part|sku|ref(?:erence)?|ticket|version|bestell|rechnung|sendung|artikel|pedido|factur|commande|population|habitant|注文)\D{0,16}$|[#=$€£] ?$/i
 /** Set aside for examples, and free numbers of companies. */
-const nobodysPhone = /^\(?(?:0800|0120|1?[ -]?\(?8(?:00|88|77|66)\)?[ -])|^\(?123\)?[ -]?456|^0?123456789/
+const nobodysPhone = /^\(?(?:0800|0120|1?[ -]?\(?8(?:00|88|77|66)\)?[ -])|^\(?123\)?[ -]?456[ -]?7890$|^0?123456789/
 
 export function findPhones(text: string, country: CountryCode | undefined): Span[] {
   const isValidIn = (written: string, where: CountryCode | undefined): boolean => {
