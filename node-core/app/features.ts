@@ -190,7 +190,9 @@ export const features = featureList<Core>()
     ) {
       const { createSharing } = await import('../social/sharing/sharing.ts')
       const reads = { ...library.handlers, ...notes.handlers }
+      const { createIdentities } = await import('./identities.ts')
       return createSharing(context, {
+        identityOf: createIdentities(context),
         delivery,
         reconcile,
         hosting,

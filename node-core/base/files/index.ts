@@ -5,3 +5,4 @@ export { addBlobRef, isReferenced, orphanIfUnused, releaseBlobRefs } from './ref
 export { type AwaitedBlob, awaitBlob, awaitedPlace, blobName, blobPlace } from './rows.ts'
 export { smallBlob } from './small-blobs.ts'
 export { stripImage } from './strip-image.ts'
+export { stripMedia } from './strip-media.ts'

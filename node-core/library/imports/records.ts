@@ -1,7 +1,7 @@
 /** Stores import records, one row each. Identifying details are encrypted. */
 import { type ImportFinding, type ImportReport, importStates } from '../../contract/api/library/imports.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { AccountKeys } from '../../ports/sealer.ts'
+import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { type StoredImportReport, upgradeStoredReport } from './findings.ts'
 
@@ -127,4 +127,20 @@ export async function importsIn(
     [account, ...states.map((state) => importStates.indexOf(state))],
   )
   return rows.map((row) => open(account, keys, row))
+}
+
+/** Returns a function that lists the account holders of an account's finished imports. It reads them again only after a change. */
+export function createHolders(reader: Reader, keysOf: KeysOf): (account: number) => Promise<string[]> {
+  const known = new Map<number, { version: string; holders: string[] }>()
+  return async (account) => {
+    const sql = 'SELECT count(*) AS runs, max(finished) AS latest FROM import WHERE account = ? AND state = ?'
+    const row = await reader.get<{ runs: number; latest: number | null }>(sql, [account, importStates.indexOf('done')])
+    const version = `${row?.runs} ${row?.latest}`
+    const cached = known.get(account)
+    if (cached?.version === version) return cached.holders
+    const records = await importsIn(reader, account, keysOf(account), ['done'])
+    const holders = [...new Set(records.flatMap(({ report }) => report?.holder ?? []))]
+    if (records.length > 0) known.set(account, { version, holders })
+    return holders
+  }
 }

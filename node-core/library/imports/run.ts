@@ -5,6 +5,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { ImportReason } from '../../contract/library/import-reasons.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
+import { readAccountHolder } from './account-holder.ts'
 import { linkContinuation } from './continuation.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
@@ -24,7 +25,7 @@ export interface RunProgress {
   messages: number
 }
 /** The report fields that the run produces. The job adds the rest. */
-export type RunReport = Pick<ImportReport, 'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes'>
+export type RunReport = Pick<ImportReport, 'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes' | 'holder'>
 
 export interface RunDeps {
   source: ExportSource
@@ -57,6 +58,7 @@ export async function runImport(
     Object.assign(progress, { bytes: done, totalBytes: total })
     tell()
   })
+  const holder = await readAccountHolder(source, signal)
   Object.assign(progress, { phase: 'importing', bytes: 0 })
   const read = metered(source, (more) => {
     progress.bytes += more
@@ -115,6 +117,7 @@ export async function runImport(
   }
   const counts = await intake.counts()
   return {
+    ...(holder.length > 0 && { holder }),
     conversations: { ...counts.conversations, unreadable: tally.unreadable, unreadableTotal: tally.unreadableTotal },
     messages: { ...tally.messages, added: counts.added, alreadyHad: Math.max(0, tally.messages.total - counts.added) },
     attachments: tally.attachments,

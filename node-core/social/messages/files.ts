@@ -6,8 +6,8 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { withAllowance } from '../../base/allowance.ts'
-import { stripImage } from '../../base/files/index.ts'
 import { chatLimits } from '../../contract/api/social/chats.ts'
+import type { FileCheck } from '../../contract/api/social/shares.ts'
 import { inertTypes } from '../../contract/api/store.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
@@ -17,6 +17,7 @@ import { NONCE_BYTES, openBox, sealBox } from '../../contract/social/share-packa
 import type { SendOptions } from '../../network/delivery/index.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
+import { checkAttachment, prepareAttachment } from '../redaction/index.ts'
 import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { PIECE_BYTES, pieceRequest } from './wire.ts'
@@ -128,12 +129,19 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     },
     /** Ends the back-off for a sender who is evidently online. */
     heardFrom: (account: Did, from: Did): void => void backoffs.delete(`${account} ${from}`),
-    async upload(account: Did, body: UploadBody): Promise<{ blob: BlobId; size: number; mime: string }> {
+    async upload(account: Did, body: UploadBody): Promise<{ blob: BlobId; size: number; mime: string; check: FileCheck }> {
       const tooLarge = () => new VivimError('too-large', 'An attachment can be at most 32 MiB.')
       const given = await readAtMost(body.bytes, chatLimits.fileBytes, tooLarge)
-      const { bytes, mime } = stripImage(given) ?? { bytes: given, mime: OPAQUE }
-      const { id: blob, size } = await blobs.put(account, Readable.from([bytes]))
-      return { blob, size, mime }
+      const file = prepareAttachment(given)
+      const check = await checkAttachment(file)
+      const { id: blob, size } = await blobs.put(account, Readable.from([file.bytes]))
+      return { blob, size, mime: file.mime, check }
+    },
+    /** A stored file without its metadata. A caller can name any blob, such as a photo from the library. */
+    async stripped(account: Did, blob: BlobId): Promise<{ id: BlobId; size: number }> {
+      const stored = await buffer(blobs.read(account, blob))
+      const { bytes } = prepareAttachment(stored)
+      return stored.equals(bytes) ? { id: blob, size: stored.length } : await blobs.put(account, Readable.from([bytes]))
     },
     async download(account: Did, message: string, index: number): Promise<Download> {
       const { blob, name, mime } = await fetchFile(account, message, index)

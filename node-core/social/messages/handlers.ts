@@ -102,7 +102,8 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         const size = await blobs.size(account, blob)
         if (size === undefined) throw new VivimError('blob-not-found')
         if (size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
-        return { blob, name, mime, size, key: Buffer.from(random(32)).toString('base64url') }
+        const clean = await files.stripped(account, blob)
+        return { blob: clean.id, name, mime, size: clean.size, key: Buffer.from(random(32)).toString('base64url') }
       }),
     )
   }

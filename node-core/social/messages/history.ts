@@ -110,7 +110,7 @@ export function createHistory(deps: MessagesDeps) {
     requestCount: (account: Did): Promise<number> => held.count(account, { group: 'visible' }),
     dropRequest: held.delete,
 
-    /** Stores a request, and returns the messages that fitted. Error: `forbidden` if there are too many requests. */
+    /** Stores a request, and returns the messages that fitted and the changes. Error: `forbidden` if there are too many requests. */
     async hold(account: Did, chat: StoredChat, added: readonly StoredMessage[]): Promise<StoredMessage[]> {
       const before = await held.get(account, chat.id)
       const from = before?.from ?? (chat.owner === account ? (othersIn(chat, account)[0] ?? account) : chat.owner)
@@ -125,7 +125,7 @@ export function createHistory(deps: MessagesDeps) {
       const kept = added.filter((message) => !message.change && fitsRequest(messages, message) && messages.push(message))
       messages.sort((a, b) => b.time - a.time)
       await held.put(account, chat.id, { chat, from, messages, time: before && kept.length === 0 ? before.time : clock.now() })
-      return kept
+      return added.filter((message) => message.change || kept.includes(message))
     },
     put,
     replace,

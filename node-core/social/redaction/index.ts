@@ -1,7 +1,8 @@
 /** Finds and removes secrets and personal details from whatever leaves the library. See docs/redaction.md. */
 
-export { prepareFile, stripEmbeddedImages } from './attachments.ts'
+export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
 export { isJson } from './is-json.ts'
 export { mentionAddress } from './mentions.ts'
+export type { KnownNames } from './people/persons.ts'
 export type { Field } from './redact.ts'
 export { redactFields } from './redactor.ts'

@@ -35,6 +35,8 @@ export interface SharingServices {
     | 'verify'
   >
   hosting: { isActive(account: Did): Promise<boolean> }
+  /** The user's login name, and their names and email addresses outside VIVIM. */
+  identityOf(account: Did): Promise<{ login: string | undefined; names: string[] }>
   people: People
   notifications: Notifications
   reconcile: Reconcile

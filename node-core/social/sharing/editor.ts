@@ -23,7 +23,8 @@ import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
 import { asRevoked, type Snapshot, type StoredShare, shares } from './store.ts'
-import { wordsOf } from './words.ts'
+import { knownNames } from './known-names.ts'
+import { hidesPersonal, wordsOf } from './words.ts'
 
 const MAX_DRAFTS = 200
 
@@ -72,6 +73,8 @@ export async function prepare(
   const source = { ...old?.source, ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
   if (credited) source.quote = credited
+  // The setting is copied, so that turning it off later reveals nothing in an edit.
+  if (!old && source.items?.length && (await hidesPersonal(deps, call.account))) source.hidePersonal ??= true
   const pinned = given.items || given.omit || given.leaf || given.include ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
@@ -90,6 +93,7 @@ export async function prepare(
       title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
       words: await wordsOf(deps, call.account),
+      known: await knownNames(deps, call.account),
       readBlob: (id) => readBlob(deps, call.account, id),
     },
     source,
@@ -106,7 +110,7 @@ export async function prepare(
 }
 
 /** The fields of an edit that need no conversation. */
-const textFields = new Set(['redact', 'accept', 'keep', 'region', 'title', 'comment', 'warning', 'stakeholders'])
+const textFields = new Set(['redact', 'accept', 'keep', 'hidePersonal', 'region', 'title', 'comment', 'warning', 'stakeholders'])
 
 /** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
 async function prepareEdit(
@@ -126,7 +130,7 @@ async function prepareEdit(
     if (!old || !isTextEdit || !isVivimError(error, 'conflict', 'not-found')) throw error
     const source = { ...old.source, ...definedFields(given) }
     const stored = await open(call.account, { id: share.id, author: call.account }, old.package)
-    const composed = await recompose(stored, { quote: stored.content.quote, words: await wordsOf(deps, call.account) }, source)
+    const composed = await recompose(stored, { quote: stored.content.quote, words: await wordsOf(deps, call.account), known: await knownNames(deps, call.account) }, source)
     const count = composed.content.units.length
     return { ...composed, source, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
   }

@@ -20,7 +20,7 @@ import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, type StoredShare, shares } from './store.ts'
-import { setWords, wordsOf } from './words.ts'
+import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
 type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
 
@@ -80,6 +80,11 @@ export function shareHandlers(
     }
   }
 
+  const alwaysRedacted = async (account: Did) => ({
+    words: await wordsOf(deps, account),
+    ...((await hidesPersonal(deps, account)) && { hidePersonal: true }),
+  })
+
   async function save(call: AccountCall, change: ShareChange, existing?: StoredShare): Promise<Share> {
     const { id, published } = await saveShare(deps, open, call, change, existing)
     if (published) return viewOf(published)
@@ -109,10 +114,11 @@ export function shareHandlers(
           items.push(await viewOf(await find(account, key)))
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
     },
-    'shares.get-words': async (_, { account }) => ({ words: await wordsOf(deps, account) }),
-    async 'shares.set-words'({ words }, { account }) {
-      await setWords(deps, account, words)
-      return { words: await wordsOf(deps, account) }
+    'shares.get-words': (_, { account }) => alwaysRedacted(account),
+    async 'shares.set-words'({ words, hidePersonal }, { account }) {
+      if (words) await setWords(deps, account, words)
+      if (hidePersonal !== undefined) await setHidesPersonal(deps, account, hidePersonal)
+      return alwaysRedacted(account)
     },
     'shares.file': async (input, call) => (await import('./file/export.ts')).exportShare(deps, input, call),
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),

@@ -1,4 +1,4 @@
-/** The words that an account redacts from every share. */
+/** What an account redacts from every share: its own list of words, and perhaps all personal details. */
 import { z } from 'zod'
 import { defineCollection } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -17,3 +17,11 @@ export async function wordsOf({ context }: SharingDeps, account: Did): Promise<s
 
 export const setWords = ({ context }: SharingDeps, account: Did, words: readonly string[]): Promise<void> =>
   context.records(account).update((batch) => batch.put(redactedWords, 'self', [...new Set(words)]))
+
+const hidingPersonal = defineCollection<boolean>({ name: 'sharing.hide-personal', schema: z.boolean() })
+
+export const hidesPersonal = async ({ context }: SharingDeps, account: Did): Promise<boolean> =>
+  (await context.records(account).get(hidingPersonal, 'self')) ?? false
+
+export const setHidesPersonal = ({ context }: SharingDeps, account: Did, hides: boolean): Promise<void> =>
+  context.records(account).update((batch) => batch.put(hidingPersonal, 'self', hides))

@@ -8,6 +8,7 @@ import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { refuseExisting } from '../new-file.ts'
 import { printResult } from '../social.ts'
+import type { confirmContent } from './confirm.ts'
 import { namesAudience, type ShareValues } from './options.ts'
 
 /** Rejects options that would silently have no effect. */
@@ -37,12 +38,12 @@ async function passphraseIn(path: string): Promise<string> {
   return passphrase
 }
 
-/** `confirm` shows the preview, and returns the digest of what the user accepted. */
+/** `confirm` shows the preview, and returns what the user accepted. */
 export async function saveAsFile(
   context: Context,
   values: ShareValues,
   source: ShareSource,
-  confirm: (node: NodeClient) => Promise<string | undefined>,
+  confirm: (node: NodeClient) => ReturnType<typeof confirmContent>,
 ): Promise<0> {
   const file = resolve(values.file ?? '')
   await refuseExisting(file)
@@ -52,7 +53,7 @@ export async function saveAsFile(
     context,
     async (node, signal) => {
       const options = { passphrase: own ?? generated, withName: values['with-name'], withInvite: values['with-invite'] }
-      const { html } = await node.call('shares.file', { ...source, ...options, digest: await confirm(node) }, signal)
+      const { html } = await node.call('shares.file', { ...source, ...options, ...(await confirm(node)) }, signal)
       await writeFile(file, html, { flag: 'wx' })
       return { file, bytes: Buffer.byteLength(html), passphrase: generated ?? null }
     },

@@ -42,7 +42,8 @@ export const shareOptions = {
   'no-attachments': { type: 'boolean', summary: 'leaves out files' },
   'redact': { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(2000), summary: 'redacts more text' },
   'keep': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'undoes a redaction from the preview' },
-  'accept': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'redacts a possible secret' },
+  'accept': { type: 'string', multiple: true, value: 'ID', takes: textUpTo(32), summary: 'redacts a possible secret or personal detail' },
+  'hide-personal': { type: 'boolean', summary: 'redacts all names, employers, schools, health and money details' },
   'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
   'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
 } as const
@@ -64,6 +65,8 @@ export function sourceOf(values: ShareValues): ShareSource {
     redact: ifAny(values.redact),
     keep: ifAny(values.keep),
     accept: ifAny(values.accept),
+    hidePersonal: values['hide-personal'] || undefined,
+    anonymous: (values.file !== undefined && !values['with-name'] && !values['with-invite']) || undefined,
     stakeholders: ifAny(values.ask),
   }
 }

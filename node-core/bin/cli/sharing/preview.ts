@@ -1,5 +1,5 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
-import type { SharePreview } from '../../../contract/api/social/shares.ts'
+import type { FileCheck, Redaction, SharePreview } from '../../../contract/api/social/shares.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { escapeControls, oneLine, pluralize, truncate } from '../format.ts'
 
@@ -18,8 +18,45 @@ function unitLines(
   return [...speaker, ...label, escapeControls((attached ?? text).trimEnd())]
 }
 
+const personalKinds: Partial<Record<NonNullable<Redaction['personal']>, string>> = {
+  name: 'Name',
+  organization: 'Employer or school',
+  health: 'Health detail',
+  money: 'Money detail',
+}
+
+/** The uncertain finds that are sent. */
+function findLines({ uncertain }: SharePreview): string[] {
+  const sent = uncertain.filter(({ applied }) => !applied)
+  return [
+    ...sent.map(({ id, text, personal }) => {
+      const found = personal ? `${personalKinds[personal]} “${truncate(oneLine(text), 60)}”` : `Possible secret “${truncate(oneLine(text), 16)}”`
+      return `${found} will be sent (redact with --accept ${id})`
+    }),
+    ...(sent.some(({ personal }) => personal) ? ['Redact all of these personal details with --hide-personal.'] : []),
+  ]
+}
+
+/** What was and was not checked in a picture or in a file that cannot be read. */
+export function describeUnread({ status, metadata }: Pick<FileCheck, 'status' | 'metadata'>): string {
+  if (status === 'stripped') return 'hidden details removed; what it shows was not checked'
+  return `its content was not checked; ${metadata === 'removed' ? 'hidden details removed' : 'it may hold hidden details, such as a location or an author'}`
+}
+
+function fileLine({ name, status, metadata, attachment }: SharePreview['files'][number]): string {
+  const isUnread = status === 'stripped' || status === 'unchecked'
+  const note = attachment === undefined ? ' (left out)' : isUnread ? ` (${describeUnread({ status, metadata })})` : ''
+  return `File ${oneLine(name)}: ${status}${note}`
+}
+
+/** What someone who skips the preview must still hear of. */
+export const warningLines = (preview: SharePreview): string[] => [
+  ...findLines(preview),
+  ...preview.files.filter(({ status }) => status === 'unchecked' || status === 'unsupported').map(fileLine),
+]
+
 export function previewLines(preview: SharePreview): string[] {
-  const { content, redactions, uncertain, files, stakeholders, parts, omitted, privateQuote } = preview
+  const { content, redactions, files, stakeholders, parts, omitted, privateQuote } = preview
   return [
     ...labelled('Content warning', content.warning),
     ...labelled('Title', content.title),
@@ -31,13 +68,11 @@ export function previewLines(preview: SharePreview): string[] {
     ...(omitted > 0
       ? [`Left out ${pluralize(omitted, 'part')} of hidden, system, reasoning or tool content (see --include).`]
       : []),
-    ...redactions
+    ...[...redactions, ...preview.uncertain]
       .filter(({ applied }) => applied)
-      .map(({ id, kind, detail, text }) => `Redacted ${detail ?? kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`),
-    ...uncertain
-      .filter(({ applied }) => !applied)
-      .map(({ id, text }) => `Possible secret “${truncate(oneLine(text), 16)}” will be sent (redact with --accept ${id})`),
-    ...files.map(({ name, status }) => `File ${oneLine(name)}: ${status}`),
+      .map(({ id, kind, detail, personal, text }) => `Redacted ${personal ?? detail ?? kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`),
+    ...findLines(preview),
+    ...files.map(fileLine),
     ...(privateQuote ? ['Warning: the quoted post is private. Everyone who gets this share can read the quote.'] : []),
     ...stakeholders.map(({ who, reachable }) => `${oneLine(who)} ${reachable ? 'will' : 'cannot'} be asked for consent.`),
   ]

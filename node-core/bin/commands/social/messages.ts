@@ -7,6 +7,10 @@ import { did, targetId } from '../../../contract/api/fields.ts'
 import { type Chat, type ChatMessage, chatId, reactionEmoji } from '../../../contract/api/social/chats.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
+import type { Context } from '../../cli/context.ts'
+import { agrees, confirmContent } from '../../cli/sharing/confirm.ts'
+import { ifAny, shareOptions } from '../../cli/sharing/options.ts'
+import { describeUnread } from '../../cli/sharing/preview.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
 import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
@@ -95,10 +99,18 @@ async function findChat(node: NodeClient, wanted: string, signal: AbortSignal): 
   return (await node.call('chats.open', { who: wanted }, signal)).id
 }
 
-async function upload(node: NodeClient, path: string, signal: AbortSignal) {
+/** Asks on a terminal before a file goes out unchecked or with a possible secret. A script gets a warning. */
+async function upload(context: Context, node: NodeClient, path: string, yes: boolean) {
+  const { terminal, signal } = context
   if (!(await stat(path).catch(() => undefined))?.isFile()) throw new VivimError('not-found', `There is no file “${path}”.`)
-  const { blob, mime } = await node.upload('chats.upload', {}, createReadStream(path), signal)
-  return { blob, mime, name: basename(path).slice(-200) }
+  const { blob, mime, check } = await node.upload('chats.upload', {}, createReadStream(path), signal)
+  const name = basename(path).slice(-200)
+  const needsAnswer = check.status === 'unchecked' || check.secrets.length > 0
+  const notes = check.status === 'scanned' ? check.secrets.map((start) => `possible secret “${start}…” will be sent`) : [describeUnread(check)]
+  for (const note of notes) terminal.say(oneLine(`${needsAnswer ? 'Warning: ' : ''}${name}: ${note}`))
+  if (needsAnswer && terminal.interactive && !yes && !(await agrees(context, 'Send this file?')))
+    throw new VivimError('cancelled', 'Nothing was sent.')
+  return { blob, mime, name }
 }
 
 function onChat(
@@ -133,6 +145,11 @@ export const messageCommands: readonly Command[] = [
     options: {
       file: { type: 'string', value: 'FILE', takes: validators.file, summary: 'attaches a file of up to 32 MiB' },
       share: { type: 'string', value: 'ID', takes: textUpTo(200), summary: 'includes a conversation, message or unit, redacted' },
+      redact: shareOptions.redact,
+      keep: shareOptions.keep,
+      accept: shareOptions.accept,
+      'hide-personal': shareOptions['hide-personal'],
+      yes: shareOptions.yes,
       reply: { type: 'string', value: 'MESSAGE', takes: textUpTo(200), summary: 'answers a message from “vivim message list”' },
     },
     examples: [
@@ -146,12 +163,19 @@ export const messageCommands: readonly Command[] = [
           const item = targetId.optional().safeParse(values.share)
           if (!item.success) throw new VivimError('bad-request', '--share takes the id of a conversation, message or unit.')
           const chat = await findChat(node, who, signal)
-          const files = values.file === undefined ? [] : [await upload(node, values.file, signal)]
-          return node.call(
-            'chats.send',
-            { chat, text, files, replyTo: values.reply, share: item.data && { items: [item.data] } },
-            signal,
-          )
+          const { yes } = values
+          const files = values.file === undefined ? [] : [await upload(context, node, values.file, yes)]
+          const share = item.data && {
+            items: [item.data],
+            redact: ifAny(values.redact),
+            keep: ifAny(values.keep),
+            accept: ifAny(values.accept),
+            hidePersonal: values['hide-personal'] || undefined,
+          }
+          const preview = () => node.call('shares.preview', { ...share, attachments: false }, signal)
+          const question = 'Recipients can keep what they read. Send this?'
+          const confirmed = share && (await confirmContent(context, preview, { yes, question }))
+          return node.call('chats.send', { chat, text, files, replyTo: values.reply, share, digest: confirmed?.digest }, signal)
         },
         ({ id }) => `Queued ${id}.`,
       ),

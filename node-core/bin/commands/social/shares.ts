@@ -9,10 +9,11 @@ import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, number, oneLine, truncate } from '../../cli/format.ts'
 import { importLastSession } from '../../cli/imports/last-session.ts'
+import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
-import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import { describeDelivery, indented, nameOf, oneOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
 import type { NodeClient } from '../../client/client.ts'
 
@@ -53,29 +54,24 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
     ])
     return { content: { ...source, ...Object.fromEntries(lists) }, except: add(old?.policy.except, ifAny(values.except)) }
   }
-  const preview = async (node: NodeClient): Promise<SharePreview> =>
-    node.call('shares.preview', { ...(await withEarlier(node)).content, share }, signal)
-  if (values.preview) return printResult(context, preview, previewLines)
+  const preview = async (node: NodeClient, more: ShareSource = {}): Promise<SharePreview> =>
+    node.call('shares.preview', { ...(await withEarlier(node)).content, ...more, share }, signal)
+  const question = 'Recipients can keep what they read. Share this?'
+  const confirm = (node: NodeClient) => confirmContent(context, (more) => preview(node, more), { yes: values.yes, question })
+  if (values.preview) return printResult(context, (node) => preview(node), previewLines)
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
   if (values.file !== undefined)
-    return saveAsFile(context, values, source, async (node) => (values.yes || !terminal.interactive ? undefined : confirm(node)))
+    return saveAsFile(context, values, source, confirm)
   if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to, --link or --file.')
   if (!values.yes && !terminal.interactive)
     throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
 
-  async function confirm(node: NodeClient): Promise<string> {
-    const shown = await preview(node)
-    for (const line of previewLines(shown)) terminal.say(line)
-    const answer = await terminal.ask('Recipients can keep what they read. Share this? [y/N] ', signal)
-    if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was shared.')
-    return shown.digest
-  }
   async function save(node: NodeClient): Promise<Share> {
     const { content, except } = await withEarlier(node)
     const policy = { ...(await policyOf(node, values, signal)), except }
-    const digest = values.yes ? undefined : await confirm(node)
-    const input = { ...content, policy, digest, rule: consentRule.optional().parse(values.consent) }
+    const { digest, ...chosen } = await confirm(node)
+    const input = { ...content, ...chosen, policy, digest, rule: consentRule.optional().parse(values.consent) }
     if (!share) return node.call('shares.create', input, signal)
     const edited = await node.call('shares.edit', { share, ...input }, signal)
     return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited
@@ -194,17 +190,22 @@ export const shareCommands: readonly Command[] = [
     options: {
       add: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'adds a word or phrase' },
       remove: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'removes one' },
+      personal: { type: 'string', value: 'CHOICE', takes: oneOf(['hide', 'list']), summary: 'hide or list: the default for personal details' },
     },
     examples: [['share words --add Acme', 'redacts it from every new share']],
-    run: ({ values: { add, remove }, context }) =>
+    run: ({ values: { add, remove, personal }, context }) =>
       printResult(
         context,
         async (node, signal) => {
-          const { words } = await node.call('shares.get-words', {}, signal)
-          if (add.length + remove.length === 0) return { words }
-          return node.call('shares.set-words', { words: [...words, ...add].filter((word) => !remove.includes(word)) }, signal)
+          const current = await node.call('shares.get-words', {}, signal)
+          if (add.length + remove.length === 0 && !personal) return current
+          const words = [...current.words, ...add].filter((word) => !remove.includes(word))
+          return node.call('shares.set-words', { words, hidePersonal: personal ? personal === 'hide' : undefined }, signal)
         },
-        ({ words }) => (words.length > 0 ? words.map(oneLine) : 'No words yet.'),
+        ({ words, hidePersonal }) => [
+          ...(words.length > 0 ? words.map(oneLine) : ['No words yet.']),
+          ...(hidePersonal ? ['New shares hide all personal details.'] : []),
+        ],
       ),
   }),
   command({

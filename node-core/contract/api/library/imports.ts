@@ -85,6 +85,7 @@ const report = z
       missing: count.describe('Referred to, but not in the export.'),
     }),
     documents: count.describe('Projects, memories and the like, beside the conversations.'),
+    holder: z.array(z.string()).optional().describe('The names and email addresses in the export’s account details.'),
     warnings: z.array(finding).describe('Items that were repaired or skipped.'),
     bytes,
     seconds: z.number().min(0),

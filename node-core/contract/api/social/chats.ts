@@ -6,7 +6,7 @@ import { person, who } from '../../social/person.ts'
 import { postContent } from '../../social/post.ts'
 import { blobId, bytes, count, cursor, did, label, limitOf, nothing, pageOf, time } from '../fields.ts'
 import { deliveryState } from './delivery.ts'
-import { shareSource } from './shares.ts'
+import { fileCheck, shareSource } from './shares.ts'
 
 export const chatLimits = { members: 20, text: 10_000, files: 10, fileBytes: 32 * 1024 * 1024, sharedBytes: 128 * 1024 } as const
 
@@ -192,10 +192,10 @@ export const chats = defineMethods({
     ...write,
     kind: 'upload',
     http: 'POST /api/v1/chats/files',
-    summary: 'Stores a file of up to 32 MiB for a day, to attach it. Removes the metadata of images.',
+    summary: 'Stores a file of up to 32 MiB for a day, to attach it. Removes the metadata of pictures and videos, and refuses a damaged picture.',
     input: z.strictObject({}),
-    output: z.object({ blob: blobId, size: bytes, mime: z.string() }),
-    errors: ['too-large'],
+    output: z.object({ blob: blobId, size: bytes, mime: z.string(), check: fileCheck }),
+    errors: ['too-large', 'unsupported-media-type'],
   },
   'chats.send': {
     ...write,
@@ -209,7 +209,7 @@ export const chats = defineMethods({
         .default([]),
       share: z
         .strictObject(
-          shareSource.pick({ items: true, omit: true, leaf: true, include: true, keep: true, redact: true, region: true }).shape,
+          shareSource.pick({ items: true, omit: true, leaf: true, include: true, keep: true, accept: true, hidePersonal: true, redact: true, region: true }).shape,
         )
         .optional()
         .describe('Library content to include, redacted as in `shares.preview` and without its files.'),
@@ -218,7 +218,7 @@ export const chats = defineMethods({
       key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key sends only once.'),
     }),
     output: chatMessage,
-    errors: ['not-found', 'not-a-member', 'blob-not-found', 'too-large', 'conflict'],
+    errors: ['not-found', 'not-a-member', 'blob-not-found', 'too-large', 'conflict', 'unsupported-media-type'],
   },
   'chats.react': {
     ...write,

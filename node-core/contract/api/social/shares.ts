@@ -49,6 +49,7 @@ export const shareSource = z.object({
     .max(postLimits.attachments)
     .optional()
     .describe('The files that may be sent although their content cannot be checked. Absent: all of them.'),
+  anonymous: z.boolean().optional().describe('Redacts your own name too. The default for a file that does not name you.'),
   redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
   region: z
     .string()
@@ -89,6 +90,13 @@ export const redaction = z.object({
   applied: z.boolean(),
 })
 export type Redaction = z.output<typeof redaction>
+const metadata = z.enum(['removed', 'kept']).optional().describe('Whether hidden details, such as a location, were removed.')
+export const fileCheck = z.object({
+  status: z.enum(['stripped', 'scanned', 'unchecked']).describe('A picture, a text file, or a file whose content was not read.'),
+  metadata,
+  secrets: z.array(z.string()).describe('The first characters of up to 20 possible secrets in a text file.'),
+})
+export type FileCheck = z.output<typeof fileCheck>
 export const stakeholderReason = z.enum(['co-owner', 'mentioned', 'quoted'])
 const digest = z.string().max(64).describe('Identifies the previewed content. If given, different content is a `conflict`.')
 
@@ -122,6 +130,7 @@ const sharePreview = z
         status: z
           .enum(['stripped', 'scanned', 'unchecked', 'unsupported', 'missing'])
           .describe('Metadata stripped, text scanned, or sent unchecked. Unsupported images and missing files are left out.'),
+        metadata,
         text: z.string().optional().describe('A text file after redaction.'),
       }),
     ),
@@ -182,7 +191,10 @@ const shareInput = {
   digest: digest.optional(),
 }
 const review = z.boolean().optional().describe('Reads the version in a consent request.')
-const redactedWords = z.strictObject({ words: z.array(z.string().trim().min(1).max(200)).max(200) })
+const redactedWords = z.strictObject({
+  words: z.array(z.string().trim().min(1).max(200)).max(200),
+  hidePersonal: z.boolean().optional().describe('True if new shares of library content hide all personal details by default.'),
+})
 
 export const shares = defineMethods({
   'shares.preview': {
@@ -270,11 +282,11 @@ export const shares = defineMethods({
   'shares.set-words': {
     http: 'PATCH /api/v1/redacted-words',
     protective: true,
-    summary: 'Replaces the words that are redacted from every new share.',
+    summary: 'Changes what is redacted from every new share. Omitted fields stay as they are.',
     kind: 'json',
     callers: 'session',
     capability: 'share',
-    input: redactedWords,
+    input: redactedWords.partial(),
     output: redactedWords,
     errors: [],
   },

@@ -6,7 +6,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
-import { type Field, isJson, prepareFile, redactFields, stripEmbeddedImages } from '../../redaction/index.ts'
+import { type Field, isJson, type KnownNames, prepareFile, redactFields, stripEmbeddedImages } from '../../redaction/index.ts'
 import type { Unit } from './select.ts'
 
 export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'uncertain' | 'files'> {
@@ -19,6 +19,7 @@ interface Material {
   quote: PostContent['quote']
   /** The account's always-redacted words. */
   words: readonly string[]
+  known: KnownNames
   readBlob(id: BlobId): Promise<Buffer | undefined>
 }
 
@@ -65,6 +66,9 @@ function postUnitOf({ role, kind, text, code, language, name, title, data, call,
   }
 }
 
+const voiceOf = ({ role, kind }: PostUnit): Field['voice'] =>
+  kind.startsWith('tool-') || role === 'tool' ? 'tool' : role === 'assistant' ? 'assistant' : 'user'
+
 const speaker = ({ message, role }: Unit): string => `${message} ${role}`
 
 async function collect({ units: chosen, readBlob }: Material, source: ShareSource) {
@@ -81,6 +85,8 @@ async function collect({ units: chosen, readBlob }: Material, source: ShareSourc
     const report: SharePreview['files'][number] = { unit: unit.id, name: unit.name ?? '', status: file.status }
     files.push(report)
     if (!('mime' in file)) return undefined
+    if ('metadata' in file) report.metadata = file.metadata
+    if (file.status === 'unchecked' && source.unchecked?.includes(unit.id) === false) return undefined
     total += original?.length ?? 0
     if (total > postLimits.packageBytes || attached.length === postLimits.attachments)
       throw new VivimError('too-large', `A share can hold ${postLimits.attachments} files and 32 MiB.`)
@@ -123,7 +129,7 @@ export async function compose(material: Material, source: ShareSource): Promise<
 /** Like `compose`, from a share's own package. What was redacted there stays so. */
 export async function recompose(
   { content, files }: { content: PostContent; files: readonly Uint8Array[] },
-  { quote, words }: Pick<Material, 'quote' | 'words'>,
+  { quote, words, known }: Pick<Material, 'quote' | 'words' | 'known'>,
   source: ShareSource,
 ): Promise<Composed> {
   const { title, units, attachments } = structuredClone(content)
@@ -132,12 +138,12 @@ export async function recompose(
     const file = prepareFile(bytes, attachment.mime, '')
     return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
   })
-  return await assemble({ units, files: [], attached }, { title, quote, words }, source)
+  return await assemble({ units, files: [], attached }, { title, quote, words, known }, source)
 }
 
 async function assemble(
   { units, files, attached }: Awaited<ReturnType<typeof collect>>,
-  material: Pick<Material, 'title' | 'quote' | 'words'>,
+  material: Pick<Material, 'title' | 'quote' | 'words' | 'known'>,
   source: ShareSource,
 ): Promise<Composed> {
   const draft: PostContent = {
@@ -153,17 +159,20 @@ async function assemble(
     ...fieldOf(draft, 'comment', { hasMentions: true }),
     ...fieldOf(draft, 'warning'),
     ...(draft.quote ? fieldOf(draft.quote, 'text') : []),
-    ...units.flatMap((unit) => fieldOf(unit, 'text', { continues: !unit.first })),
-    ...units.flatMap((unit) => fieldOf(unit, 'code', { isCopy: true })),
-    ...units.flatMap((unit) => (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key))),
-    ...attached.flatMap(({ attachment, report }) => [
-      ...fieldOf(attachment, 'name'),
-      ...fieldOf(attachment, 'alt'),
-      ...fieldOf(report, 'text'),
-    ]),
+    ...units.flatMap((unit, order) => fieldOf(unit, 'text', { continues: !unit.first, voice: voiceOf(unit), order })),
+    ...units.flatMap((unit, order) => fieldOf(unit, 'code', { isCopy: true, voice: 'tool', order })),
+    ...units.flatMap((unit, order) =>
+      (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key, { voice: 'tool', order })),
+    ),
+    ...attached.flatMap(({ attachment, report }, index) => {
+      const order = units.findIndex((unit) => unit.attachment === index)
+      return [...fieldOf(attachment, 'name', { order }), ...fieldOf(attachment, 'alt', { order }), ...fieldOf(report, 'text', { order })]
+    }),
   ]
-  const { keep, accept, redact, region } = source
-  const { texts, redactions, uncertain } = await redactFields(fields, { keep, accept, redact, region, words: material.words })
+  const { keep, accept, redact, region, hidePersonal, anonymous } = source
+  const { words, known } = material
+  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known }
+  const { texts, redactions, uncertain } = await redactFields(fields, options)
   for (const [index, field] of fields.entries()) field.text = texts[index] ?? ''
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {

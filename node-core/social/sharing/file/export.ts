@@ -28,9 +28,12 @@ export async function exportShare(
   call: AccountCall,
 ): Promise<Output<Method>> {
   if (source.stakeholders?.length) throw new VivimError('bad-request', 'A file cannot wait for consent. Ask before you save it.')
-  const { content, bodies, digest: actual } = await prepare(deps, call, source)
+  const anonymous = source.anonymous ?? !(withName || withInvite)
+  const { content, bodies, digest: actual } = await prepare(deps, call, { ...source, anonymous })
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
-  if (digest && digest !== actual) throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
+  // A preview that did not ask for `anonymous` still counts: the file lacks only the user's own name.
+  if (digest && digest !== actual && digest !== (await prepare(deps, call, source)).digest)
+    throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const profile = withName || withInvite ? await deps.people.requireProfile(call.account) : undefined
   const plain = await writeShareFile(
     {

@@ -1,0 +1,26 @@
+/** The names that redaction looks for without any context: the user's own, and those of the people whom they follow. */
+import type { Did } from '../../contract/ids.ts'
+import type { KnownNames } from '../redaction/index.ts'
+import type { SharingDeps } from './deps.ts'
+
+const MAX_CONTACTS = 1000
+
+/** Of an email address, only a local part such as `anna.weber` is taken for a name. */
+const nameIn = (value: string): string[] =>
+  value.includes('@') ? (/^\p{L}{2,}[._]\p{L}{2,}(?=[\d+@])/u.exec(value)?.slice(0, 1) ?? []) : [value]
+
+export async function knownNames({ people, identityOf }: SharingDeps, account: Did): Promise<KnownNames> {
+  const [profile, { login, names }, following] = await Promise.all([
+    people.profileOf(account),
+    identityOf(account),
+    people.following(account),
+  ])
+  const ids = following.slice(0, MAX_CONTACTS)
+  const personOf = await people.persons(account, ids)
+  return {
+    login,
+    own: [...(profile ? [profile.name] : []), ...names, ...(profile ? [profile.handle] : [])].flatMap(nameIn),
+    // Someone whose profile has not arrived is named after their id.
+    contacts: ids.map((id) => personOf(id).name).filter((name) => !/[:@/]/.test(name)),
+  }
+}
