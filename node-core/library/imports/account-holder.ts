@@ -16,7 +16,11 @@ const account = z.object({
   email_address: field,
 })
 /** A team's export lists several people, and does not say who made it. */
-const details = z.union([z.tuple([account]).transform(([one]) => one), z.object({ user: account }).transform(({ user }) => user), account])
+const details = z.union([
+  z.tuple([account]).transform(([one]) => one),
+  z.object({ user: account }).transform(({ user }) => user),
+  account,
+])
 
 /** The holder's names and email addresses. A file that does not parse has none. */
 export async function readAccountHolder({ files }: ExportSource, signal: AbortSignal): Promise<string[]> {

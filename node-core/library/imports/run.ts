@@ -25,7 +25,10 @@ export interface RunProgress {
   messages: number
 }
 /** The report fields that the run produces. The job adds the rest. */
-export type RunReport = Pick<ImportReport, 'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes' | 'holder'>
+export type RunReport = Pick<
+  ImportReport,
+  'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes' | 'holder'
+>
 
 export interface RunDeps {
   source: ExportSource

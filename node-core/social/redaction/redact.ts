@@ -33,7 +33,11 @@ type List = keyof typeof limits
 const MAX_FORMS = 10
 
 const listOf = ({ kind, isListed }: Span): List => (kind === 'uncertain' ? 'secrets' : isListed ? 'personal' : 'redactions')
-const standInNames: Partial<Record<Span['kind'], string>> = { birth: 'birth date', health: 'health detail', money: 'money detail' }
+const standInNames: Partial<Record<Span['kind'], string>> = {
+  birth: 'birth date',
+  health: 'health detail',
+  money: 'money detail',
+}
 
 /** Gives each person, account and address its own number, so that the text still makes sense. */
 function createStandIns(): (span: Span, original: string) => string {
@@ -159,7 +163,8 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     }
     if (entry) addForm(entry, original)
     if (entry && !fieldAt(span.start)?.isCopy) entry.count++
-    if (entry ? entry.applied : byDefault[list]) applied.push({ kind: span.kind, start: span.start, end: span.end, text: replacement })
+    if (entry ? entry.applied : byDefault[list])
+      applied.push({ kind: span.kind, start: span.start, end: span.end, text: replacement })
   }
 
   const spans = disjoint(applied)

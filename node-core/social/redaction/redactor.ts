@@ -38,7 +38,9 @@ async function inThread(job: Job, timeLimit: number): Promise<Answer> {
   // After a crash or a timeout, the next job starts a new thread.
   const [answer] = await once(worker, 'message', { signal: AbortSignal.timeout(timeLimit) }).catch((cause: unknown) => {
     end()
-    throw new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause })
+    throw new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', {
+      cause,
+    })
   })
   worker.unref()
   idle = { worker, timer: setTimeout(end, IDLE_MS).unref() }
@@ -46,7 +48,11 @@ async function inThread(job: Job, timeLimit: number): Promise<Answer> {
 }
 
 /** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
-export async function redactFields(given: readonly Field[], options: RedactOptions, timeLimit = TIME_LIMIT_MS): Promise<Redacted> {
+export async function redactFields(
+  given: readonly Field[],
+  options: RedactOptions,
+  timeLimit = TIME_LIMIT_MS,
+): Promise<Redacted> {
   const fields = given.map((field) => ({ ...field }))
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')

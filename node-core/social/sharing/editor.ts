@@ -17,13 +17,13 @@ import { excerptOf, quotedText } from './content/excerpt.ts'
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
+import { knownNames } from './known-names.ts'
 import { postIdOf } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePackage } from './packages.ts'
 import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
 import { asRevoked, type Snapshot, type StoredShare, shares } from './store.ts'
-import { knownNames } from './known-names.ts'
 import { hidesPersonal, wordsOf } from './words.ts'
 
 const MAX_DRAFTS = 200
@@ -130,7 +130,11 @@ async function prepareEdit(
     if (!old || !isTextEdit || !isVivimError(error, 'conflict', 'not-found')) throw error
     const source = { ...old.source, ...definedFields(given) }
     const stored = await open(call.account, { id: share.id, author: call.account }, old.package)
-    const composed = await recompose(stored, { quote: stored.content.quote, words: await wordsOf(deps, call.account), known: await knownNames(deps, call.account) }, source)
+    const composed = await recompose(
+      stored,
+      { quote: stored.content.quote, words: await wordsOf(deps, call.account), known: await knownNames(deps, call.account) },
+      source,
+    )
     const count = composed.content.units.length
     return { ...composed, source, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
   }

@@ -54,7 +54,7 @@ interface EditorProps extends Props {
 function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
   const text = useText()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
-  const [base] = useState<ShareSource>(share ? {} : { region: localRegion(), ...initial })
+  const [base] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
   const changes = useMemo(() => ({ ...base, ...draft.changes }), [base, draft.changes])
   const source = { ...initial, ...changes }
   const isEdit = share !== undefined && share.state !== 'draft'
@@ -89,7 +89,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     save(undefined)
   }
   // A plain post is its own preview, unless something in it changes or needs attention.
-  const needsPreview = shown && (hasItems || source.quote || shown.redactions.length > 0 || involved.length > 0)
+  const needsPreview =
+    shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
   const hint = !hasAudience ? 'places.share.choose' : policy.public ? 'social.share.public' : 'social.share.private'
   return (
     <Modal

@@ -52,8 +52,8 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const text = useText()
   const { locale } = useIntl()
   const hasProfile = Boolean(useProfile().data?.profile)
-  const [source, setSource] = useState(initial)
-  const [withName, setWithName] = useState(false)
+  const [source, setSource] = useState<ShareSource>({ ...initial, anonymous: true })
+  const withName = !source.anonymous
   const [withInvite, setWithInvite] = useState(false)
   const [encrypt, setEncrypt] = useState(false)
   const [passphrase, setPassphrase] = useState('')
@@ -92,7 +92,11 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           />
         )}
         {hasProfile && (
-          <Checkbox label={text('file.name')} checked={withName} onChange={({ target }) => setWithName(target.checked)} />
+          <Checkbox
+            label={text('file.name')}
+            checked={withName}
+            onChange={({ target }) => change({ anonymous: !target.checked })}
+          />
         )}
         {withName && (
           <Checkbox label={text('file.invite')} checked={withInvite} onChange={({ target }) => setWithInvite(target.checked)} />
@@ -115,8 +119,8 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           </div>
         </>
       )}
+      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} isFile />}
       {preview.data && <Preview preview={preview.data} source={source} change={change} />}
-      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} />}
       {!preview.isSuccess && <Pending error={preview.error} />}
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft}>

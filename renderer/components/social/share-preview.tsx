@@ -92,23 +92,25 @@ export function Preview({
           />
         </Fold>
       </div>
-      {files.map(({ unit, name, status }) => (
-        <div key={unit}>
-          <p className={css.soft}>
-            <bdi>{name}</bdi>: {text(`social.file.${status}`)}
-          </p>
-          {status === 'stripped' && (
-            <Field
-              label={text('social.share.alt')}
-              maxLength={1500}
-              value={alt.find((one) => one.unit === unit)?.text ?? ''}
-              onChange={({ target }) =>
-                change({ alt: [...alt.filter((one) => one.unit !== unit), { unit, text: target.value }] })
-              }
-            />
-          )}
-        </div>
-      ))}
+      {files
+        .filter(({ status }) => status !== 'unchecked')
+        .map(({ unit, name, status }) => (
+          <div key={unit}>
+            <p className={css.soft}>
+              <bdi>{name}</bdi>: {text(`social.file.${status}`)}
+            </p>
+            {status === 'stripped' && (
+              <Field
+                label={text('social.share.alt')}
+                maxLength={1500}
+                value={alt.find((one) => one.unit === unit)?.text ?? ''}
+                onChange={({ target }) =>
+                  change({ alt: [...alt.filter((one) => one.unit !== unit), { unit, text: target.value }] })
+                }
+              />
+            )}
+          </div>
+        ))}
       {stakeholders.map(({ who, person, reachable }) => (
         <p key={who} className={css.soft}>
           {text(reachable ? 'social.share.asked' : 'social.share.unreachable', { name: person?.name ?? who })}

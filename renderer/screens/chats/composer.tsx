@@ -2,15 +2,14 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
-import { VivimError } from '../../../node-core/contract/errors.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
 import { useDraft, useDrafts } from '../../app/drafts-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import social from '../../components/social/social.module.css'
 import { useAction } from '../../queries/social.ts'
+import { type Attachment, Attachments, toSend, useAttachments } from './attachments.tsx'
 import css from './chats.module.css'
 import type { Composing } from './message-actions.tsx'
 import { SharePicker } from './share-picker.tsx'
@@ -29,17 +28,17 @@ interface ComposerProps {
 export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerProps) {
   const text = useText()
   const now = useClock()
-  const { call, upload } = useClient()
+  const { call } = useClient()
   const queries = useQueryClient()
   const drafts = useDrafts()
   const place = `chat ${chat}`
   const [draft, setDraft] = useDraft(place)
-  const [files, setFiles] = useState<File[]>([])
+  const attachments = useAttachments()
+  const { files, attach } = attachments
   const [sharing, setSharing] = useState(false)
   const picker = useRef<HTMLInputElement>(null)
   const field = useRef<HTMLTextAreaElement>(null)
   const typed = useRef(0)
-  const attach = (added: Iterable<File>): void => setFiles([...files, ...added].slice(0, chatLimits.files))
 
   // An edit has its own text, so the draft of a new message survives it.
   const editing = composing?.mode === 'edit' ? composing.message : undefined
@@ -57,14 +56,13 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
   const send = useMutation({
     // One scope sends quickly typed messages in their order.
     scope: { id: place },
-    async mutationFn(message: { text: string; files: File[]; composing: Composing | undefined }) {
-      const uploaded = []
-      for (const file of message.files) {
-        if (file.size > chatLimits.fileBytes) throw new VivimError('too-large', 'An attachment can be at most 32 MiB.')
-        const { blob, mime } = await upload(chats['chats.upload'], {}, file)
-        uploaded.push({ blob, name: file.name.slice(-200), mime: mime.startsWith('image/') ? mime : file.type || mime })
-      }
-      await call(chats['chats.send'], { chat, text: message.text, files: uploaded, replyTo: message.composing?.message.id })
+    async mutationFn(message: { text: string; files: Attachment[]; composing: Composing | undefined }) {
+      await call(chats['chats.send'], {
+        chat,
+        text: message.text,
+        files: toSend(message.files),
+        replyTo: message.composing?.message.id,
+      })
     },
     onSuccess() {
       sent()
@@ -72,7 +70,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
     },
     onError(_, message) {
       setDraft([message.text, drafts.text(place)].filter(Boolean).join('\n'))
-      setFiles((current) => [...message.files, ...current])
+      attachments.restore(message.files)
       if (!composing) compose(message.composing)
     },
   })
@@ -82,11 +80,11 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
       if (revised.trim()) edit.mutate((call) => call(chats['chats.edit'], input), { onSuccess: () => compose(undefined) })
       return
     }
-    if (!draft.trim() && files.length === 0) return
+    if ((!draft.trim() && files.length === 0) || !attachments.isReady) return
     send.mutate({ text: draft.trim(), files, composing })
     compose(undefined)
     setDraft('')
-    setFiles([])
+    attachments.clear()
     field.current?.focus()
   }
   function type(written: string): void {
@@ -119,23 +117,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
           </IconButton>
         </div>
       )}
-      {send.isPending && send.variables.files.length > 0 && (
-        <p className={social.soft} role="status">
-          {text('chat.uploading')}
-        </p>
-      )}
-      {files.length > 0 && (
-        <div className={social.row}>
-          {[...files.entries()].map(([index, { name }]) => (
-            <span key={index} className={social.badge}>
-              <bdi>{name}</bdi>
-              <IconButton label={text('chat.detach', { name })} onClick={() => setFiles(files.toSpliced(index, 1))}>
-                <X size={16} aria-hidden />
-              </IconButton>
-            </span>
-          ))}
-        </div>
-      )}
+      <Attachments attachments={attachments} />
       <div className={css.entry}>
         <input
           ref={picker}
@@ -176,6 +158,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
         <IconButton
           label={text(editing ? 'chat.edit.save' : 'chat.send')}
           className={editing ? undefined : css.send}
+          disabled={!editing && !attachments.isReady}
           onClick={submit}
         >
           {editing ? <Check size={20} aria-hidden /> : <SendHorizontal size={20} aria-hidden />}

@@ -11,6 +11,7 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { ActionButton, Field, Modal, Pending } from '../../components/social/controls.tsx'
+import { ShareChecks } from '../../components/social/share-checks.tsx'
 import { ShareParts } from '../../components/social/share-parts.tsx'
 import { Preview } from '../../components/social/share-preview.tsx'
 import social from '../../components/social/social.module.css'
@@ -70,8 +71,8 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
     region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1],
   })
   const change = (changes: ShareSource): void => setSource({ ...source, ...changes })
-  const { items, omit, keep, redact, region } = source
-  const share = { items, omit, keep, redact, region }
+  const { items, omit, keep, accept, hidePersonal, redact, region } = source
+  const share = { items, omit, keep, accept, hidePersonal, redact, region }
   const enabled = Boolean(items?.length)
   const request = { ...share, attachments: false }
   const preview = useSnapshot('chat-share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
@@ -80,6 +81,7 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
     <>
       <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       {preview.error && <ErrorNotice error={preview.error} />}
+      {shown && <ShareChecks preview={shown} source={source} change={change} policy={{}} />}
       {shown && <Preview preview={shown} source={source} change={change} />}
       <p className={social.soft}>{text('chat.share.copy')}</p>
       <div className={`${dialog.actions} ${social.footer}`}>

@@ -2,6 +2,7 @@ import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { Form, TextArea } from '../../components/social/controls.tsx'
+import { HideByDefault } from '../../components/social/personal-finds.tsx'
 import { useSnapshot } from '../../queries/api.ts'
 
 /** Edits the words that are redacted from every share. A device that may not share does not see it. */
@@ -12,6 +13,7 @@ export function RedactedWords() {
   const linesOf = (value: string): string[] => value.split('\n').filter((line) => line.trim())
   return (
     <PageSection title={text('redaction.words')}>
+      <HideByDefault label={text('redaction.personal.always')} />
       <Form
         keep
         submit={text('redaction.words.save')}

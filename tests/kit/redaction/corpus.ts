@@ -114,7 +114,9 @@ export async function scoreChats(file: string, seed: number) {
   const generate = generator(seed)
   const failed: string[] = []
   let total = 0
-  for (const template of readFileSync(new URL(file, import.meta.url), 'utf8').trim().split('\n')) {
+  for (const template of readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n')) {
     const marked = template.replaceAll('⏎', '\n').replace(/⟨(\w+)⟩/g, (_, name) => generate(name))
     const turns = marked.replace(/[⟦⟧]/g, '').split(' » ')
     const fields = turns.map((text, at) => ({ text, voice: at % 2 ? ('assistant' as const) : ('user' as const) }))

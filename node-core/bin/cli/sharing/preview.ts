@@ -30,7 +30,9 @@ function findLines({ uncertain }: SharePreview): string[] {
   const sent = uncertain.filter(({ applied }) => !applied)
   return [
     ...sent.map(({ id, text, personal }) => {
-      const found = personal ? `${personalKinds[personal]} “${truncate(oneLine(text), 60)}”` : `Possible secret “${truncate(oneLine(text), 16)}”`
+      const found = personal
+        ? `${personalKinds[personal]} “${truncate(oneLine(text), 60)}”`
+        : `Possible secret “${truncate(oneLine(text), 16)}”`
       return `${found} will be sent (redact with --accept ${id})`
     }),
     ...(sent.some(({ personal }) => personal) ? ['Redact all of these personal details with --hide-personal.'] : []),
@@ -70,7 +72,10 @@ export function previewLines(preview: SharePreview): string[] {
       : []),
     ...[...redactions, ...preview.uncertain]
       .filter(({ applied }) => applied)
-      .map(({ id, kind, detail, personal, text }) => `Redacted ${personal ?? detail ?? kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`),
+      .map(
+        ({ id, kind, detail, personal, text }) =>
+          `Redacted ${personal ?? detail ?? kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`,
+      ),
     ...findLines(preview),
     ...files.map(fileLine),
     ...(privateQuote ? ['Warning: the quoted post is private. Everyone who gets this share can read the quote.'] : []),

@@ -8,11 +8,11 @@ import { type Chat, type ChatMessage, chatId, reactionEmoji } from '../../../con
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
+import { oneLine, pluralize } from '../../cli/format.ts'
+import { collectPages } from '../../cli/pagination.ts'
 import { agrees, confirmContent } from '../../cli/sharing/confirm.ts'
 import { ifAny, shareOptions } from '../../cli/sharing/options.ts'
 import { describeUnread } from '../../cli/sharing/preview.ts'
-import { oneLine, pluralize } from '../../cli/format.ts'
-import { collectPages } from '../../cli/pagination.ts'
 import { describeDelivery, indented, nameOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -106,7 +106,10 @@ async function upload(context: Context, node: NodeClient, path: string, yes: boo
   const { blob, mime, check } = await node.upload('chats.upload', {}, createReadStream(path), signal)
   const name = basename(path).slice(-200)
   const needsAnswer = check.status === 'unchecked' || check.secrets.length > 0
-  const notes = check.status === 'scanned' ? check.secrets.map((start) => `possible secret “${start}…” will be sent`) : [describeUnread(check)]
+  const notes =
+    check.status === 'scanned'
+      ? check.secrets.map((start) => `possible secret “${start}…” will be sent`)
+      : [describeUnread(check)]
   for (const note of notes) terminal.say(oneLine(`${needsAnswer ? 'Warning: ' : ''}${name}: ${note}`))
   if (needsAnswer && terminal.interactive && !yes && !(await agrees(context, 'Send this file?')))
     throw new VivimError('cancelled', 'Nothing was sent.')

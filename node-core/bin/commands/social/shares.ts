@@ -13,7 +13,17 @@ import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
-import { describeDelivery, indented, nameOf, oneOf, pageLines, pageOptions, printResult, readPages, textUpTo } from '../../cli/social.ts'
+import {
+  describeDelivery,
+  indented,
+  nameOf,
+  oneOf,
+  pageLines,
+  pageOptions,
+  printResult,
+  readPages,
+  textUpTo,
+} from '../../cli/social.ts'
 import { parseTarget } from '../../cli/values/ids.ts'
 import type { NodeClient } from '../../client/client.ts'
 
@@ -61,8 +71,7 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   if (values.preview) return printResult(context, (node) => preview(node), previewLines)
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
-  if (values.file !== undefined)
-    return saveAsFile(context, values, source, confirm)
+  if (values.file !== undefined) return saveAsFile(context, values, source, confirm)
   if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to, --link or --file.')
   if (!values.yes && !terminal.interactive)
     throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
@@ -190,7 +199,12 @@ export const shareCommands: readonly Command[] = [
     options: {
       add: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'adds a word or phrase' },
       remove: { type: 'string', multiple: true, value: 'TEXT', takes: textUpTo(200), summary: 'removes one' },
-      personal: { type: 'string', value: 'CHOICE', takes: oneOf(['hide', 'list']), summary: 'hide or list: the default for personal details' },
+      personal: {
+        type: 'string',
+        value: 'CHOICE',
+        takes: oneOf(['hide', 'list']),
+        summary: 'hide or list: the default for personal details',
+      },
     },
     examples: [['share words --add Acme', 'redacts it from every new share']],
     run: ({ values: { add, remove, personal }, context }) =>

@@ -192,7 +192,8 @@ export const chats = defineMethods({
     ...write,
     kind: 'upload',
     http: 'POST /api/v1/chats/files',
-    summary: 'Stores a file of up to 32 MiB for a day, to attach it. Removes the metadata of pictures and videos, and refuses a damaged picture.',
+    summary:
+      'Stores a file of up to 32 MiB for a day, to attach it. Removes the metadata of pictures and videos, and refuses a damaged picture.',
     input: z.strictObject({}),
     output: z.object({ blob: blobId, size: bytes, mime: z.string(), check: fileCheck }),
     errors: ['too-large', 'unsupported-media-type'],
@@ -209,7 +210,17 @@ export const chats = defineMethods({
         .default([]),
       share: z
         .strictObject(
-          shareSource.pick({ items: true, omit: true, leaf: true, include: true, keep: true, accept: true, hidePersonal: true, redact: true, region: true }).shape,
+          shareSource.pick({
+            items: true,
+            omit: true,
+            leaf: true,
+            include: true,
+            keep: true,
+            accept: true,
+            hidePersonal: true,
+            redact: true,
+            region: true,
+          }).shape,
         )
         .optional()
         .describe('Library content to include, redacted as in `shares.preview` and without its files.'),

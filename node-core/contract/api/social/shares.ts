@@ -117,7 +117,9 @@ const sharePreview = z
     content: postContent,
     digest,
     redactions: z.array(redaction),
-    uncertain: z.array(redaction).describe('Up to 100 possible secrets, then up to 400 `personal` details. They are sent unless `accept` lists them.'),
+    uncertain: z
+      .array(redaction)
+      .describe('Up to 100 possible secrets, then up to 400 `personal` details. They are sent unless `accept` lists them.'),
     parts: z
       .object({ shared: count, total: count })
       .describe('The units in the share, and those on the same branches of its conversations.'),

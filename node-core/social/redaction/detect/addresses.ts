@@ -7,11 +7,18 @@ const place = String.raw`\p{Lu}[\p{L}\p{M}'’-]{1,30}(?: (?:(?:am|an der|upon|d
 const joint = String.raw`(?:,? {1,2}|,? {0,2}\r?\n[ >]{0,4})`
 const number = String.raw`\d{1,5}(?:[a-zA-Z]| [a-d](?=,|\n))?(?:[-/]\d{1,4}[a-zA-Z]?)?(?![\p{L}\d]|[.,:]\d(?!\d{4}))`
 const unit = String.raw`(?:(?:[Aa]pt|[Aa]partment|[Ff]lat|[Uu]nit|Suite|Ste|[Aa]ppt|[Aa]ppartement|[Bb]ât(?:iment)?|Whg|[Pp]iso|[Dd]epto)\.? ?#?[\dA-Z]{1,5}\b|#\d{1,5}[A-Z]?|\d{1,2}\.?[ºª°] ?(?:[A-Z]\b|izq\p{L}*|d(?:cha|erecha)|\d[ºª])?)`
-const englishStreet = anyOf(`Street St Road Rd Avenue Ave Lane Ln Drive Dr Boulevard Blvd Court Ct Place Pl Way Close Crescent Terrace Gardens Grove Square
+const englishStreet =
+  anyOf(`Street St Road Rd Avenue Ave Lane Ln Drive Dr Boulevard Blvd Court Ct Place Pl Way Close Crescent Terrace Gardens Grove Square
   Circle Cir Parkway Pkwy Highway Hwy Trail Row Mews Walk Hill Rise Green Park View Parade Loop Quay`)
-const germanStreet = anyOf(String.raw`[sS]tra(?:ß|ss)e [sS]tr\.? [wW]eg [aA]llee [pP]latz [gG]asse [rR]ing [dD]amm [uU]fer [cC]haussee steig pfad straat laan gracht gatan vägen`)
-const romanceStreet = anyOf(String.raw`[Cc]alle [Cc]/ [Aa]venida [Aa]vda\.? Av\. [Pp]aseo [Pp]laza [Cc]amino [Cc]arrera [Cc]arrer [Rr]onda Via Viale Piazza Corso Rua`)
-const frenchStreet = anyOf(String.raw`[Rr]ue [Aa]venue av\. [Bb]oulevard [Bb]d [Cc]hemin [Aa]llée [Ii]mpasse [Pp]lace(?=\sd|\s\p{Lu}) [Qq]uai [Rr]oute(?=\sd) [Cc]ours(?=\s\p{Lu})`)
+const germanStreet = anyOf(
+  String.raw`[sS]tra(?:ß|ss)e [sS]tr\.? [wW]eg [aA]llee [pP]latz [gG]asse [rR]ing [dD]amm [uU]fer [cC]haussee steig pfad straat laan gracht gatan vägen`,
+)
+const romanceStreet = anyOf(
+  String.raw`[Cc]alle [Cc]/ [Aa]venida [Aa]vda\.? Av\. [Pp]aseo [Pp]laza [Cc]amino [Cc]arrera [Cc]arrer [Rr]onda Via Viale Piazza Corso Rua`,
+)
+const frenchStreet = anyOf(
+  String.raw`[Rr]ue [Aa]venue av\. [Bb]oulevard [Bb]d [Cc]hemin [Aa]llée [Ii]mpasse [Pp]lace(?=\sd|\s\p{Lu}) [Qq]uai [Rr]oute(?=\sd) [Cc]ours(?=\s\p{Lu})`,
+)
 const small = String.raw`(?:(?:de|del|la|las|los|le|les|du|des|da|do|dei|di|della) |[dl]['’])`
 const britishCode = String.raw`[A-Z]{1,2}\d[A-Z\d]? \d[ABD-HJLNP-UW-Z]{2}\b`
 
@@ -78,11 +85,18 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
     }
   }
   if (/[市区町村〒]/.test(text)) found.push(...matchSpans(text, japanese, 'address'))
-  if (/شارع|حي /.test(text)) found.push(...matchSpans(text, arabic, 'address', (one, start) => /\d/.test(one) || home.test(before(text, start, 30))))
+  if (/شارع|حي /.test(text))
+    found.push(...matchSpans(text, arabic, 'address', (one, start) => /\d/.test(one) || home.test(before(text, start, 30))))
   const taken = new Uint8Array(text.length)
   for (const { start, end } of found) taken.fill(1, start, end)
   found.push(
-    ...matchSpans(text, labelled, 'address', (one, start) => /\p{L}{3}/u.test(one) && !/^0x|[{}<>[\]_]/.test(one) && !taken.subarray(start, start + one.length).includes(1)),
+    ...matchSpans(
+      text,
+      labelled,
+      'address',
+      (one, start) =>
+        /\p{L}{3}/u.test(one) && !/^0x|[{}<>[\]_]/.test(one) && !taken.subarray(start, start + one.length).includes(1),
+    ),
     ...matchSpans(text, labelledCode, 'address', (one) => one !== '12345'),
   )
   const personal = found.filter(({ start, end }) => {

@@ -12,7 +12,9 @@ const filler = String.raw`["'*_)]{0,3}(?: ?\([^()\n]{1,14}\))?(?: (?:is|was|ist|
 const followsBirthLabel = precededBy(
   String.raw`(?:${words('dob d\\.o\\.b\\.? date[~_]?of[~_]?birth birth[~_]?date birthday bday geburtsdatum geburtstag geb\\. fecha~de~nacimiento cumpleaños date~de~naissance anniversaire nací')}|生年月日|誕生日|تاريخ (?:ال)?ميلاد\S{0,2}|ولدت|مواليد)${filler}`,
 )
-const followsBorn = precededBy(String.raw`(?:${words('born geboren nacid[oa] nació née?')}|ولد)(?: (?:in|en|à) [\p{L} ]{2,20},?)?${filler}`)
+const followsBorn = precededBy(
+  String.raw`(?:${words('born geboren nacid[oa] nació née?')}|ولد)(?: (?:in|en|à) [\p{L} ]{2,20},?)?${filler}`,
+)
 const precedesBorn = followedBy(String.raw`(?: in \p{L}{2,20})? geboren|生まれ`)
 const someoneClose = new RegExp(`${relative}|${words('patient(?:in|e)? paciente tenant soussignée? nací')}`, 'iu')
 
@@ -22,7 +24,8 @@ function isBirthDate({ text, voiceAt }: Reading, start: number, end: number): bo
   if (followsBirthLabel(text, start)) return true
   if (!followsBorn(text, start) && !precedesBorn(text, end)) return false
   const { lead, rest } = around(text, start, end)
-  const isTerse = voiceAt(start) !== 'assistant' && /(?:^|[,(]|\b(?:she|he|sie|er|elle|il) \p{L}+) ?(?:born|geboren|nacid|né)/iu.test(lead)
+  const isTerse =
+    voiceAt(start) !== 'assistant' && /(?:^|[,(]|\b(?:she|he|sie|er|elle|il) \p{L}+) ?(?:born|geboren|nacid|né)/iu.test(lead)
   return isTerse || firstPerson.test(`${lead} ${rest}`) || someoneClose.test(lead) || /生まれ(?:です|の)/.test(rest)
 }
 
@@ -31,7 +34,10 @@ const owner = String.raw`(?: (?:at|with|for|bei|de|del|chez)(?: [\p{L}'’]{1,20
 const followsNumberLabel = precededBy(
   `(?:${words(`
     account acct a/c routing transit policy member(?:ship)? subscriber group insurance claim patient hospital health(?:~card)? medical~record record chart medicaid staff employee payroll personnel badge student
-    customer tax(?:payer)? vat licen[cs]e passport case tenancy pension benefits? social~security national~insurance nhs`).replace(/\(\?!\[\\p\{L\}\\d\]\)$/, '')}${numberWord}|${words(`
+    customer tax(?:payer)? vat licen[cs]e passport case tenancy pension benefits? social~security national~insurance nhs`).replace(
+    /\(\?!\[\\p\{L\}\\d\]\)$/,
+    '',
+  )}${numberWord}|${words(`
     mrn utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
     (?:konto|kunden|(?:kranken|renten|sozial)?versicher(?:ten|ungs(?:schein)?)|patienten|personal|steuer|mitglieds|vertrags|matrikel|policen|fall|mitarbeiter|schaden|ausweis)-?(?:nummer|nr\\.?) aktenzeichen
     (?:n[uú]mero|n\\.?[º°o]\\.?)~(?:de~(?:la~)?|d['’])?(?:cuenta|póliza|afiliación|seguridad~social|historia(?:~clínica)?|paciente|emplead[oa]|soci[oa]|cliente|expediente|compte|police|contrat|sécu(?:rité~sociale)?|dossier|patient|client|adhérent|allocataire|assurée?|étudiant)
@@ -40,19 +46,26 @@ const followsNumberLabel = precededBy(
 const followsSecurityLabel = precededBy(
   `(?:${words('cv[vc]2? csc security~code (?:3|three)~digits~on~the~back (?:karten)?prüf(?:nummer|ziffer) sicherheitscode código~de~seguridad cryptogramme(?:~visuel)?')}|セキュリティコード|رمز (?:الأمان|التحقق))(?: on the back| code)?${filler}`,
 )
-const reference = /(?<![\w./+-])(?:[A-Z]{1,5}[ /-]?){0,2}\d[A-Z\d]{0,24}(?:[ ./-](?:[A-Z]{0,4}\d[A-Z\d]{0,12}|[A-Z]{1,3}(?![\p{L}'’]|(?<= [AI]) ))){0,7}(?![a-z\d_])/uy
-const isExample = (found: string): boolean => /^(?:0?123456(?:7(?:8(?:90?(?:12)?)?)?)?|12345|(\d)\1+)$/.test(found.replaceAll(/[ -]/g, ''))
+const reference =
+  /(?<![\w./+-])(?:[A-Z]{1,5}[ /-]?){0,2}\d[A-Z\d]{0,24}(?:[ ./-](?:[A-Z]{0,4}\d[A-Z\d]{0,12}|[A-Z]{1,3}(?![\p{L}'’]|(?<= [AI]) ))){0,7}(?![a-z\d_])/uy
+const isExample = (found: string): boolean =>
+  /^(?:0?123456(?:7(?:8(?:90?(?:12)?)?)?)?|12345|(\d)\1+)$/.test(found.replaceAll(/[ -]/g, ''))
 
-const messengerNumber = /(?:\bwa\.me\/|whatsapp(?:\.com\/|:\/\/)send\/?\?phone=|\bt\.me\/(?=\+\d)|signal\.me\/#p\/|viber:\/\/\w{1,10}\?number=|\b(?:tel|sms|facetime|callto):)[+ ]?(\d[\d-]{6,18})\b|\b(\d{8,15})@(?:s\.whatsapp\.net|c\.us)/dg
-const mac = /(?<![\da-f][:-]|\w)(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1){4}[\da-f]{2}|(?<=(?:mac|address|is) {1,3})[\da-f]{4}\.[\da-f]{4}\.[\da-f]{4})(?!\w|[:-][\da-f])/gi
+const messengerNumber =
+  /(?:\bwa\.me\/|whatsapp(?:\.com\/|:\/\/)send\/?\?phone=|\bt\.me\/(?=\+\d)|signal\.me\/#p\/|viber:\/\/\w{1,10}\?number=|\b(?:tel|sms|facetime|callto):)[+ ]?(\d[\d-]{6,18})\b|\b(\d{8,15})@(?:s\.whatsapp\.net|c\.us)/dg
+const mac =
+  /(?<![\da-f][:-]|\w)(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1){4}[\da-f]{2}|(?<=(?:mac|address|is) {1,3})[\da-f]{4}\.[\da-f]{4}\.[\da-f]{4})(?!\w|[:-][\da-f])/gi
 /** Broadcast, multicast, documentation, Docker's and QEMU's addresses, and placeholders. */
-const sharedMac = /^(?:00.00.00|ff.ff|01.00.5e|33.33|00.00.5e|02.42|52.54.00|aa.bb.cc|00.11.22|01.23.45|12.34.56|de.ad.be|00.1a.2b)/i
+const sharedMac =
+  /^(?:00.00.00|ff.ff|01.00.5e|33.33|00.00.5e|02.42|52.54.00|aa.bb.cc|00.11.22|01.23.45|12.34.56|de.ad.be|00.1a.2b)/i
 
 export function findDetails(reading: Reading): Span[] {
   const { text } = reading
   const spans: Span[] = []
   let done = 0
-  for (const { 0: head, index } of text.matchAll(/(?<![\w./+-])(?:[A-Z]{1,5}[/-]?){0,2}\d(?=[\dA-Z年]|[ ./-][\dA-Za-z\u0621-\u064a]|st|nd|rd|th|er|\. |, \d)/g)) {
+  for (const { 0: head, index } of text.matchAll(
+    /(?<![\w./+-])(?:[A-Z]{1,5}[/-]?){0,2}\d(?=[\dA-Z年]|[ ./-][\dA-Za-z\u0621-\u064a]|st|nd|rd|th|er|\. |, \d)/g,
+  )) {
     if (index < done) continue
     const dated = head.length === 1 ? matchAt(date, text, index) : null
     const [start, end] = [index - (dated?.[1]?.length ?? 0), index + (dated?.[0].length ?? 0)]
@@ -62,7 +75,9 @@ export function findDetails(reading: Reading): Span[] {
       continue
     }
     // Letters may stand apart from the number, as in “AB 123456”.
-    const prefix = /(?<![A-Za-z])(?!ID|NO|NR|MRN|UTR|NHS|DNI|NIE|BLZ|CV|NSS)[A-Z]{1,3} $/.exec(text.slice(Math.max(0, index - 5), index))?.[0].length ?? 0
+    const prefix =
+      /(?<![A-Za-z])(?!ID|NO|NR|MRN|UTR|NHS|DNI|NIE|BLZ|CV|NSS)[A-Z]{1,3} $/.exec(text.slice(Math.max(0, index - 5), index))?.[0]
+        .length ?? 0
     const found = matchAt(reference, text, index - prefix)?.[0] ?? ''
     const digits = found.replaceAll(/\D/g, '').length
     if (digits < 3) continue
@@ -70,7 +85,13 @@ export function findDetails(reading: Reading): Span[] {
     done = at + found.length
     if (/^\d{3,4}\b/.test(found) && followsSecurityLabel(text, at))
       spans.push({ kind: 'secret', start: at, end: at + (/^\d+/.exec(found)?.[0].length ?? 0) })
-    else if (digits >= 4 && found.length >= 5 && !isExample(found) && !/^\d{4}-\d\d-\d\d$/.test(found) && followsNumberLabel(text, at))
+    else if (
+      digits >= 4 &&
+      found.length >= 5 &&
+      !isExample(found) &&
+      !/^\d{4}-\d\d-\d\d$/.test(found) &&
+      followsNumberLabel(text, at)
+    )
       spans.push({ kind: 'id', start: at, end: done })
   }
   const [codes, others] = [spans.filter(({ kind }) => kind === 'secret'), spans.filter(({ kind }) => kind !== 'secret')]

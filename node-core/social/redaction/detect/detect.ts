@@ -4,10 +4,10 @@ import { VivimError } from '../../../contract/errors.ts'
 import { createReading, type Voice } from '../people/context.ts'
 import { findPeople, type PeopleOptions } from '../people/people.ts'
 import { findAddresses } from './addresses.ts'
-import { findDetails } from './details.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
 import { decodeEscapes, decodeJson, type Range, withAsciiDigits } from './decode.ts'
+import { findDetails } from './details.ts'
 import { findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
@@ -39,7 +39,12 @@ function recurrences(text: string, spans: readonly Span[]): Span[] {
 }
 
 /** `json` are the ranges of `source` that are JSON documents. Spans may overlap. Error: `bad-request` for an unknown region. */
-export async function detect(source: string, json: readonly Range[], voiceAt: (at: number) => Voice, options: DetectOptions): Promise<Span[]> {
+export async function detect(
+  source: string,
+  json: readonly Range[],
+  voiceAt: (at: number) => Voice,
+  options: DetectOptions,
+): Promise<Span[]> {
   const { region, redact = [], words = [] } = options
   if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
   const country = region ?? systemCountry

@@ -29,7 +29,8 @@ const loginPlaces = [
   /[r-][w-][xsStT-][r-][w-][xsStT-][r-][w-][xtT-][@+.]? {1,9}\d{1,5} {1,9}([a-z_][\w.-]{1,31}) {1,20}[\w.-]{1,32} {1,20}\d/dg,
   /\buid=\d{3,10}\(([a-z_][\w.-]{1,31})\)|\bwhoami\r?\n(?:[\w-]{1,30}\\)?([a-z_][\w.-]{1,31})(?=[\r\n\0]|$)|\b(?:LOGNAME|SUDO_USER)=([a-z_][\w.-]{1,31})/dg,
 ]
-const serviceAccount = /^(?:admin|postgres|mysql|redis|nginx|www-data|nobody|daemon|deploy|docker|jenkins|pi|kali|dev|test|staff|_\w+)$/
+const serviceAccount =
+  /^(?:admin|postgres|mysql|redis|nginx|www-data|nobody|daemon|deploy|docker|jenkins|pi|kali|dev|test|staff|_\w+)$/
 
 /** Takes text whose backslashes are not decoded, because `C:\Users\nina` holds no line break. `login` is the user's own. */
 export function findHomes(text: string, login: string | undefined): Span[] {
@@ -58,7 +59,10 @@ export function findHomes(text: string, login: string | undefined): Span[] {
     const name = text.slice(span.start, span.end)
     const isWord =
       /^[a-z]+$/i.test(name) &&
-      (name.length < 5 || !seen.has(name) || commonWords.has(name.toLowerCase()) || /^(?:admin|developer|deploy|build|guest)/i.test(name))
+      (name.length < 5 ||
+        !seen.has(name) ||
+        commonWords.has(name.toLowerCase()) ||
+        /^(?:admin|developer|deploy|build|guest)/i.test(name))
     const isPlace = (): boolean =>
       text[span.end] === '@' ||
       /(?:(?:home|Users)[\\/-]+|USER(?:NAME)?=|~|[rwx-]{9}\S? +\d+ +(?:\S+ +)?|uid=\d+\()$/.test(before(text, span.start, 50))
@@ -80,7 +84,8 @@ const authors = [
 ].map((source) => new RegExp(source, 'dgu'))
 
 export function findAuthors(text: string): Span[] {
-  const isPerson = (name: string): boolean => !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|Test|Example|J(?:ohn|ane) Doe|me$)\b|bot$/i.test(name)
+  const isPerson = (name: string): boolean =>
+    !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|Test|Example|J(?:ohn|ane) Doe|me$)\b|bot$/i.test(name)
   return authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
 }
 
@@ -110,7 +115,8 @@ function findIbans(text: string): Span[] {
 }
 
 /** The numbers that payment providers publish for tests: a repeated group, mostly zeros, or one of a few others. */
-const testCard = /^(\d\d)\1{6}|1{10}|0{7}|^5{8}|^(?:378282246310005|371449635398431|378734493671000|4012888888881881|5105105105105100|5200828282828210|2223003122003222|6011000990139424|3530111333300000|3566002020360505|30569309025904|38520000023237)$/
+const testCard =
+  /^(\d\d)\1{6}|1{10}|0{7}|^5{8}|^(?:378282246310005|371449635398431|378734493671000|4012888888881881|5105105105105100|5200828282828210|2223003122003222|6011000990139424|3530111333300000|3566002020360505|30569309025904|38520000023237)$/
 
 function isCard(written: string): boolean {
   const digits = compact(written)

@@ -91,7 +91,8 @@ export function withRecurrences(text: string, spans: readonly Span[], formsOf: (
       return { ...span, identity: thing.identity }
     })
   const again = occurrences(text, new Set(things.keys()), 'custom', 2).flatMap(({ start, end }) => {
-    const joins = (inner: number, outer: number): boolean => continuesWord.test(text.charAt(inner)) && continuesWord.test(text.charAt(outer))
+    const joins = (inner: number, outer: number): boolean =>
+      continuesWord.test(text.charAt(inner)) && continuesWord.test(text.charAt(outer))
     const thing = things.get(text.slice(start, end))
     const isPart = joins(start, start - 1) || joins(end - 1, end) || /^\d[.,]\d/.test(text.slice(end - 1, end + 2))
     return thing && !isPart ? { ...thing, start, end, recurs: true } : []

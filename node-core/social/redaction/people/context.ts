@@ -44,7 +44,9 @@ export const acquaintance = words(`
   chef(?:in|fe)? kolleg(?:en?|in) vorgesetzte[rn]? vermieter(?:in)? mieter(?:in)? nachbar(?:in|n)? mitbewohner(?:in)? \\p{L}{0,8}(?:arzt|ärztin|lehrer(?:in)?) therapeut(?:in)? anwalt anwältin kund(?:e|in)
   amig[oa] jef[ea] compañer[oa](?:~de~\\p{L}+)? caser[oa] inquilin[oa] vecin[oa] médic[oa] pediatra abogad[oa] profesora? clienta? cliente
   amie? patronn?e? responsable collègue propriétaire bailleur locataire voisine? coloc(?:ataire)? médecin avocate?`)
-export const japaneseRelative = anyOf('息子 娘 長男 長女 次男 次女 妻 夫 主人 旦那 母 父 祖母 祖父 兄 姉 弟 妹 孫 彼氏 彼女 子供 子ども うちの子')
+export const japaneseRelative = anyOf(
+  '息子 娘 長男 長女 次男 次女 妻 夫 主人 旦那 母 父 祖母 祖父 兄 姉 弟 妹 孫 彼氏 彼女 子供 子ども うちの子',
+)
 export const arabicRelative = anyOf(
   'ابني ابنتي إبني بنتي ولدي طفلي طفلتي زوجي زوجتي أمي امي أبي والدي والدتي أخي اخي أختي اختي جدي جدتي عمي عمتي خالي خالتي خطيبي خطيبتي',
 )

@@ -40,7 +40,8 @@ export const moneyTerm = new RegExp(
     sueldo salario gan[oa] cobr[oa] ingresos deudas? deb[oe] hipoteca préstamo ahorr\\w+ pensión alquiler salaire gagne revenus? dettes? dois prêt crédit épargne économies retraite loyer découvert hérité`)}|年収|月収|給料|手取り|借金|ローン|貯金|年金|家賃|راتب|دخلي|ديون|قرض|مدخرات|إيجار`,
   'gi',
 )
-const currency = '(?:[$£€¥₹]|usd|eur(?:os?)?|gbp|chf|dollars?|pounds?|quid|bucks|francs?|pesos|dólares|円|ريال|درهم|جنيه|دينار|دولار)'
+const currency =
+  '(?:[$£€¥₹]|usd|eur(?:os?)?|gbp|chf|dollars?|pounds?|quid|bucks|francs?|pesos|dólares|円|ريال|درهم|جنيه|دينار|دولار)'
 const figure = String.raw`\d{1,9}(?:[.,'\u202f ]\d{3}){0,3}(?:[.,]\d\d?)?`
 export const amount = new RegExp(
   String.raw`[$£€¥₹] ?${figure}(?:[km]\b| million)?|(?<![\d.,])${figure} ?(?:(?:k|mil|万|[أآ]لا?ف) ?)?${currency}|(?<![\d.,])(?!401k)\d{2,3}(?:k\b|万|[,.]000\b)`,

@@ -11,9 +11,19 @@ export interface Lexicon {
   publicFigures: ReadonlySet<string>
 }
 
-export const withoutAccents = (text: string): string => text.normalize('NFD').replaceAll(/[\u0300-\u036f]/g, '').normalize()
+export const withoutAccents = (text: string): string =>
+  text
+    .normalize('NFD')
+    .replaceAll(/[\u0300-\u036f]/g, '')
+    .normalize()
 export const fold = (text: string): string => (/^[ -~]*$/.test(text) ? text : withoutAccents(text)).toLowerCase()
-export const setOf = (list: string): Set<string> => new Set(list.trim().split(/\s+/).map((one) => fold(one).replaceAll('~', ' ')))
+export const setOf = (list: string): Set<string> =>
+  new Set(
+    list
+      .trim()
+      .split(/\s+/)
+      .map((one) => fold(one).replaceAll('~', ' ')),
+  )
 
 /** Names that are more often something else: months, products, languages and short words. */
 const otherMeanings = setOf(`
@@ -70,7 +80,10 @@ async function load(): Promise<Lexicon> {
     givenNames: new Set(entriesOf(locales.map(({ person }) => person?.first_name))),
     surnames: new Set(entriesOf([ja?.person?.last_name, ar?.person?.last_name])),
     words: new Set([...basic.words, ...entriesOf([en?.word, de?.word?.noun, country, state, continent, en?.color?.human])]),
-    publicFigures: new Set([...wellKnown, ...entriesOf([en?.book?.author, en?.music?.artist]).filter((one) => one.includes(' '))]),
+    publicFigures: new Set([
+      ...wellKnown,
+      ...entriesOf([en?.book?.author, en?.music?.artist]).filter((one) => one.includes(' ')),
+    ]),
   }
 }
 

@@ -1,6 +1,18 @@
 /** Finds names by what introduces them, in scripts that have capitals. */
 import { matchAt, matchSpans, type Span } from '../detect/spans.ts'
-import { acquaintance, around, firstPerson, followedBy, my, precededBy, type Reading, relative, wordEnd, wordStart, words } from './context.ts'
+import {
+  acquaintance,
+  around,
+  firstPerson,
+  followedBy,
+  my,
+  precededBy,
+  type Reading,
+  relative,
+  wordEnd,
+  wordStart,
+  words,
+} from './context.ts'
 import { fold, type Lexicon, setOf } from './lexicon.ts'
 
 const titles = `mr mrs ms miss mx dr doctor prof professor nurse herrn? frau sr sra srta dra doctora señor señora doña mme mlle monsieur madame docteur maître
@@ -26,7 +38,7 @@ const nextPart = new RegExp(String.raw` (?:${particle}[ -]){0,2}(?:\p{Lu}\. ){0,
 
 const person = `(?:${relative}|${acquaintance})`
 const called = words(
-  'is~called is~named named called name~is heißt namens se~llama llamad[oa] s[\'’]appelle prénommée? se~prénomme',
+  "is~called is~named named called name~is heißt namens se~llama llamad[oa] s['’]appelle prénommée? se~prénomme",
 )
 const lineStart = String.raw`(?:^|[\n\0])[ \t>*-]{0,6}`
 const initials = String.raw`(?:\p{Lu}\. ?){0,2}`
@@ -79,10 +91,8 @@ const precedesContact = followedBy(
 const followsTopic = precededBy(
   `${words('the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
 )
-const isInLowerCase = new RegExp(
-  String.raw`\b(?:my (?:name is|([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?`,
-  'dgu',
-)
+const isInLowerCase =
+  /\b(?:my (?:name is|([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?/dgu
 const listJoint = /(?: \(\d\d?\))?(?:,? (?:and|und|y|et|&) |, )(?=\p{Lu})/uy
 const exampleNames = /^(?:alice|bob|charlie|carol|eve|mallory|john|jane)$/
 
@@ -112,26 +122,31 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     const isFull = parts.length > 1
     if (isIntroduced(text, start)) return !isFiction(start) || voiceAt(start) === 'user'
     if (followsRelation(text, start) || precedesRelation(text, end))
-      return (isGiven || (looksLikeOne && (isFull || !followsGerman(text, start)))) && (voiceAt(start) === 'user' || !isFiction(start))
+      return (
+        (isGiven || (looksLikeOne && (isFull || !followsGerman(text, start)))) && (voiceAt(start) === 'user' || !isFiction(start))
+      )
     if (isFiction(start) || lexicon.publicFigures.has(parts.join(' '))) return false
     if (isListed) return isPlain
     if (followsSalutation(text, start)) return looksLikeOne || followsTitle(text, start)
     if (followsClosing(text, start)) return isGiven || (looksLikeOne && endsLine(text, end))
     if (followsTime(text, start) && text[end] === ':') return looksLikeOne && !isAcronym
     const voice = voiceAt(start)
-    if (followsLabel(text, start)) return voice === 'user' ? isPlain || (looksLikeOne && (isFull || !isWord) && endsLine(text, end)) : isPlain && isFull
+    if (followsLabel(text, start))
+      return voice === 'user' ? isPlain || (looksLikeOne && (isFull || !isWord) && endsLine(text, end)) : isPlain && isFull
     if (voice === 'tool') return false
     if (followsGreeting(text, start)) return isGiven || (looksLikeOne && /[,!]/.test(text[end] ?? ''))
     if (voice !== 'user') return false
     if (followsTitle(text, start)) return !isAcronym
-    if (followsSelf(text, start)) return isPlain || (isGiven && (isFull || endsLine(text, end))) || (looksLikeOne && isFull && endsLine(text, end))
+    if (followsSelf(text, start))
+      return isPlain || (isGiven && (isFull || endsLine(text, end))) || (looksLikeOne && isFull && endsLine(text, end))
     if (!isGiven) return looksLikeOne && (precedesContact(text, end) || (isFull && followsContact(text, start)))
     if (followsContact(text, start) || precedesContact(text, end)) return true
     if (!isPlain) return false
     if (startsLine(text, start) && (text[end] === ':' || precedesTime(text, end))) return true
     if (followsTopic(text, start)) return false
     // Public figures go by their full names, so a given name alone is probably someone whom the writer knows.
-    if (isFull && !followsBareRelation(text, start) && !/^(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid)/.test(text.slice(end, end + 8))) return false
+    if (isFull && !followsBareRelation(text, start) && !/^(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid)/.test(text.slice(end, end + 8)))
+      return false
     const { lead, rest } = around(text, start, end)
     return isFull || firstPerson.test(`${lead} ${rest}`)
   }
@@ -150,15 +165,19 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
   for (const { 0: phrase, 1: role, 2: first = '', 3: second, indices } of text.matchAll(isInLowerCase)) {
     const [start = 0, end = 0] = indices?.[2] ?? []
     const isPlain = (word: string): boolean => !lexicon.words.has(fold(word)) && !notName.has(fold(word))
-    if ((role && !personWord.test(role)) || !lexicon.givenNames.has(fold(first)) || !isPlain(first) || voiceAt(start) !== 'user') continue
+    if ((role && !personWord.test(role)) || !lexicon.givenNames.has(fold(first)) || !isPlain(first) || voiceAt(start) !== 'user')
+      continue
     const hasSurname = second && !role && !/^i'?m/.test(phrase) && isPlain(second)
     spans.push({ kind: 'name', start, end: hasSurname ? end + 1 + second.length : end })
   }
   // Forms may give the surname first.
   return [
     ...spans,
-    ...matchSpans(text, /\b(?:Name|NAME|Patient|PATIENT|Nom|Nombre): {1,9}(\p{Lu}[\p{L}'-]{1,24}, \p{Lu}[\p{L}-]{1,24})/dgu, 'name', (found) =>
-      lexicon.givenNames.has(fold(found.split(', ')[1] ?? '')),
+    ...matchSpans(
+      text,
+      /\b(?:Name|NAME|Patient|PATIENT|Nom|Nombre): {1,9}(\p{Lu}[\p{L}'-]{1,24}, \p{Lu}[\p{L}-]{1,24})/dgu,
+      'name',
+      (found) => lexicon.givenNames.has(fold(found.split(', ')[1] ?? '')),
     ),
   ]
 }

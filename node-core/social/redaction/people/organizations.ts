@@ -16,26 +16,32 @@ const followsWork = precededBy(
     'employer company firm school university arbeitgeber firma schule empresa colegio employeur entreprise société école',
   )}(?:,| is| ist| es| est)?|${words('employer company school arbeitgeber schule empresa colegio employeur école')}[*]{0,2} ?:[*]{0,2}|${words('attends')}) ${article}`,
 )
-const institution = new RegExp(
-  String.raw`\p{L} (?:School|Academy|Elementary|Primary|High|College|University|Nursery|Preschool|Kindergarten|Daycare|Montessori)\b|^University of|[sS]chule\b|Gymnasium|^(?:Kita|Kindergarten|Universität|Colegio|Instituto|Escuela|Universidad|IES|CEIP|École|Collège|Lycée|Université) .|. (?:Ltd|LLC|LLP|GmbH|AG|KG|SARL|SAS|Lettings|Properties)$`,
-  'u',
+const institution =
+  /\p{L} (?:School|Academy|Elementary|Primary|High|College|University|Nursery|Preschool|Kindergarten|Daycare|Montessori)\b|^University of|[sS]chule\b|Gymnasium|^(?:Kita|Kindergarten|Universität|Colegio|Instituto|Escuela|Universidad|IES|CEIP|École|Collège|Lycée|Université) .|. (?:Ltd|LLC|LLP|GmbH|AG|KG|SARL|SAS|Lettings|Properties)$/u
+const followsSchool = precededBy(
+  `${words('colegio instituto escuela guardería école(?:~primaire|~maternelle)? collège lycée crèche')} `,
 )
-const followsSchool = precededBy(`${words('colegio instituto escuela guardería école(?:~primaire|~maternelle)? collège lycée crèche')} `)
 const leadingWord = /^(?:The|My|Our|At|Dear|Die|Der|Das|Meine?|El|La|Le|Tochter|Sohn|Klasse|Year|Grade)$/
-const notEmployer = /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/
-const legalForm = / (?:Ltd|LLC|LLP|Inc|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy)$/
+const notEmployer =
+  /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/
+const legalForm =
+  / (?:Ltd|LLC|LLP|Inc|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy)$/
 
 const japaneseName = '[一-龯々ァ-ヺーA-Za-z]'
 const japanese = new RegExp(
   `(?<!${japaneseName})(株式会社${japaneseName}{2,15}|${japaneseName}{1,15}(?:株式会社|小学校|中学校|高校|高等学校|大学|幼稚園|保育園)|${japaneseName}{2,15}(?=(?:に勤め|に勤務|で働い)))`,
   'dg',
 )
-const arabic = /(?:[أاتي]عمل|موظفة?|[أاتي]درس|طالبة?|معلمة?)(?: [\u0621-\u0652]{2,12}){0,2} (?:في|لدى|ب) ?((?:شركة|مدرسة|جامعة|مستشفى|بنك|مؤسسة|روضة) (?!في |كبير|صغير|خاص|حكومي)[\u0621-\u064a]{2,15}(?: (?:ال|لل)[\u0621-\u064a]{2,15}){0,2})/dg
+const arabic =
+  /(?:[أاتي]عمل|موظفة?|[أاتي]درس|طالبة?|معلمة?)(?: [\u0621-\u0652]{2,12}){0,2} (?:في|لدى|ب) ?((?:شركة|مدرسة|جامعة|مستشفى|بنك|مؤسسة|روضة) (?!في |كبير|صغير|خاص|حكومي)[\u0621-\u064a]{2,15}(?: (?:ال|لل)[\u0621-\u064a]{2,15}){0,2})/dg
 
 export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   const isPersonal = (start: number, end: number): boolean => {
     const { lead, rest } = around(text, start, end)
-    return firstPerson.test(`${lead} ${rest}`) || /\b(?:she|he|sie|er|elle|il|va)\b|:[* ]*$|通|勤|働|申します/i.test(lead + rest.slice(0, 12))
+    return (
+      firstPerson.test(`${lead} ${rest}`) ||
+      /\b(?:she|he|sie|er|elle|il|va)\b|:[* ]*$|通|勤|働|申します/i.test(lead + rest.slice(0, 12))
+    )
   }
   const spans: Span[] = []
   let done = 0
@@ -46,7 +52,8 @@ export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon
     const isNamed = institution.test(found) && /[ -]/.test(found) && !/^(?:High|Middle|Primary|Elementary) School$/.test(found)
     if (!isNamed && !followsSchool(text, start) && !followsWork(text, start)) continue
     done = end
-    if (voiceAt(start) !== 'user' || notEmployer.test(found) || /^(?:Grund|Real|Hoch)?[sS]chule$|^Gymnasium$/.test(found)) continue
+    if (voiceAt(start) !== 'user' || notEmployer.test(found) || /^(?:Grund|Real|Hoch)?[sS]chule$|^Gymnasium$/.test(found))
+      continue
     if (isPersonal(start, end)) spans.push({ kind: 'organization', start, end })
   }
   if (/[一-龯\u0621-\u064a]/.test(text))
@@ -57,7 +64,11 @@ export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon
         japanese,
         'organization',
         (found, start) =>
-          voiceAt(start) === 'user' && !/^(?:[私公国市都県]立|現在|今|来年|毎日)?(?:会社|病院|工場|学校|在宅|東京|大阪|[小中]学校|高校|大学|IT企業)$/.test(found) && isPersonal(start, start + found.length),
+          voiceAt(start) === 'user' &&
+          !/^(?:[私公国市都県]立|現在|今|来年|毎日)?(?:会社|病院|工場|学校|在宅|東京|大阪|[小中]学校|高校|大学|IT企業)$/.test(
+            found,
+          ) &&
+          isPersonal(start, start + found.length),
       ),
     )
   const shortForms = (found: string): string[] => {

@@ -1,7 +1,17 @@
 /** Finds passages about the health or the money of the writer or a relative. A general question has no such subject. */
 import { countUpTo, type Range } from '../detect/decode.ts'
 import { matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
-import { arabicRelative, firstPerson, japaneseRelative, my, precededBy, type Reading, relative, sentenceEnd, words } from './context.ts'
+import {
+  arabicRelative,
+  firstPerson,
+  japaneseRelative,
+  my,
+  precededBy,
+  type Reading,
+  relative,
+  sentenceEnd,
+  words,
+} from './context.ts'
 import { amount, hardship, healthCue, healthTerm, moneyTerm } from './health-words.ts'
 
 /** A longer sentence is read in pieces. */
@@ -45,7 +55,9 @@ function conditionsIn(sentence: string): Range[] {
   const found = matchSpans(sentence, healthTerm, 'health').map((span) => wholeWord(sentence, span))
   for (const { 0: cue, index, groups } of sentence.matchAll(healthCue)) {
     const start = index + cue.length
-    const object = groups?.['after'] && /(?:\p{Lu}[\p{L}\d-]{2,30} ){1,2}$|[一-龯ァ-ヺーA-Z\d]{2,20}$/u.exec(sentence.slice(Math.max(0, index - 60), index))
+    const object =
+      groups?.['after'] &&
+      /(?:\p{Lu}[\p{L}\d-]{2,30} ){1,2}$|[一-龯ァ-ヺーA-Z\d]{2,20}$/u.exec(sentence.slice(Math.max(0, index - 60), index))
     if (object) found.push({ start: index - object[0].length, end: index - Number(object[0].endsWith(' ')) })
     else if (groups?.['dose']) found.push({ start: index, end: start }, { start: index, end: index + cue.indexOf(' ') })
     else if (!groups?.['after']) found.push({ start, end: start + sentence.slice(start, start + 60).search(clauseEnd) })
@@ -89,7 +101,10 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
     for (const one of conditions) {
       const from = start + one.start - (qualifiers.exec(sentence.slice(Math.max(0, one.start - 50), one.start))?.[0].length ?? 0)
       const rest = sentence.slice(one.end, one.end + 40)
-      const suffix = /^(?: (?:disorder|disease|syndrome|(?:de )?(?:typ|type|tipo) \w{1,2}|de (?:mama|pulmón|próstata|colon)|du (?:sein|poumon|côlon)|\d[\d.,]* ?(?:mg|mcg|µg)))+/i.exec(rest)
+      const suffix =
+        /^(?: (?:disorder|disease|syndrome|(?:de )?(?:typ|type|tipo) \w{1,2}|de (?:mama|pulmón|próstata|colon)|du (?:sein|poumon|côlon)|\d[\d.,]* ?(?:mg|mcg|µg)))+/i.exec(
+          rest,
+        )
       const to = start + one.end + (suffix?.[0].length ?? 0)
       if (passage && from <= passage.end + 1) passage.end = Math.max(passage.end, to)
       else health.push((passage = { kind: 'health', start: from, end: to }))
@@ -98,10 +113,8 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
     }
   }
   const healthForms = (found: string): string[] =>
-    [...(terms.get(found) ?? []), ...conditionsIn(found).map(({ start, end }) => found.slice(start, end)), found].flatMap((form) => [
-      form,
-      form.toLowerCase(),
-      form.charAt(0).toUpperCase() + form.slice(1),
-    ])
+    [...(terms.get(found) ?? []), ...conditionsIn(found).map(({ start, end }) => found.slice(start, end)), found].flatMap(
+      (form) => [form, form.toLowerCase(), form.charAt(0).toUpperCase() + form.slice(1)],
+    )
   return [...withRecurrences(text, health, healthForms), ...withRecurrences(text, money, (found) => [found])]
 }

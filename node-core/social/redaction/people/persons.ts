@@ -58,7 +58,8 @@ const isUpper = (character = ''): boolean => character !== character.toLowerCase
 
 /** The end of the name at `span`, unless it is part of a longer word. */
 function wordEndOf(text: string, { start, end }: Span): number | undefined {
-  if (isUnspaced(text.charAt(start))) return end - start > 1 || !/[一-龯]/.test(text.charAt(start - 1) + text.charAt(end)) ? end : undefined
+  if (isUnspaced(text.charAt(start)))
+    return end - start > 1 || !/[一-龯]/.test(text.charAt(start - 1) + text.charAt(end)) ? end : undefined
   const hasPrefix = /^(?:^|[^\p{L}])[ولبف]$/u.test(text.slice(Math.max(0, start - 2), start))
   const isLong = end - start > 3
   if (isLetter(text[start - 1]) && !hasPrefix && !(isLong && isUpper(text[start]) && !isUpper(text[start - 1]))) return undefined
@@ -67,7 +68,10 @@ function wordEndOf(text: string, { start, end }: Span): number | undefined {
   return isLong && text[end] === 's' && !isLetter(text[end + 1]) ? end : undefined
 }
 
-const betweenParts = new RegExp(String.raw`^(?:[ \u3000_.+・-]?|, | (?:${particle}[ -]){1,2}| \p{Lu}\.? | (?:بن|بنت|عبد|أبو) )$`, 'u')
+const betweenParts = new RegExp(
+  String.raw`^(?:[ \u3000_.+・-]?|, | (?:${particle}[ -]){1,2}| \p{Lu}\.? | (?:بن|بنت|عبد|أبو) )$`,
+  'u',
+)
 const precedesObject = followedBy(String.raw` (?:you|i|we|it|the|this|that|be|as|\d+)\b`)
 const precedesSurname = followedBy(String.raw` \p{Lu}\p{Ll}`, 'u')
 
@@ -114,7 +118,8 @@ export function findPersons(
   const forms = new Map<string, { people: Person[]; isHandle: boolean; key: string }>()
   for (const person of everyone)
     for (const key of handlesOf(person))
-      if (key.length > 5 && !lexicon.words.has(key)) for (const form of spellings(key)) forms.set(form, { people: [person], isHandle: true, key })
+      if (key.length > 5 && !lexicon.words.has(key))
+        for (const form of spellings(key)) forms.set(form, { people: [person], isHandle: true, key })
   for (const [key, people] of byPart)
     for (const form of spellings(people[0]?.parts.get(key) ?? key)) forms.set(form, { people, isHandle: false, key })
 
@@ -124,7 +129,8 @@ export function findPersons(
     const form = forms.get(text.slice(span.start, span.end))
     if (!form || (!(form.isHandle && form.key.length > 8) && wordEndOf(text, span) === undefined)) continue
     const last = runs.at(-1)
-    const isNext = last && last.key !== form.key && span.start - last.end < 12 && betweenParts.test(text.slice(last.end, span.start))
+    const isNext =
+      last && last.key !== form.key && span.start - last.end < 12 && betweenParts.test(text.slice(last.end, span.start))
     const both = isNext ? last.people.filter((one) => form.people.includes(one)) : []
     if (last && both.length > 0) Object.assign(last, { end: span.end, people: both, isWhole: true })
     else runs.push({ ...span, people: form.people, isWhole: form.isHandle, key: form.key })
@@ -139,14 +145,17 @@ export function findPersons(
     const isGiven = lexicon.givenNames.has(key)
     if (!isPresent && (isWord || (isGiven && precedesSurname(text, end)))) return false
     if (!isPresent && person.source === 'contact') return isGiven && written !== key && voiceAt(start) === 'user'
-    if (written === written.toUpperCase()) return written === written.toLowerCase() || written === person.parts.get(key) || (!isWord && key.length > 3)
+    if (written === written.toUpperCase())
+      return written === written.toLowerCase() || written === person.parts.get(key) || (!isWord && key.length > 3)
     if (isUpper(written[0])) return !isWord || !precedesObject(text, end)
     if (isWord || key.length < 3) return false
     const isInIdentifier = /[/_@=~"-]|\.\w|\w\./.test(`${text.slice(Math.max(0, start - 2), start)} ${text.slice(end, end + 2)}`)
     return isGiven || written === person.parts.get(key) || (key.length > 3 && isInIdentifier) || key.length > 6
   }
   for (const run of runs) {
-    const ranked = run.people.toSorted((a, b) => Number(b.isPresent || isMentioned.has(b)) - Number(a.isPresent || isMentioned.has(a)))
+    const ranked = run.people.toSorted(
+      (a, b) => Number(b.isPresent || isMentioned.has(b)) - Number(a.isPresent || isMentioned.has(a)),
+    )
     const [person] = ranked
     if (person && (run.isWhole || standsFor(person, run)))
       placed.push({ kind: 'name', start: run.start, end: run.end, person, recurs: person.source === 'text' })

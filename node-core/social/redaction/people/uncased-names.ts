@@ -32,7 +32,8 @@ export const surnameOf = (name: string, { surnames }: Lexicon): string | undefin
 function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
   const hasSurname = (name: string): boolean => (surnameOf(name, lexicon)?.length ?? 0) > 1
   const isGiven = (name: string): boolean =>
-    lexicon.givenNames.has(name) || (name.length <= 3 && givenNameEnd.test(name) && !/^(?:[様調椅帽菓]子|[友恋知本大]人|写真)$/.test(name))
+    lexicon.givenNames.has(name) ||
+    (name.length <= 3 && givenNameEnd.test(name) && !/^(?:[様調椅帽菓]子|[友恋知本大]人|写真)$/.test(name))
   return [
     ...matchSpans(text, statedName, 'name'),
     ...matchSpans(text, withHonorific, 'name', (name, start) => voiceAt(start) === 'user' || hasSurname(name)),
@@ -40,8 +41,12 @@ function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
       text,
       afterRelation,
       'name',
-      (name, start) => hasSurname(name) || isGiven(name) || /^[（(]\d+[歳才]/.test(text.slice(start + name.length, start + name.length + 5)),
-    ).map((span) => ({ ...span, end: span.end - (/(?:先生|部長|課長|社長|様|君)$/.exec(text.slice(span.start, span.end))?.[0].length ?? 0) })),
+      (name, start) =>
+        hasSurname(name) || isGiven(name) || /^[（(]\d+[歳才]/.test(text.slice(start + name.length, start + name.length + 5)),
+    ).map((span) => ({
+      ...span,
+      end: span.end - (/(?:先生|部長|課長|社長|様|君)$/.exec(text.slice(span.start, span.end))?.[0].length ?? 0),
+    })),
     ...matchSpans(text, standingAlone, 'name', (name) => {
       const given = name.slice(surnameOf(name, lexicon)?.length).trim()
       return hasSurname(name) && (given === '' || isGiven(given) || /\s/.test(name))
@@ -55,9 +60,11 @@ const arabicCue = new RegExp(
   'g',
 )
 /** Common names that the library lacks. */
-const arabicNames = setOf(`محمد أحمد احمد محمود علي عمر خالد يوسف حسن حسين إبراهيم ابراهيم مصطفى سعيد سامي طارق ياسر كريم ماجد فهد سلمان ناصر فيصل وليد هشام زياد رامي آدم حمزة بلال عمرو
+const arabicNames =
+  setOf(`محمد أحمد احمد محمود علي عمر خالد يوسف حسن حسين إبراهيم ابراهيم مصطفى سعيد سامي طارق ياسر كريم ماجد فهد سلمان ناصر فيصل وليد هشام زياد رامي آدم حمزة بلال عمرو
   فاطمة عائشة مريم سارة ليلى نور هدى زينب خديجة سلمى ريم رنا دينا منى هند لينا ياسمين نورة أمل هبة رانيا جنى لمى دانة سعاد نادية`)
-const notArabicName = /^(?:ال(?:ذي|تي|يوم|آن|عزيزة?|محترمة?|فاضلة?|كريمة?|صغيرة?|كبيرة?|مديرة?|رئيس|بالغة?|مالك)|في|من|على|عن|أن|إن|هو|هي|لا|ما|قال|قالت|لي)$/
+const notArabicName =
+  /^(?:ال(?:ذي|تي|يوم|آن|عزيزة?|محترمة?|فاضلة?|كريمة?|صغيرة?|كبيرة?|مديرة?|رئيس|بالغة?|مالك)|في|من|على|عن|أن|إن|هو|هي|لا|ما|قال|قالت|لي)$/
 
 function findArabic({ text }: Reading, { givenNames, surnames }: Lexicon): Span[] {
   const isKnown = (word: string): boolean =>
@@ -67,7 +74,10 @@ function findArabic({ text }: Reading, { givenNames, surnames }: Lexicon): Span[
     const count = all.findIndex(
       (word, at) =>
         notArabicName.test(word) ||
-        !(isKnown(word) || (at === 0 ? stated || (titled && !/^[يت]/.test(word)) : /^ال/.test(word) && (at < 2 || isKnown(all[at - 1] ?? '')))),
+        !(
+          isKnown(word) ||
+          (at === 0 ? stated || (titled && !/^[يت]/.test(word)) : /^ال/.test(word) && (at < 2 || isKnown(all[at - 1] ?? '')))
+        ),
     )
     const name = all.slice(0, count < 0 ? undefined : count).join(' ')
     return name ? [{ kind: 'name', start: index + cue.length, end: index + cue.length + name.length }] : []

@@ -166,7 +166,11 @@ async function assemble(
     ),
     ...attached.flatMap(({ attachment, report }, index) => {
       const order = units.findIndex((unit) => unit.attachment === index)
-      return [...fieldOf(attachment, 'name', { order }), ...fieldOf(attachment, 'alt', { order }), ...fieldOf(report, 'text', { order })]
+      return [
+        ...fieldOf(attachment, 'name', { order }),
+        ...fieldOf(attachment, 'alt', { order }),
+        ...fieldOf(report, 'text', { order }),
+      ]
     }),
   ]
   const { keep, accept, redact, region, hidePersonal, anonymous } = source
