@@ -8,6 +8,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../button.tsx'
 import { Checkbox, Field, Fold, TextArea } from './controls.tsx'
+import { fileNote } from './file-notes.ts'
 import { type Current, markRedactions } from './mark-redactions.ts'
 import { type LoadFile, PostBody } from './post-body.tsx'
 import own from './share.module.css'
@@ -97,7 +98,7 @@ export function Preview({
         .map(({ unit, name, status }) => (
           <div key={unit}>
             <p className={css.soft}>
-              <bdi>{name}</bdi>: {text(`social.file.${status}`)}
+              <bdi>{name}</bdi>: {fileNote({ status }, text)}
             </p>
             {status === 'stripped' && (
               <Field

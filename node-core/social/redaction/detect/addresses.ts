@@ -19,7 +19,7 @@ const romanceStreet = anyOf(
 const frenchStreet = anyOf(
   String.raw`[Rr]ue [Aa]venue av\. [Bb]oulevard [Bb]d [Cc]hemin [Aa]llée [Ii]mpasse [Pp]lace(?=\sd|\s\p{Lu}) [Qq]uai [Rr]oute(?=\sd) [Cc]ours(?=\s\p{Lu})`,
 )
-const small = String.raw`(?:(?:de|del|la|las|los|le|les|du|des|da|do|dei|di|della) |[dl]['’])`
+const small = `(?:(?:de|del|la|las|los|le|les|du|des|da|do|dei|di|della) |[dl]['’])`
 const britishCode = String.raw`[A-Z]{1,2}\d[A-Z\d]? \d[ABD-HJLNP-UW-Z]{2}\b`
 
 /** Each is tried at a number. What comes before the number is in the group. */

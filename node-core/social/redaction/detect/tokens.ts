@@ -73,7 +73,7 @@ const publicNearby =
   /\b(?:commit|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
 /** Identifiers and public keys that have the shape of a vendor's token. */
 const publicPrefix =
-  /^(?:sha\d+|pk|phc|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
+  /^(?:sha\d+|pk|phc|ses|prt|session|agent|task|shell|snapshot|tmp|bash|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
 
 /** A call or setting whose first long argument is a key. */
 const cipherLead =
@@ -93,6 +93,12 @@ const printsSecret =
 const announcement =
   /\b(?:my|our|your|new|api) (?:\w+ ){0,2}(?:key|token|secret)\b(?: is| below| here|[,.!?])(?:[^\n.!?]{0,60}[.!?])?\s{1,4}(?:(?:it['’]s|(?:here )?it is:?) )?(?:`{1,3}\n?)?$/i
 
+/** What names the token outright as something that grants nothing: a key's id, a cache key, a branch or a conversation. */
+const identifierLead =
+  /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=resume \w{0,5} ?)session)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
+/** Folders that programs make for their temporary files. */
+const temporaryFolder = /(?:\/(?:tmp|var\/folders|private\/var|\.cache)\/|\\Temp\\)[^\s"']{0,160}$/
+
 /** Whether the sentence around a token calls it a key, a hash or identifier, or neither. */
 function calledA(text: string, start: number, end: number): 'key' | 'public' | undefined {
   const lead =
@@ -101,6 +107,7 @@ function calledA(text: string, start: number, end: number): 'key' | 'public' | u
       .split(/[\n\0]|[.!?;] /)
       .at(-1) ?? ''
   const key = Array.from(lead.matchAll(keyNearby)).at(-1)
+  if (identifierLead.test(lead)) return 'public'
   if (/\bcookies?\b\W{1,5}\{/i.test(lead) || cipherLead.test(lead)) return 'key'
   if (/^(?:it['’]s|(?:here )?it is:?)?[\s`]*$/i.test(lead) && announcement.test(before(text, start, 120))) return 'key'
   if (/^(?: *1[\t→])?$/.test(lead) && printsSecret.test(before(text, start, 160))) return 'key'
@@ -139,6 +146,10 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   // Part of a URL, a path or a file name.
   if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
   if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
+  if (temporaryFolder.test(before(text, start, 170) + found.slice(0, 14))) return undefined
+  // A branch or a file: words, and then perhaps an id.
+  if (/^\/?[a-z]{2,20}\/[a-z\d]{2,20}-[a-z\d]{2,20}-|^(?:[a-z]{2,20}-){3}/.test(found) && !/key|token|secret|live/.test(found))
+    return undefined
   const called = calledA(text, start, end)
   if (called) return called === 'key' ? 'secret' : undefined
   const [, prefix = '', body = ''] = /^((?:[a-z][a-z\d]{1,11}[_-]){1,3})([A-Za-z\d]{20,}|[\w-]{32,})$/.exec(found) ?? []

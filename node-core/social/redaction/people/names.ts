@@ -1,5 +1,5 @@
 /** Finds names by what introduces them, in scripts that have capitals. */
-import { matchAt, matchSpans, type Span } from '../detect/spans.ts'
+import { before, matchAt, matchSpans, type Span } from '../detect/spans.ts'
 import {
   acquaintance,
   around,
@@ -19,7 +19,7 @@ const titles = `mr mrs ms miss mx dr doctor prof professor nurse herrn? frau sr 
   aunt auntie uncle grandma grandpa oma opa tante onkel`
 const title = String.raw`(?:${words(titles)}\.?|${wordStart}M\.)(?: med\.)? `
 /** Capitalized words that are no part of a name. */
-const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
+export const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   i the a an and or but if so as at in on of to for from with by is was are has had have he she it we they you my our your his her their this that these those there
   here what when where why how who which not no yes ok okay please thanks thank dear hi hello hey also then now just can could would should does did do let sorry
   sir madam all everyone team world folks guys again both name first last full date subject re address email phone mobile tel dob age street road avenue flat unit apt
@@ -29,7 +29,7 @@ const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   ich er sie es wir ihr der die das ein eine mein meine und aber hallo liebe lieber damen herren zusammen leute geburtstag geld angst zeit fieber hilfe recht bescheid
   montag dienstag mittwoch donnerstag freitag samstag sonntag yo el la los las mi hola señores todos gracias je il elle nous vous le les mon ma bonjour merci messieurs`)
 const personWord = new RegExp(`^(?:${relative}|${acquaintance})$`, 'iu')
-export const particle = String.raw`(?:van|von|de[lnr]?|d[aiu]|dos|l[ae]|bin|ibn|al|el|ter|zu)`
+export const particle = `(?:van|von|de[lnr]?|d[aiu]|dos|l[ae]|bin|ibn|al|el|ter|zu)`
 
 const capitalized = /(?<![\p{L}\d_\\/.@#$<-])\p{Lu}[\p{L}\p{M}'’]/gu
 const namePart = String.raw`\p{Lu}(?:['’]\p{Lu})?[\p{L}\p{M}]{1,24}(?:-\p{L}[\p{L}\p{M}]{1,24}){0,2}(?![\p{L}\d_]|\(\)|\.\p{Ll}{2})`
@@ -120,7 +120,8 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     const isAcronym = /^\p{Lu}{2,5}$/u.test(text.slice(start, end))
     const looksLikeOne = isGiven || (!isAcronym && !parts.some((part) => lexicon.words.has(part)))
     const isFull = parts.length > 1
-    if (isIntroduced(text, start)) return !isFiction(start) || voiceAt(start) === 'user'
+    if (isIntroduced(text, start))
+      return !isFiction(start) || (voiceAt(start) === 'user' && firstPerson.test(before(text, start, 40)))
     if (followsRelation(text, start) || precedesRelation(text, end))
       return (
         (isGiven || (looksLikeOne && (isFull || !followsGerman(text, start)))) && (voiceAt(start) === 'user' || !isFiction(start))
@@ -134,6 +135,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     if (followsLabel(text, start))
       return voice === 'user' ? isPlain || (looksLikeOne && (isFull || !isWord) && endsLine(text, end)) : isPlain && isFull
     if (voice === 'tool') return false
+    if (exampleNames.test(parts.join(' ')) && voice !== 'user') return false
     if (followsGreeting(text, start)) return isGiven || (looksLikeOne && /[,!]/.test(text[end] ?? ''))
     if (voice !== 'user') return false
     if (followsTitle(text, start)) return !isAcronym

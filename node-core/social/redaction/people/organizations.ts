@@ -10,7 +10,7 @@ const role = String.raw`(?: (?:as|als|como|comme|seit|since|for|depuis|desde|par
 const followsWork = precededBy(
   `(?:${words(`
     work(?:s|ed|ing)? employed job intern(?:ship|ing)? position role offer interview(?:ing)? stud(?:y|ies|ied|ying)(?:~\\p{L}+)? student teach(?:es)? enrolled graduated degree phd
-    resign(?:ing|ed|ation)? fired laid~off boss manager colleague years grade (?:i['’]m|i~am|is|was|as)~an?(?:~[\\p{L}-]+){1,3}`)}${role} (?:at|(?<=(?:work\\p{L}*|intern\\p{L}*) )for|(?<=employed )by|(?<=(?:graduated|resign\\p{L}*|fired|off|offer) )from)|${words(`
+    resign(?:ing|ed|ation)? fired laid~off boss manager colleague years grade (?:i['’]m|i~am|is|was|as|\\p{L}+,)~an?(?:~[\\p{L}-]+){1,3}`)}${role} (?:at|(?<=(?:work\\p{L}*|intern\\p{L}*) )for|(?<=employed )by|(?<=(?:graduated|resign\\p{L}*|fired|off|offer) )from)|${words(`
     arbeitet? arbeiten tätig angestellt studier(?:e|t) ausbildung praktikum stelle job`)}(?: [\\p{L}\\d-]{1,25}){0,5} (?:bei|beim|an)|${words(`
     trabaj(?:o|a|é|aba|ando) estudi[oa] travaille employée? étudie stage`)}(?: [\\p{L}\\d-]{1,25}){0,4} (?:en|para|chez|pour|à(?= l))|${my} ${words(
     'employer company firm school university arbeitgeber firma schule empresa colegio employeur entreprise société école',

@@ -107,7 +107,10 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
         )
       const to = start + one.end + (suffix?.[0].length ?? 0)
       if (passage && from <= passage.end + 1) passage.end = Math.max(passage.end, to)
-      else health.push((passage = { kind: 'health', start: from, end: to }))
+      else {
+        passage = { kind: 'health', start: from, end: to }
+        health.push(passage)
+      }
       const key = text.slice(passage.start, passage.end)
       terms.set(key, [...new Set([...(terms.get(key) ?? []), sentence.slice(one.start, one.end)])])
     }

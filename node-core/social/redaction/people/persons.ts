@@ -2,7 +2,7 @@
 import { occurrences, type Span } from '../detect/spans.ts'
 import { followedBy, type Reading } from './context.ts'
 import { fold, type Lexicon, withoutAccents } from './lexicon.ts'
-import { particle } from './names.ts'
+import { notName, particle } from './names.ts'
 import { surnameOf } from './uncased-names.ts'
 
 export interface KnownNames {
@@ -33,7 +33,9 @@ const isUnspaced = (text: string): boolean => /^[ぁ-ー一-龯々]/.test(text)
 function partsOf(name: string, lexicon: Lexicon): string[] {
   const surname = isUnspaced(name) && !/\s/.test(name) && name.length > 2 ? surnameOf(name, lexicon) : undefined
   const parts = surname ? [surname, name.slice(surname.length)] : (name.match(/[\p{L}\p{M}]+(?:['’]\p{Lu}\p{L}+)?/gu) ?? [])
-  return parts.filter((part) => (part.length > 1 || isUnspaced(part)) && !isParticle.test(part)).slice(0, 6)
+  return parts
+    .filter((part) => (part.length > 1 || isUnspaced(part)) && !isParticle.test(part) && !notName.has(fold(part)))
+    .slice(0, 6)
 }
 
 const umlauts: Record<string, string> = { ä: 'ae', ö: 'oe', ü: 'ue', ß: 'ss' }
